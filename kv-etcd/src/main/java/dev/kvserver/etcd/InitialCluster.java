@@ -15,6 +15,7 @@ import dev.kvserver.server.flags.FeatureGates;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
+import dev.kvserver.server.flags.HostNames;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -14,6 +14,7 @@ import java.util.List;
 import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.FlagValues;
+import dev.kvserver.server.flags.HostNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,17 +43,19 @@ class HostNamesTests {
 				else if (line.contains("failed to resolve URL Host: http://late:2380")) {
 					Files.writeString(hosts, known + "10.0.0.1 late\n");
 				}
+				assertThat(line).doesNotContain("http://gone:2380");
 			}
 		}
 		assertThat(results).containsExactly("its ID is that of http://member:2380",
 				"--initial-cluster has default=http://other:2380 but missing from "
 						+ "--initial-advertise-peer-urls=http://10.0.0.1:2380 "
 						+ "(resolved urls: \"http://10.0.0.1:2380\" != \"http://[2001:db8::1]:2380\")",
-				"its ID is that of http://late:2380");
+				"its ID is that of http://late:2380", "it joins as http://member:2380");
 	}
 
 	/**
-	 * Prints whether the cluster accepts the member at 10.0.0.1 with each of these URLs.
+	 * Prints whether the cluster accepts the member at 10.0.0.1 with each of these URLs,
+	 * and which member of an existing cluster it is.
 	 */
 	public static void main(String[] urls) throws FlagException {
 		Main.disableAddressCache();
@@ -71,6 +74,10 @@ class HostNamesTests {
 			}
 			out.println(RESULT + result);
 		}
+		List<String> listed = List.of("http://gone:2380", "http://other:2380", "http://member:2381",
+				"http://member:2380");
+		out.println(RESULT + "it joins as "
+				+ HostNames.find(List.of("http://10.0.0.1:2380"), listed, List::of).orElse("none"));
 	}
 
 }

@@ -22,6 +22,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.flags.HostNames;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.peer.PeerMember;
 import dev.kvserver.server.storage.MemberIdentity;
@@ -172,18 +173,19 @@ final class ClusterBootstrap {
 	}
 
 	private MemberIdentity join(List<MemberList> responses) {
-		for (MemberList response : responses) {
-			for (Struct member : response.members) {
-				if (isSelf(member)) {
-					requireUnused(id(member), responses);
-					requireNew(member);
-					return new MemberIdentity(response.clusterId, id(member));
-				}
-			}
-		}
-		throw new MembershipException("no member of the existing cluster has a member with the peer URLs "
-				+ this.options.peerUrls() + " in its list. Responses: " + ofOthers(responses),
-				MembershipException.JOIN);
+		List<Listed> listed = responses.stream()
+			.flatMap((response) -> response.members.stream().map((member) -> new Listed(response.clusterId, member)))
+			.distinct()
+			.toList();
+		Listed self = HostNames.find(this.options.peerUrls(), listed, (each) -> peerUrls(each.member))
+			.orElseThrow(
+					() -> new MembershipException(
+							"no member of the existing cluster has a member with the peer URLs "
+									+ this.options.peerUrls() + " in its list. Responses: " + ofOthers(responses),
+							MembershipException.JOIN));
+		requireUnused(id(self.member), responses);
+		requireNew(self.member);
+		return new MemberIdentity(self.clusterId, id(self.member));
 	}
 
 	private boolean isSelf(Struct member) {
@@ -255,6 +257,10 @@ final class ClusterBootstrap {
 			.stream()
 			.map(Value::getStringValue)
 			.toList();
+	}
+
+	/** A member in the list of a cluster. */
+	private record Listed(long clusterId, Struct member) {
 	}
 
 	/**

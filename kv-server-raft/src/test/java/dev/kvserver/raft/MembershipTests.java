@@ -3,6 +3,7 @@ package dev.kvserver.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,7 +22,9 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ClusterOptions;
 import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.options.PeerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;
@@ -224,6 +227,31 @@ class MembershipTests {
 	void serverThatIsNotAMemberIsRejected() {
 		this.cluster.add();
 		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("belongs to the cluster");
+	}
+
+	/** Tests cannot define host names, so the addresses are written in another way. */
+	@Test
+	void memberJoinsWithOtherUrlsForTheSameAddresses() {
+		put(0);
+		int added = this.cluster.add();
+		MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(mappedUrl(added)).build();
+		long id = call(0, (stub) -> stub.memberAdd(request)).getMember().getID();
+		PeerOptions peers = PeerOptions
+			.builder(Map.of("m0", List.of(mappedUrl(0)), "m1", List.of(this.cluster.url(added))))
+			.existing(true)
+			.build();
+		this.cluster.customize((options) -> {
+			ClusterOptions own = options.build().cluster();
+			return options.cluster(new ClusterOptions(own.peerUrls(), own.token(), own.port(), peers));
+		});
+		this.cluster.start(added);
+		awaitVoters(2);
+		awaitKey(added);
+		assertThat(this.cluster.get(added).status().memberId()).isEqualTo(id);
+	}
+
+	private String mappedUrl(int member) {
+		return "http://[::ffff:" + this.cluster.host(member) + "]:" + this.cluster.address(member).getPort();
 	}
 
 	/** Clients can add such members, as with etcd. */
