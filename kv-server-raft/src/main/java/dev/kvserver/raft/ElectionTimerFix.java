@@ -17,9 +17,9 @@ final class ElectionTimerFix implements Agent {
 
 	private final int checkMillis;
 
-	private final Field lastSeen = field("lastLeaderTimestamp");
+	private final Field lastSeen = EngineFields.of(NodeImpl.class, "lastLeaderTimestamp");
 
-	private final Field timer = field("electionTimer");
+	private final Field timer = EngineFields.of(NodeImpl.class, "electionTimer");
 
 	/**
 	 * Creates it.
@@ -29,17 +29,6 @@ final class ElectionTimerFix implements Agent {
 	ElectionTimerFix(NodeImpl engine, int checkMillis) {
 		this.engine = engine;
 		this.checkMillis = checkMillis;
-	}
-
-	private static Field field(String name) {
-		try {
-			Field field = NodeImpl.class.getDeclaredField(name);
-			field.setAccessible(true);
-			return field;
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException("this is another version of SOFAJRaft than expected", ex);
-		}
 	}
 
 	/**

@@ -84,6 +84,7 @@ final class EngineNode {
 			stop();
 			throw new StorageException("the log of the cluster cannot be opened", null);
 		}
+		CommittedIndexFix.apply(this.node);
 		this.running = true;
 		logger.info("Waiting for a majority of the members to elect a leader");
 	}

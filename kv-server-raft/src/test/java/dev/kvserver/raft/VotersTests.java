@@ -98,6 +98,29 @@ class VotersTests {
 		this.cluster.awaitSameState();
 	}
 
+	/** Its state was not flushed, as after a kill. */
+	@Test
+	void learnerOfASingleVoterAppliesItsLogAfterARestartWithoutAWrite() {
+		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
+			ToyMember voter = small.leader();
+			ToyMember learner = small.add();
+			small.agree(List.of(voter.member(false), learner.member(true)));
+			learner.start(true);
+			small.proposeAll(voter, 1);
+			small.awaitSameState();
+			for (int i = 0; i < 2; i++) {
+				small.proposeAll(voter, 10);
+				small.awaitSameState();
+				learner.stop();
+				learner.start(true);
+				small.awaitSameState();
+				// The next start has a snapshot.
+				learner.state().flush();
+			}
+			assertThat(learner.applied().count()).isEqualTo(21);
+		}
+	}
+
 	@Test
 	void promotedLearnersElectALeader() {
 		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
