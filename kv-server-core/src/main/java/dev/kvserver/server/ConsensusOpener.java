@@ -21,6 +21,7 @@ import dev.kvserver.server.loop.LoopThread;
 import dev.kvserver.server.loop.LoopThreads;
 import dev.kvserver.server.memory.MemoryBudget;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.storage.Disk;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -84,7 +85,7 @@ final class ConsensusOpener {
 	}
 
 	/** Opens the consensus of a member of a cluster. */
-	Consensus clustered(ConsensusProvider provider, LeaderCallHandler leaderCalls, LoopThreads threads,
+	Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls, LoopThreads threads,
 			Consumer<Throwable> onFailure) {
 		Log log = this.data.log();
 		if (log != null) {
@@ -98,7 +99,7 @@ final class ConsensusOpener {
 		PeerOptions peers = requireNonNull(cluster.peers()).withForceNewCluster(this.state.membership().isForced());
 		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), peers,
 				cluster.port().tls(), requireNonNull(this.data.consensusDirectory()),
-				requireNonNull(this.data.snapshotDirectory()), this.limits, this.options.clock()), replicated);
+				requireNonNull(this.data.snapshotDirectory()), disk, this.limits, this.options.clock()), replicated);
 	}
 
 }

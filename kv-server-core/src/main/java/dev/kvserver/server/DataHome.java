@@ -1,6 +1,7 @@
 package dev.kvserver.server;
 
 import dev.kvserver.server.consensus.ConsensusProvider;
+import dev.kvserver.server.storage.Disk;
 import dev.kvserver.server.storage.MemoryStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,10 @@ final class DataHome implements AutoCloseable {
 	 */
 	@Nullable ConsensusProvider consensus(KvServerOptions options) {
 		return (options.cluster().peers() != null) ? this.provider : null;
+	}
+
+	Disk disk() {
+		return this.disk.disk();
 	}
 
 	long segmentBytes() {

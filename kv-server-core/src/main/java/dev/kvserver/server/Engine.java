@@ -165,7 +165,7 @@ final class Engine implements AutoCloseable {
 		ApplyLoop apply = new ApplyLoop(this.state, this.data.clusterId(), this.data.memberId());
 		apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
 		ConsensusOpener opener = new ConsensusOpener(options, this.data, this.state, apply, this.memory);
-		this.consensus = openConsensus(opener, home.consensus(options), home.segmentBytes());
+		this.consensus = openConsensus(opener, home.consensus(options), home);
 		this.leaderCalls = new LeaderCalls(this.consensus, this.lessor, this.membership,
 				options.cluster().strictReconfigCheck(), options.cluster().maxLearners(),
 				new HashComparison(this.store, this.alarms, proposer(), (job) -> maintenance().execute(job)),
@@ -220,10 +220,11 @@ final class Engine implements AutoCloseable {
 		}
 	}
 
-	private Consensus openConsensus(ConsensusOpener opener, @Nullable ConsensusProvider provider, long segmentBytes) {
+	private Consensus openConsensus(ConsensusOpener opener, @Nullable ConsensusProvider provider, DataHome home) {
 		LeaderCallHandler handler = (call, request, response) -> this.leaderCalls.handle(call, request, response);
-		return this.closer.add((provider == null) ? opener.standalone(segmentBytes, handler, this::newThread)
-				: opener.clustered(provider, handler, this::newThread, (cause) -> failed("kv-consensus", cause)));
+		return this.closer
+			.add((provider == null) ? opener.standalone(home.segmentBytes(), handler, this::newThread) : opener
+				.clustered(provider, home.disk(), handler, this::newThread, (cause) -> failed("kv-consensus", cause)));
 	}
 
 	/** Starts the consensus. This member can become the leader from now on. */

@@ -108,7 +108,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload) 
 				SnapshotStore.begin(directory, List.of(MemberNames.of(memberId)), state.appliedIndex(),
 						state.appliedTerm());
 			}
-			SnapshotStore snapshots = new SnapshotStore(directory, memberId, peers, blocking);
+			SnapshotStore snapshots = new SnapshotStore(directory, member.disk(), memberId, peers, blocking);
 			snapshots.moveTo(state.appliedIndex(), state.appliedTerm(), log);
 			return new MemberFiles(log, snapshots, new SnapshotUpload(snapshots, directory, state, member.clock()));
 		}

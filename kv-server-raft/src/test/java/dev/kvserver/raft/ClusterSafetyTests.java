@@ -8,16 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -58,7 +53,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -145,24 +139,9 @@ class ClusterSafetyTests {
 	}
 
 	private static void awaitLog(String category, String text, Runnable action) {
-		Queue<String> messages = new ConcurrentLinkedQueue<>();
-		AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-
-			@Override
-			protected void append(ILoggingEvent event) {
-				messages.add(event.getFormattedMessage());
-			}
-
-		};
-		appender.start();
-		Logger logger = (Logger) LoggerFactory.getLogger(category);
-		logger.addAppender(appender);
-		try {
+		try (LogMessages messages = new LogMessages(category)) {
 			action.run();
-			Conditions.await(text, () -> messages.stream().anyMatch((message) -> message.contains(text)));
-		}
-		finally {
-			logger.detachAppender(appender);
+			Conditions.await(text, () -> messages.contain(text));
 		}
 	}
 

@@ -123,7 +123,7 @@ final class ToyMember implements AutoCloseable {
 		ToyState opened = new ToyState(this.directory, this::members);
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
-				LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
+				new FileDisk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
 		this.consensus = next;
 		next.start();
 	}

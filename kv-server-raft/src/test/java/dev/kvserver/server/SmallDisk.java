@@ -1,29 +1,51 @@
 package dev.kvserver.server;
 
+import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import dev.kvserver.server.storage.Disk;
 import dev.kvserver.server.storage.FileDisk;
+
+import static java.util.Objects.requireNonNull;
 
 /** The disk of the machine, with a free space that a test determines. */
 public final class SmallDisk {
 
 	private final Disk disk = new FileDisk();
 
-	private volatile boolean full;
+	private volatile long freeBytes = Long.MAX_VALUE;
 
 	/** Sets whether the disk reports that it has no free space. */
 	public void setFull(boolean value) {
-		this.full = value;
+		setFreeBytes(value ? 0 : Long.MAX_VALUE);
+	}
+
+	/** Sets the free space. Only the files of received snapshots reduce it. */
+	public void setFreeBytes(long value) {
+		this.freeBytes = value;
+	}
+
+	/** Returns the free space of the server with a data directory. */
+	public long freeBytes(Path dataDirectory) {
+		Path snapshots = dataDirectory.resolve("snapshot");
+		return Math.max(0,
+				this.freeBytes - bytes(snapshots.resolve("receiving")) - bytes(snapshots.resolve("received")));
+	}
+
+	private static long bytes(Path directory) {
+		File[] files = directory.toFile().listFiles();
+		return (files != null) ? Stream.of(files).mapToLong(File::length).sum() : 0;
 	}
 
 	/** Opens a server with its data on this disk. */
 	public KvServer open(KvServerOptions options) {
 		Disk small = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] { Disk.class },
 				(proxy, method, arguments) -> {
-					if (this.full && method.getName().equals("usableBytes")) {
-						return 0L;
+					if (method.getName().equals("usableBytes")) {
+						return freeBytes(requireNonNull(options.store().dataDirectory()));
 					}
 					try {
 						return method.invoke(this.disk, arguments);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.log.LogLimits;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.storage.Disk;
 import dev.kvserver.server.storage.MemberIdentity;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * it
  * @param snapshots the directory for snapshots, on the file system of the store; absent
  * or empty at the first start
+ * @param disk reports the free space, as it does for the alarm of the server
  * @param limits the limits for proposals
  * @param clock the source of time
  */
 public record ClusterMember(MemberIdentity identity, String version, PeerOptions peers, @Nullable TlsOptions tls,
-		Path directory, Path snapshots, LogLimits limits, Clock clock) {
+		Path directory, Path snapshots, Disk disk, LogLimits limits, Clock clock) {
 }

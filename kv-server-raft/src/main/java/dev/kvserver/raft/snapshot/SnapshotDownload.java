@@ -19,6 +19,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.log.SegmentLog;
 import dev.kvserver.server.metrics.ClusterMetrics;
 import dev.kvserver.server.metrics.Histogram;
+import dev.kvserver.server.storage.Disk;
 import dev.kvserver.server.storage.DiskFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,8 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	private static final long PAUSE_SECONDS = 10;
 
 	private final Path directory;
+
+	private final Disk disk;
 
 	private final long memberId;
 
@@ -72,8 +75,9 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 
 	private boolean complete;
 
-	SnapshotDownload(Path directory, long memberId, Peers peers) {
+	SnapshotDownload(Path directory, Disk disk, long memberId, Peers peers) {
 		this.directory = directory;
+		this.disk = disk;
 		this.memberId = memberId;
 		this.peers = peers;
 	}
@@ -120,7 +124,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		this.unchecked += bytes;
 		if (this.unchecked >= CHECKED_BYTES) {
 			this.unchecked = 0;
-			this.full = Directories.DISK.usableBytes(this.directory) < FREE_BYTES;
+			this.full = this.disk.usableBytes(this.directory) < FREE_BYTES;
 			if (this.full) {
 				logger.warn("The disk has not enough free space for a second copy of the data, which this member needs "
 						+ "to receive the state of the leader");

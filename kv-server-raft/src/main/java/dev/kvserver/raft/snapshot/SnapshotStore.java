@@ -18,6 +18,7 @@ import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.metrics.ClusterMetrics;
 import dev.kvserver.server.metrics.Histogram;
+import dev.kvserver.server.storage.Disk;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,8 @@ public final class SnapshotStore implements SnapshotStorage {
 
 	private final Path directory;
 
+	private final Disk disk;
+
 	private final long memberId;
 
 	private final Peers peers;
@@ -49,12 +52,14 @@ public final class SnapshotStore implements SnapshotStorage {
 	/**
 	 * Opens the storage.
 	 * @param directory an existing directory
+	 * @param disk reports the free space in the directory
 	 * @param memberId the id of this member
 	 * @param peers the connections to other members
 	 * @param executor runs downloads, which block
 	 */
-	public SnapshotStore(Path directory, long memberId, Peers peers, Executor executor) {
+	public SnapshotStore(Path directory, Disk disk, long memberId, Peers peers, Executor executor) {
 		this.directory = directory;
+		this.disk = disk;
 		this.memberId = memberId;
 		this.peers = peers;
 		this.executor = executor;
@@ -159,7 +164,7 @@ public final class SnapshotStore implements SnapshotStorage {
 	public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
 		long leaderId = MarkReader.memberId(uri);
 		this.peers.announce(leaderId, MarkReader.urls(uri));
-		SnapshotDownload download = new SnapshotDownload(this.directory, leaderId, this.peers);
+		SnapshotDownload download = new SnapshotDownload(this.directory, this.disk, leaderId, this.peers);
 		this.executor.execute(download);
 		return download;
 	}
