@@ -1,6 +1,7 @@
 package dev.kvserver.raft;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,9 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.server.consensus.NewerSnapshotException;
 import dev.kvserver.server.log.ReadBarrier;
+import dev.kvserver.server.storage.FileDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,6 +180,10 @@ class RaftMemberTests {
 	private void fallBehind(ToyMember behind) {
 		this.cluster.proposeAll(behind, 10);
 		behind.stop();
+		leaveBehind();
+	}
+
+	private void leaveBehind() {
 		for (int i = 0; i < 4; i++) {
 			shortenLog(this.cluster.leader());
 		}
@@ -212,6 +225,64 @@ class RaftMemberTests {
 		this.cluster.proposeAll(behind, 10);
 		this.cluster.awaitSameState();
 		assertThat(behind.applied().count()).isEqualTo(4 * (ToyMember.SNAPSHOT_ENTRIES + 10) + 20);
+	}
+
+	/** The new URL is only in the state that the member has to fetch from there. */
+	@Test
+	void memberReceivesTheStateOfALeaderWhoseUrlHasChanged() {
+		ToyMember behind = this.cluster.follower();
+		fallBehind(behind);
+		behind.setOutdatedUrls(true);
+		behind.start(false);
+		awaitSnapshot(behind);
+		behind.stop();
+		behind.setOutdatedUrls(false);
+		behind.start(false);
+		this.cluster.awaitSameState();
+	}
+
+	@Test
+	void formerLeaderDiscardsItsOwnEntriesWhenItReceivesTheState() {
+		ToyMember former = this.cluster.leader();
+		this.cluster.proposeAll(former, 10);
+		former.isolate(true);
+		former.stop();
+		long end = appendUncommitted(former, 5 * ToyMember.SNAPSHOT_ENTRIES);
+		leaveBehind();
+		// The state then reaches further than the snapshot of the engine.
+		this.cluster.proposeAll(this.cluster.leader(), 10);
+		former.isolate(false);
+		former.start(false);
+		awaitSnapshot(former);
+		former.stop();
+		former.start(false);
+		assertThat(former.state().appliedIndex()).isLessThan(end);
+		this.cluster.proposeAll(this.cluster.leader(), 10);
+		this.cluster.awaitSameState();
+		assertThat(former.applied().numbers()).doesNotContain(-1);
+	}
+
+	/**
+	 * Appends entries as a leader does that has lost the others, and returns the last
+	 * index. A running one would step down after an unknown number of them.
+	 */
+	private long appendUncommitted(ToyMember stopped, int count) {
+		Path files = this.directory.resolve("m" + stopped.id()).resolve("raft");
+		RaftLog log = RaftLog.open(new FileDisk(), MemberFiles.log(files), Runnable::run);
+		InternalRaftRequest request = InternalRaftRequest.newBuilder()
+			.setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("-1")))
+			.build();
+		long last = log.getLastLogIndex();
+		List<LogEntry> entries = new ArrayList<>();
+		for (int i = 1; i <= count; i++) {
+			LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+			entry.setId(new LogId(last + i, stopped.state().appliedTerm()));
+			entry.setData(ByteBuffer.wrap(LoggedRequest.encode(0, 0, request)));
+			entries.add(entry);
+		}
+		assertThat(log.appendEntries(entries)).isEqualTo(count);
+		log.shutdown();
+		return last + count;
 	}
 
 }

@@ -51,6 +51,9 @@ final class ToyMember implements AutoCloseable {
 	/** Whether the member is disconnected from the others. */
 	private volatile boolean isolated;
 
+	/** Whether its state has URLs at which the other members do not listen any more. */
+	private volatile boolean outdated;
+
 	private volatile @Nullable ToyState state;
 
 	private volatile @Nullable Consensus consensus;
@@ -85,19 +88,24 @@ final class ToyMember implements AutoCloseable {
 		this.cluster.cutConnections();
 	}
 
+	void setOutdatedUrls(boolean value) {
+		this.outdated = value;
+	}
+
 	void cutConnections() {
 		this.port.cutConnections();
 	}
 
 	/**
 	 * The members in the state of this member, with a wrong address if one of them is
-	 * isolated.
+	 * isolated, or if the URLs are outdated.
 	 */
 	private Collection<Member> members() {
 		return this.cluster.members()
 			.stream()
-			.map((member) -> (this.isolated || this.cluster.member((int) member.getID() - 1).isolated)
-					? member.toBuilder().clearPeerURLs().addPeerURLs(NOWHERE).build() : member)
+			.map((member) -> (this.isolated || (this.outdated && member.getID() != id())
+					|| this.cluster.member((int) member.getID() - 1).isolated)
+							? member.toBuilder().clearPeerURLs().addPeerURLs(NOWHERE).build() : member)
 			.toList();
 	}
 
