@@ -119,7 +119,7 @@ public class LogBenchmark {
 	public Object encode() {
 		List<LogEntry> entries = entries(1);
 		Frame frame = this.writer.entries(1, Frame.SECTOR, 1, entries, (int) FrameWriter.bodyLength(entries));
-		return this.writer.bytes(frame);
+		return this.writer.bytes(frame, frame.end());
 	}
 
 }

@@ -15,6 +15,10 @@ import com.google.protobuf.MessageLite;
  */
 final class FrameWriter {
 
+	private static final int PAGE = 4 << 10;
+
+	private static final byte[] ZEROS = new byte[PAGE];
+
 	private static final int CAPACITY_FIRST = 8 << 10;
 
 	/**
@@ -26,7 +30,7 @@ final class FrameWriter {
 
 	private ByteBuffer heap = ByteBuffer.wrap(this.array);
 
-	private ByteBuffer direct = ByteBuffer.allocateDirect(CAPACITY_FIRST);
+	private ByteBuffer direct = ByteBuffer.allocateDirect(CAPACITY_FIRST + PAGE);
 
 	private int unsynced;
 
@@ -121,11 +125,19 @@ final class FrameWriter {
 		return true;
 	}
 
-	/** The bytes of the frame that was encoded last, in direct memory. */
-	ByteBuffer bytes(Frame frame) {
-		int length = (int) frame.length();
+	/**
+	 * The bytes of the frame that was encoded last, in direct memory. If the frame begins
+	 * a page of the file, the zeros of the rest of that page follow. Otherwise the
+	 * operating system would first read the page from the disk, unless it is cached.
+	 * @param frame the frame
+	 * @param fileBytes the size of its file
+	 */
+	ByteBuffer bytes(Frame frame, long fileBytes) {
+		long lastPage = (frame.end() - 1) / PAGE * PAGE;
+		long end = (lastPage >= frame.position()) ? Math.min(lastPage + PAGE, fileBytes) : frame.end();
 		this.direct.clear();
-		this.direct.put(this.array, 0, length);
+		this.direct.put(this.array, 0, (int) frame.length());
+		this.direct.put(ZEROS, 0, (int) (end - frame.end()));
 		return this.direct.flip();
 	}
 
@@ -136,7 +148,7 @@ final class FrameWriter {
 			int capacity = (int) Math.max(length, Math.min(2 * length, CAPACITY_KEPT_MAX));
 			this.array = new byte[capacity];
 			this.heap = ByteBuffer.wrap(this.array);
-			this.direct = ByteBuffer.allocateDirect(capacity);
+			this.direct = ByteBuffer.allocateDirect(capacity + PAGE);
 		}
 	}
 

@@ -284,7 +284,7 @@ public final class SegmentLog implements Log {
 
 	private void write(Frame frame) {
 		long begin = Histogram.begin();
-		this.file.write(this.writer.bytes(frame), frame.position());
+		this.file.write(this.writer.bytes(frame, this.active.sizeBytes()), frame.position());
 		this.metrics.writes().observe(Histogram.begin() - begin);
 		this.metrics.bytes().add(frame.length());
 		this.position = frame.end();

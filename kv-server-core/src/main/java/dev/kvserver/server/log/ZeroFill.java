@@ -11,7 +11,11 @@ import dev.kvserver.server.storage.DiskFile;
  */
 final class ZeroFill {
 
-	private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10);
+	/**
+	 * Linux caches a file in units of the size in which it was written, and each later
+	 * sync takes longer for larger ones.
+	 */
+	private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(16 << 10);
 
 	/**
 	 * Synced in steps, so that a sync of the log never has to wait for the whole file.

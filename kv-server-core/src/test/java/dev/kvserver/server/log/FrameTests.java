@@ -37,7 +37,7 @@ class FrameTests {
 		FrameWriter writer = new FrameWriter();
 		Frame written = writer.entries(number, Frame.SECTOR, previousChain, entries,
 				(int) FrameWriter.bodyLength(entries));
-		SimulatedDisk disk = onDisk(segment, writer.bytes(written));
+		SimulatedDisk disk = onDisk(segment, writer.bytes(written, written.end()));
 		Path path = segment.path(LogFixture.DIRECTORY);
 		try (SegmentReader reader = SegmentReader.open(disk, path)) {
 			assertThat(reader.segment()).isEqualTo(segment);
@@ -74,10 +74,22 @@ class FrameTests {
 	}
 
 	@Test
+	void frameThatBeginsAPageIsWrittenWithTheZerosOfTheRestOfIt() {
+		FrameWriter writer = new FrameWriter();
+		Frame first = writer.mark(1, 4_096, 0, FrameKind.TERM, 1, 2);
+		ByteBuffer page = writer.bytes(first, 16_384);
+		assertThat(page.remaining()).isEqualTo(4_096);
+		assertThat(FrameWriter.isBlank(page, Frame.SECTOR, 4_096 - Frame.SECTOR)).isTrue();
+		assertThat(writer.bytes(first, 5_120).remaining()).as("at the end of the file").isEqualTo(1_024);
+		Frame second = writer.mark(1, first.end(), 0, FrameKind.TERM, 1, 3);
+		assertThat(writer.bytes(second, 16_384).remaining()).isEqualTo(Frame.SECTOR);
+	}
+
+	@Test
 	void headerIsOnlyValidAtItsPosition() {
 		FrameWriter writer = new FrameWriter();
 		Frame frame = writer.mark(3, 1_024, 99, FrameKind.SEAL, 7, 2);
-		ByteBuffer bytes = ByteBuffer.allocate(Frame.SECTOR).put(writer.bytes(frame));
+		ByteBuffer bytes = ByteBuffer.allocate(Frame.SECTOR).put(writer.bytes(frame, frame.end()));
 		assertThat(Frame.head(bytes, 0, 3, 1_024)).isEqualTo(frame);
 		assertThat(Frame.head(bytes, 0, 3, 512)).isNull();
 		assertThat(Frame.head(bytes, 0, 4, 1_024)).isNull();
@@ -91,9 +103,9 @@ class FrameTests {
 			.build();
 		List<LogEntry> entries = List.of(new LogEntry(1, 2, large, null));
 		Frame frame = writer.entries(1, 512, 0, entries, (int) FrameWriter.bodyLength(entries));
-		assertThat(writer.bytes(frame).capacity()).isGreaterThan(20 << 20);
+		assertThat(writer.bytes(frame, frame.end()).capacity()).isGreaterThan(20 << 20);
 		Frame small = writer.mark(1, 512, 0, FrameKind.TERM, 1, 2);
-		assertThat(writer.bytes(small).capacity()).isLessThan(1 << 20);
+		assertThat(writer.bytes(small, small.end()).capacity()).isLessThan(1 << 20);
 	}
 
 	@Provide
