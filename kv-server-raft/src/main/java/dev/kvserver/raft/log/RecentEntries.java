@@ -6,8 +6,9 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest small entries, since the engine reads the last one repeatedly. Large
- * ones are read from the file, which costs less than keeping them in memory.
+ * Caches the newest small entries, and the last one, which the engine reads for each
+ * following one. Other large ones are read from the file, which costs less than keeping
+ * them in memory.
  */
 final class RecentEntries {
 
@@ -17,17 +18,25 @@ final class RecentEntries {
 
 	private final @Nullable LogEntry[] entries = new LogEntry[COUNT];
 
+	private @Nullable LogEntry last;
+
 	void add(LogEntry entry) {
+		this.last = entry;
 		boolean small = entry.getData() == null || entry.getData().remaining() <= BYTES_MAX;
 		this.entries[place(entry.getId().getIndex())] = small ? entry : null;
 	}
 
 	@Nullable LogEntry get(long index) {
-		LogEntry entry = this.entries[place(index)];
-		return (entry != null && entry.getId().getIndex() == index) ? entry : null;
+		LogEntry entry = hasIndex(this.last, index) ? this.last : this.entries[place(index)];
+		return hasIndex(entry, index) ? entry : null;
+	}
+
+	private static boolean hasIndex(@Nullable LogEntry entry, long index) {
+		return entry != null && entry.getId().getIndex() == index;
 	}
 
 	void clear() {
+		this.last = null;
 		Arrays.fill(this.entries, null);
 	}
 

@@ -74,6 +74,18 @@ class RaftLogTests {
 		assertThat(this.log.appendEntries(entries)).isEqualTo(count);
 	}
 
+	/**
+	 * The engine needs it for the next one, on threads that must not wait for the disk.
+	 */
+	@Test
+	void lastEntryIsNotReadFromTheDiskHoweverLargeItIs() {
+		LogEntry large = entry(1, 1, 100_000);
+		assertThat(this.log.appendEntry(large)).isTrue();
+		assertThat(this.log.getEntry(1)).isSameAs(large);
+		append(2, 1, 1, 10);
+		assertThat(this.log.getEntry(1)).isNotSameAs(large).isEqualTo(large);
+	}
+
 	@Test
 	void logHasTheEntriesOfTheEngine() {
 		SplittableRandom random = new SplittableRandom(7);
