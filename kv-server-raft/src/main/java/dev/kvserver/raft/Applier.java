@@ -57,6 +57,9 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	private volatile boolean failed;
 
+	/** Only used by the thread that applies entries. */
+	private boolean expectsEntry;
+
 	/**
 	 * Creates it.
 	 * @param state the state machine
@@ -103,7 +106,9 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	private void commit(List<LogEntry> batch) {
 		LogEntry last = batch.get(batch.size() - 1);
-		if (last.term() == this.leadership.leadingTerm()) {
+		boolean leading = last.term() == this.leadership.leadingTerm();
+		this.expectsEntry = batch.size() == 1 && (leading || last.completion() != null);
+		if (leading) {
 			// Other members can apply the entries at the same time as this one.
 			this.peers.committed(batch);
 		}
@@ -115,6 +120,14 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 			this.broken = true;
 			throw ex;
 		}
+	}
+
+	/**
+	 * Whether a client seems to send one write after the other, and waits for this member
+	 * to apply each of them. Called by the thread that applies entries.
+	 */
+	boolean expectsEntry() {
+		return this.expectsEntry;
 	}
 
 	/**
@@ -221,7 +234,7 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/** Only reports the first failure, which is the cause of all others. */
-	private synchronized void fail(Throwable cause) {
+	synchronized void fail(Throwable cause) {
 		if (!this.failed) {
 			this.failed = true;
 			this.state.failed(cause);

@@ -2,7 +2,9 @@ package dev.kvserver.raft;
 
 import java.lang.reflect.Field;
 
-/** Provides access to private fields of the engine, to work around its faults. */
+import static java.util.Objects.requireNonNull;
+
+/** Provides access to private fields of the engine. */
 final class EngineFields {
 
 	private EngineFields() {
@@ -15,8 +17,32 @@ final class EngineFields {
 			return field;
 		}
 		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException("this is another version of SOFAJRaft than expected", ex);
+			throw unexpected(ex);
 		}
+	}
+
+	/** Reads a field that the class of an object declares, and that is not null. */
+	static Object get(Object owner, String name) {
+		try {
+			return requireNonNull(of(owner.getClass(), name).get(owner), name);
+		}
+		catch (IllegalAccessException ex) {
+			throw unexpected(ex);
+		}
+	}
+
+	/** Changes a field that the class of an object declares. */
+	static void set(Object owner, String name, Object value) {
+		try {
+			of(owner.getClass(), name).set(owner, value);
+		}
+		catch (IllegalAccessException ex) {
+			throw unexpected(ex);
+		}
+	}
+
+	private static IllegalStateException unexpected(ReflectiveOperationException cause) {
+		return new IllegalStateException("this is another version of SOFAJRaft than expected", cause);
 	}
 
 }

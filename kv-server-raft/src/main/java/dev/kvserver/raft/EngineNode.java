@@ -20,6 +20,7 @@ import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.storage.MemberIdentity;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,7 @@ final class EngineNode {
 	private static final Logger logger = LoggerFactory.getLogger(EngineNode.class);
 
 	/** Allows an entry to be appended in any term. */
-	static final long ANY_TERM = -1;
+	private static final long ANY_TERM = -1;
 
 	/** The engine's message for an entry that it has certainly not appended. */
 	private static final String NOT_LEADER = "Is not leader.";
@@ -51,17 +52,25 @@ final class EngineNode {
 
 	private final NodeOptions options;
 
+	private final RaftLog log;
+
+	/** {@code null} until the engine starts. */
+	private volatile @Nullable EngineQueues queues;
+
 	private volatile boolean running;
 
 	/** Guarded by this. */
 	private boolean closed;
 
-	EngineNode(MemberIdentity identity, NodeOptions options) {
+	EngineNode(MemberIdentity identity, NodeOptions options, MemberFiles files, VoteFile vote, Applier applier) {
 		String group = MemberNames.group(identity.clusterId());
 		EngineThreads.register(group);
 		this.name = MemberNames.of(identity.memberId());
 		this.options = options;
+		this.log = files.log();
 		this.node = new NodeImpl(group, this.name);
+		options.setServiceFactory(new EngineStorage(files, vote,
+				() -> this.queues = EngineQueues.replace(this.node, applier::expectsEntry, applier::fail)));
 	}
 
 	/** The engine, which must be running when it is used. */
@@ -121,10 +130,9 @@ final class EngineNode {
 	 * Whether a candidate may lead that the engine does not know. This member may have
 	 * missed that it was added, and its vote may be necessary.
 	 * @param candidate the request of the candidate, which the engine has refused
-	 * @param log the log of this member
 	 */
-	boolean mayLead(RequestVoteRequest candidate, RaftLog log) {
-		LogEntry last = log.getEntry(log.getLastLogIndex());
+	boolean mayLead(RequestVoteRequest candidate) {
+		LogEntry last = this.log.getEntry(this.log.getLastLogIndex());
 		return last != null && this.node.getLeaderId() == null
 				&& !this.node.getCurrentConf().contains(PeerId.parsePeer(candidate.getServerId()))
 				&& new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm()).compareTo(last.getId()) >= 0;
@@ -133,7 +141,7 @@ final class EngineNode {
 	/**
 	 * Appends an entry if this member leads. Any thread; does not block.
 	 * @param entry the entry, which must not be changed afterwards
-	 * @param term the only term in which it may be appended, or {@link #ANY_TERM}
+	 * @param term the only term in which it may be appended
 	 * @param notTaken run if the entry was certainly not appended and never will be
 	 */
 	void log(ByteBuffer entry, long term, Runnable notTaken) {
@@ -151,6 +159,36 @@ final class EngineNode {
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("The engine is stopping, and has reported that", ex);
+		}
+	}
+
+	/**
+	 * Appends an entry in any term, as {@link #log}. If no others are under way, an event
+	 * loop also sends it to the other members. Threads of the application do not, since
+	 * an interrupt would close the connection or the file that they use.
+	 * @param idle whether all earlier entries are committed
+	 */
+	void logInAnyTerm(ByteBuffer entry, boolean idle, Runnable notTaken) {
+		EngineQueues current = this.queues;
+		if (idle && current != null && Thread.currentThread() instanceof FastThreadLocalThread) {
+			current.appending().processAfter(() -> log(entry, ANY_TERM, notTaken));
+		}
+		else {
+			log(entry, ANY_TERM, notTaken);
+		}
+	}
+
+	/**
+	 * Runs a task that passes entries of the leader to the engine. While the disk is
+	 * fast, the calling thread also writes them.
+	 */
+	void writeAfter(Runnable task) {
+		EngineQueues current = this.queues;
+		if (current != null && this.log.isFast()) {
+			current.writing().processAfter(task);
+		}
+		else {
+			task.run();
 		}
 	}
 
@@ -175,6 +213,12 @@ final class EngineNode {
 		}
 	}
 
+	/** The term of the last committed entry; 0 if it is not known. */
+	long committedTerm() {
+		LogEntry last = this.log.getEntry(committedIndex());
+		return (last != null) ? last.getId().getTerm() : 0;
+	}
+
 	/** Stops the engine and waits for its end. */
 	synchronized void close() {
 		this.closed = true;
@@ -191,6 +235,10 @@ final class EngineNode {
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
+		}
+		EngineQueues current = this.queues;
+		if (current != null) {
+			current.close();
 		}
 		NodeManager.getInstance().removeAddress(this.name.getEndpoint());
 	}

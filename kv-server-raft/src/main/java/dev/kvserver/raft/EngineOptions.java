@@ -2,19 +2,13 @@ package dev.kvserver.raft;
 
 import java.util.List;
 
-import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import dev.kvserver.raft.peer.PeerNodeOptions;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
@@ -64,14 +58,12 @@ final class EngineOptions {
 		}
 	}
 
-	static NodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters,
-			JRaftServiceFactory storage) {
+	static NodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {
 		int electionMillis = (int) options.electionTimeout().toMillis();
 		NodeOptions engine = new PeerNodeOptions(peers);
 		engine.setElectionTimeoutMs(electionMillis);
 		engine.setInitialConf(new Configuration(voters));
 		engine.setFsm(state);
-		engine.setServiceFactory(storage);
 		engine.setLogUri("log");
 		engine.setRaftMetaUri("vote");
 		engine.setSnapshotUri("snapshot");
@@ -108,31 +100,6 @@ final class EngineOptions {
 		raft.setMaxLogsInMemoryBytes(MEMORY_BYTES);
 		raft.setMaxReplicatorInflightMsgs(MESSAGES_UNDER_WAY);
 		return raft;
-	}
-
-	/** The persistent storage of the engine. */
-	record Storage(LogStorage log, RaftMetaStorage vote, SnapshotStorage snapshots) implements JRaftServiceFactory {
-
-		@Override
-		public LogStorage createLogStorage(String uri, RaftOptions options) {
-			return this.log;
-		}
-
-		@Override
-		public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-			return this.vote;
-		}
-
-		@Override
-		public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-			return this.snapshots;
-		}
-
-		@Override
-		public LogEntryCodecFactory createLogEntryCodecFactory() {
-			return LogEntryV2CodecFactory.getInstance();
-		}
-
 	}
 
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.lmax.disruptor.EventPoller;
 
 /**
  * The thread pool of the engine for asynchronous work. The engine's own pool rejects
@@ -22,6 +23,9 @@ final class EngineThreads {
 
 	private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
 
+	/** Whether a thread runs its tasks itself. */
+	private static final ThreadLocal<Boolean> WITHOUT_POOL = ThreadLocal.withInitial(() -> false);
+
 	private EngineThreads() {
 	}
 
@@ -33,23 +37,32 @@ final class EngineThreads {
 		}
 	}
 
-	private static final class Pool extends ThreadPoolExecutor {
+	/**
+	 * Makes a handler run its tasks itself. Those of the handler that appends entries
+	 * send them to the other members, which takes less time than waking up a thread.
+	 */
+	static EventPoller.Handler<Object> withoutPool(EventPoller.Handler<Object> handler) {
+		return (event, sequence, endOfBatch) -> {
+			WITHOUT_POOL.set(true);
+			try {
+				return handler.onEvent(event, sequence, endOfBatch);
+			}
+			finally {
+				WITHOUT_POOL.set(false);
+			}
+		};
+	}
 
-		/** The start of the name of the engine's thread that appends proposals. */
-		private static final String APPENDING = "JRaft-NodeImpl-Disruptor-";
+	private static final class Pool extends ThreadPoolExecutor {
 
 		Pool(String name) {
 			super(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
 					(task) -> daemon(task, name));
 		}
 
-		/**
-		 * The tasks of the thread that appends proposals send them to the other members.
-		 * That takes less time than waking up another thread.
-		 */
 		@Override
 		public void execute(Runnable task) {
-			if (Thread.currentThread().getName().startsWith(APPENDING)) {
+			if (WITHOUT_POOL.get()) {
 				task.run();
 			}
 			else {

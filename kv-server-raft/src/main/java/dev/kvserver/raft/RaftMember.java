@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
@@ -147,10 +146,8 @@ final class RaftMember implements Consensus {
 		this.snapshots = files.snapshots();
 		Applier applier = new Applier(state, this.proposals, this.life, this.leadership, this.peers,
 				member.limits().batchBytesMax(), blocking);
-		this.engine = new EngineNode(member.identity(),
-				EngineOptions.of(this.options, this.peers, applier,
-						this.options.existing() ? List.of() : MemberFiles.voters(state),
-						new EngineOptions.Storage(this.log, vote, this.snapshots)));
+		this.engine = new EngineNode(member.identity(), EngineOptions.of(this.options, this.peers, applier,
+				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote, applier);
 		NodeImpl node = this.engine.node();
 		this.electionTimerFix = new ElectionTimerFix(node, (int) this.options.heartbeatInterval().toMillis());
 		this.reads = new ReadRounds(node, this::canReadIndex, () -> !applier.isBroken(), member.clock(), timeoutNanos,
@@ -158,8 +155,9 @@ final class RaftMember implements Consensus {
 		this.voters = new Voters(node, this.memberId, state, this.leadership, this.peers,
 				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
 		this.transfers = new Transfers(node, this.leadership, member.clock(), timeoutNanos);
-		this.receiver = new PeerReceiver(member.identity(), this.version, this.life, state::isRemoved,
-				new PeerRequests(this.engine::running, vote::storedTerm, new RequestsToLeader(), blocking), this.peers,
+		this.receiver = new PeerReceiver(
+				member.identity(), this.version, this.life, state::isRemoved, new PeerRequests(this.engine::running,
+						vote::storedTerm, new RequestsToLeader(), blocking, this.engine::writeAfter),
 				files.upload(), this.metrics);
 		this.receivers = receivers;
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(node, this.memberId, state, this.snapshots,
@@ -281,7 +279,7 @@ final class RaftMember implements Consensus {
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
 		}
 		else if (this.engine.leads()) {
-			this.engine.log(ByteBuffer.wrap(entry), EngineNode.ANY_TERM, () -> notTaken(id));
+			this.engine.logInAnyTerm(ByteBuffer.wrap(entry), this.peers.isIdle(), () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
@@ -438,17 +436,11 @@ final class RaftMember implements Consensus {
 		}
 		// Gives up after an election timeout.
 		long looks = this.options.electionTimeout().toMillis() / LOOK_MILLIS;
-		while (committedTerm() <= term && this.peers.isReachable(next) && looks > 0
+		while (this.engine.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
 				&& !Thread.currentThread().isInterrupted()) {
 			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
 			looks--;
 		}
-	}
-
-	/** The term of the last committed entry; 0 if it is not known. */
-	private long committedTerm() {
-		LogEntry last = this.log.getEntry(this.engine.committedIndex());
-		return (last != null) ? last.getId().getTerm() : 0;
 	}
 
 	/** Runs an agent only while the engine is running. */
@@ -473,12 +465,12 @@ final class RaftMember implements Consensus {
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
 			LoggedRequest.requireReadable(entry);
-			RaftMember.this.engine.log(entry, EngineNode.ANY_TERM, notTaken);
+			RaftMember.this.engine.logInAnyTerm(entry, RaftMember.this.peers.isIdle(), notTaken);
 		}
 
 		@Override
 		public boolean mayLead(RequestVoteRequest candidate) {
-			return RaftMember.this.engine.mayLead(candidate, RaftMember.this.log);
+			return RaftMember.this.engine.mayLead(candidate);
 		}
 
 		@Override

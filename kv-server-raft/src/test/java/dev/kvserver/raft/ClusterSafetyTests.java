@@ -36,7 +36,6 @@ import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
 import dev.kvserver.raft.peer.PeerService;
-import dev.kvserver.raft.peer.Responses;
 import dev.kvserver.server.ClusterOptions;
 import dev.kvserver.server.SmallDisk;
 import dev.kvserver.server.consensus.LeaderCall;
@@ -241,7 +240,7 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		List<String> urls = List.of(this.cluster.url(0));
 		PeerReceiver receiver = new PeerReceiver(MemberIdentity.of(urls, List.of(urls), "test"), "3.7.0", 1,
-				(id) -> false, new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), new NoResponses(),
+				(id) -> false, new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run, Runnable::run),
 				(sink) -> {
 				}, new ClusterMetrics(1));
 		PeerService service = new PeerService(() -> receiver, Runnable::run);
@@ -271,25 +270,6 @@ class ClusterSafetyTests {
 		@Override
 		public void handle(LeaderCall call, Message request, Completion response) {
 			response.failed(EtcdError.NO_LEADER.exception());
-		}
-
-	}
-
-	private static final class NoResponses implements Responses {
-
-		@Override
-		public boolean send(long memberId, byte[] message) {
-			return false;
-		}
-
-		@Override
-		public void receive(long memberId, byte[] message) {
-			throw new UnsupportedOperationException();
-		}
-
-		@Override
-		public void lost(long memberId) {
-			throw new UnsupportedOperationException();
 		}
 
 	}

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -32,13 +33,15 @@ import org.slf4j.LoggerFactory;
  * entries endangers the cluster. The files are never changed in place: if the engine
  * removes the end of its log, that is another record.
  * <p>
- * One thread appends, and any thread can read.
+ * One thread at a time appends, and any thread can read.
  */
 public final class RaftLog implements LogStorage {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftLog.class);
 
 	private static final LogEntryCodecFactory CODEC = LogEntryV2CodecFactory.getInstance();
+
+	private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
 	private final SegmentLog records;
 
@@ -64,6 +67,8 @@ public final class RaftLog implements LogStorage {
 	private long firstKeptRecord;
 
 	private boolean closed;
+
+	private volatile boolean fast;
 
 	private RaftLog(SegmentLog records, Executor executor) {
 		this.records = records;
@@ -146,6 +151,14 @@ public final class RaftLog implements LogStorage {
 	 */
 	public LogMetrics metrics() {
 		return this.records.metrics();
+	}
+
+	/**
+	 * Whether the last write has taken less than a millisecond, including its sync.
+	 * @return {@code false} also if there was none
+	 */
+	public boolean isFast() {
+		return this.fast;
 	}
 
 	/**
@@ -245,7 +258,9 @@ public final class RaftLog implements LogStorage {
 
 	private boolean append(List<RaftRecord> batch) {
 		try {
+			long begin = System.nanoTime();
 			this.records.appendRecords(batch);
+			this.fast = System.nanoTime() - begin < FAST_NANOS;
 		}
 		catch (StorageException ex) {
 			logger.error("The log of the cluster cannot be written", ex);

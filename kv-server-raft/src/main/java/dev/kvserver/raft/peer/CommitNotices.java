@@ -20,7 +20,7 @@ import io.netty.channel.EventLoopGroup;
 final class CommitNotices {
 
 	/** The time for which the others may not know that entries are committed. */
-	static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
 	/** The same at the end of many writes in a row. */
 	private static final long DELAY_NANOS_MAX = 8 * DELAY_NANOS;
@@ -37,6 +37,9 @@ final class CommitNotices {
 	private volatile Committed last = new Committed(0, 0, 0);
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
+
+	/** The last entry that was sent to any member before it was committed. */
+	private volatile long sentIndex;
 
 	private volatile long appendedNanos;
 
@@ -76,6 +79,16 @@ final class CommitNotices {
 			}
 		}
 		return false;
+	}
+
+	/** Called when entries up to an index are sent, of which some are not committed. */
+	void sending(long index) {
+		this.sentIndex = index;
+	}
+
+	/** Whether all entries that were sent are committed. */
+	boolean isIdle() {
+		return this.sentIndex <= this.last.index;
 	}
 
 	/** Called when a member has appended entries. Any thread. */

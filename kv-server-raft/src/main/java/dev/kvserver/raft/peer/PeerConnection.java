@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -48,14 +47,11 @@ final class PeerConnection {
 
 	private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
-	/** Starts anywhere, since responses can arrive after another connection has ended. */
-	private final AtomicLong lastId = new AtomicLong(ThreadLocalRandom.current().nextLong());
+	private final AtomicLong lastId = new AtomicLong();
 
 	private final AtomicLong bytes = new AtomicLong();
 
 	private volatile boolean open;
-
-	private volatile boolean unanswered;
 
 	private volatile @Nullable PeerException end;
 
@@ -128,15 +124,6 @@ final class PeerConnection {
 		stream(Lane.CONTROL).send(encoded, this.bytes.get() + encoded.length <= DIRECT_BYTES_MAX);
 	}
 
-	/** Sends a response to entries, of which only a few are under way. */
-	boolean respond(byte[] message) {
-		if (!this.open || this.end != null) {
-			return false;
-		}
-		stream(Lane.CONTROL).send(message, message.length <= DIRECT_BYTES_MAX);
-		return true;
-	}
-
 	private PeerStream stream(Lane lane) {
 		synchronized (this.streams) {
 			PeerStream stream = this.streams.get(lane);
@@ -190,12 +177,12 @@ final class PeerConnection {
 		this.metrics.sentBytes().add(message.length);
 	}
 
-	/** Called for each message that is received over this connection. */
+	/** Called for each message that is received. */
 	void receiving(byte[] message) {
 		this.metrics.receivedBytes().add(message.length);
 	}
 
-	/** Processes a response, which may have arrived over another connection. */
+	/** Processes a response. */
 	void received(byte[] message) {
 		Call call = this.calls.remove(PeerMessage.id(message));
 		if (call != null) {
@@ -238,20 +225,7 @@ final class PeerConnection {
 			current = List.copyOf(this.streams.values());
 		}
 		if (stuck || current.stream().anyMatch((stream) -> stream.isSilent(nowNanos, this.silenceNanos))) {
-			this.unanswered = stuck;
 			end("there was no response in time");
-		}
-	}
-
-	/** Whether it has ended since there was no response to entries. */
-	boolean isUnanswered() {
-		return this.unanswered;
-	}
-
-	/** Called when responses to entries may have been lost. */
-	void lost() {
-		if (this.calls.values().stream().anyMatch((call) -> call.lane == Lane.ENTRIES)) {
-			end("the connection for its responses has ended");
 		}
 	}
 

@@ -23,24 +23,14 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 
 	private final Supplier<@Nullable PeerReceiver> current;
 
-	private final long sender;
-
-	private final boolean acceptsResponses;
-
 	private final ClusterMetrics.Peer metrics;
-
-	/** Whether there were responses to entries of this member. */
-	private volatile boolean responses;
 
 	/** Guarded by this. */
 	private boolean closed;
 
-	PeerInbox(ServerCall<byte[], byte[]> call, Supplier<@Nullable PeerReceiver> current, long sender,
-			boolean acceptsResponses, ClusterMetrics.Peer metrics) {
+	PeerInbox(ServerCall<byte[], byte[]> call, Supplier<@Nullable PeerReceiver> current, ClusterMetrics.Peer metrics) {
 		this.call = call;
 		this.current = current;
-		this.sender = sender;
-		this.acceptsResponses = acceptsResponses;
 		this.metrics = metrics;
 		call.request(MESSAGES_AT_ONCE);
 	}
@@ -66,14 +56,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 	 */
 	private void handle(PeerReceiver receiver, byte[] message) {
 		try {
-			MessageKind kind = PeerMessage.kind(message);
-			if (kind == MessageKind.RESPONSE || kind == MessageKind.ERROR) {
-				this.responses = true;
-				receiver.responses().receive(this.sender, message);
-			}
-			else {
-				receiver.requests().handle(message, this);
-			}
+			receiver.requests().handle(message, this);
 			this.call.request(1);
 		}
 		catch (Throwable ex) {
@@ -87,18 +70,6 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 	 */
 	void send(MessageKind kind, long id, MessageLite content) {
 		send(PeerMessage.encode(kind, id, content));
-	}
-
-	/**
-	 * Sends a response to entries. Can be called by any thread. Has no effect if the
-	 * stream has ended.
-	 */
-	void sendDirectly(MessageKind kind, long id, MessageLite content) {
-		byte[] message = PeerMessage.encode(kind, id, content);
-		PeerReceiver receiver = this.current.get();
-		if (!this.acceptsResponses || receiver == null || !receiver.responses().send(this.sender, message)) {
-			send(message);
-		}
 	}
 
 	private synchronized void send(byte[] message) {
@@ -127,18 +98,11 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 		}
 	}
 
-	private boolean end() {
-		synchronized (this) {
-			if (this.closed) {
-				return false;
-			}
-			this.closed = true;
-		}
-		PeerReceiver receiver = this.current.get();
-		if (this.responses && receiver != null) {
-			receiver.responses().lost(this.sender);
-		}
-		return true;
+	/** Returns whether the stream was open. */
+	private synchronized boolean end() {
+		boolean open = !this.closed;
+		this.closed = true;
+		return open;
 	}
 
 }

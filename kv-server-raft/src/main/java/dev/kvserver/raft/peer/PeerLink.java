@@ -75,12 +75,6 @@ final class PeerLink implements PeerConnection.Listener {
 	/** The number of closed connections; guarded by this. */
 	private int ended;
 
-	/**
-	 * Whether the last one has ended since there was no response to entries; guarded by
-	 * this.
-	 */
-	private boolean unanswered;
-
 	/** When the next connection may be opened; guarded by this. */
 	private long retryNanos = System.nanoTime();
 
@@ -131,28 +125,6 @@ final class PeerLink implements PeerConnection.Listener {
 		current.propose(id, entry, single);
 	}
 
-	/** Sends a response to entries if the member is connected. */
-	boolean respond(byte[] response) {
-		PeerConnection current = this.connection;
-		return current != null && current.respond(response);
-	}
-
-	/** Processes a response that has arrived over a connection of the member. */
-	void received(byte[] response) {
-		PeerConnection current = this.connection;
-		if (current != null) {
-			current.received(response);
-		}
-	}
-
-	/** Called when responses to entries may have been lost. */
-	void lost() {
-		PeerConnection current = this.connection;
-		if (current != null) {
-			current.lost();
-		}
-	}
-
 	/** Whether the member is connected. Starts to connect if it is not. */
 	boolean isReachable() {
 		PeerConnection current = connection();
@@ -190,14 +162,8 @@ final class PeerLink implements PeerConnection.Listener {
 		}
 	}
 
-	/** The responses may have been lost on a connection that the member has opened. */
-	private synchronized PeerConnection connect(URI url) {
-		Metadata start = new Metadata();
-		start.merge(this.headers);
-		if (!this.unanswered) {
-			start.put(PeerMethods.RESPONSES, "any");
-		}
-		PeerSocket.Target target = new PeerSocket.Target(url, start, this.credentials, 2 * this.electionNanos);
+	private PeerConnection connect(URI url) {
+		PeerSocket.Target target = new PeerSocket.Target(url, this.headers, this.credentials, 2 * this.electionNanos);
 		return new PeerConnection(target, this.blocking, 2 * this.electionNanos, this.notTaken, this, this.metrics);
 	}
 
@@ -228,7 +194,6 @@ final class PeerLink implements PeerConnection.Listener {
 	public synchronized void ended(PeerConnection old, String reason) {
 		if (this.connection == old) {
 			this.connection = null;
-			this.unanswered = old.isUnanswered();
 			this.ended++;
 			this.failure = reason;
 		}

@@ -38,9 +38,6 @@ final class PeerMethods {
 	/** The receiver, since another member may have the address meanwhile. */
 	static final Metadata.Key<String> TO = key("x-raft-to");
 
-	/** Whether the sender accepts {@link Responses} over other connections. */
-	static final Metadata.Key<String> RESPONSES = key("x-kv-responses");
-
 	/** The version of the receiver, in the header of etcd. */
 	static final Metadata.Key<String> VERSION = key("x-server-version");
 

@@ -14,10 +14,9 @@ import dev.kvserver.server.storage.MemberIdentity;
  * @param process a random number that no other process has
  * @param removed whether the member with an id was removed from the cluster
  * @param requests processes messages
- * @param responses exchanges responses to entries
  * @param snapshots sends the whole state; may block
  * @param metrics the metrics of this member
  */
 public record PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed,
-		PeerRequests requests, Responses responses, Consumer<SnapshotSink> snapshots, ClusterMetrics metrics) {
+		PeerRequests requests, Consumer<SnapshotSink> snapshots, ClusterMetrics metrics) {
 }

@@ -2,6 +2,7 @@ package dev.kvserver.raft.peer;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -38,6 +39,9 @@ public final class PeerRequests {
 	private static final ErrorResponse NOT_STARTED = error(
 			new Status(RaftError.EHOSTDOWN, "this member is not running"));
 
+	/** While entries follow each other, they are applied in batches of this time. */
+	private static final long APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
 	private final Supplier<@Nullable RaftServerService> engine;
 
 	private final LongSupplier term;
@@ -45,6 +49,8 @@ public final class PeerRequests {
 	private final Leading leading;
 
 	private final Executor executor;
+
+	private final Executor writing;
 
 	/** When the committed index was last processed with entries. */
 	private volatile long committedNanos = System.nanoTime();
@@ -55,13 +61,16 @@ public final class PeerRequests {
 	 * @param term returns the term that is stored on the disk
 	 * @param leading processes requests to the leader
 	 * @param executor runs blocking work without a limit of threads
+	 * @param writing runs a task on the calling thread, which may then also write the
+	 * entries that the task has appended
 	 */
 	public PeerRequests(Supplier<@Nullable RaftServerService> engine, LongSupplier term, Leading leading,
-			Executor executor) {
+			Executor executor, Executor writing) {
 		this.engine = engine;
 		this.term = term;
 		this.leading = leading;
 		this.executor = executor;
+		this.writing = writing;
 	}
 
 	/**
@@ -77,11 +86,11 @@ public final class PeerRequests {
 						() -> from.send(MessageKind.PROPOSAL, id, Empty.getDefaultInstance()));
 			}
 			else if (kind == MessageKind.ASK) {
-				handleCall(PeerMessage.content(message, Any.parser()), new Reply(from, id, false));
+				handleCall(PeerMessage.content(message, Any.parser()), new Reply(from, id));
 			}
 			else {
 				RaftServerService running = this.engine.get();
-				Reply reply = new Reply(from, id, false);
+				Reply reply = new Reply(from, id);
 				Message response = (running != null && kind != null) ? raft(running, kind, message, reply)
 						: NOT_STARTED;
 				if (response != null) {
@@ -101,10 +110,12 @@ public final class PeerRequests {
 			case APPEND -> {
 				AppendEntriesRequest request = PeerMessage.content(message, AppendEntriesRequest.parser());
 				if (request.getTerm() <= this.term.getAsLong()) {
-					return append(running, request, reply);
+					append(running, request, reply);
 				}
-				// A new term is stored first.
-				later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
+				else {
+					// A new term is stored first.
+					later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
+				}
 			}
 			case COMMITTED -> running.handleAppendEntriesRequest(
 					PeerMessage.content(message, AppendEntriesRequest.parser()), new RpcRequestClosure(reply));
@@ -138,23 +149,36 @@ public final class PeerRequests {
 	}
 
 	/**
+	 * A single entry after committed ones means that the leader has no others under way,
+	 * which could be written together with it.
+	 */
+	private void append(RaftServerService running, AppendEntriesRequest request, Reply reply) {
+		if (request.getEntriesCount() == 1 && request.getCommittedIndex() == request.getPrevLogIndex()) {
+			this.writing.execute(() -> appendAndCommit(running, request, reply));
+		}
+		else {
+			appendAndCommit(running, request, reply);
+		}
+	}
+
+	/**
 	 * Separates the entries from the committed index. The engine would process the latter
 	 * after it has written the entries, and respond afterwards. Here, the entries that
 	 * were committed before are applied while the disk is busy, and not one by one.
 	 */
-	private @Nullable Message append(RaftServerService running, AppendEntriesRequest request, Reply reply) {
-		if (request.getEntriesCount() == 0) {
-			return running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply));
-		}
-		Message response = running.handleAppendEntriesRequest(request.toBuilder().setCommittedIndex(0).build(),
-				new RpcRequestClosure(new Reply(reply.to, reply.id, true)));
+	private void appendAndCommit(RaftServerService running, AppendEntriesRequest request, Reply reply) {
+		Message response = running.handleAppendEntriesRequest(
+				(request.getEntriesCount() > 0) ? request.toBuilder().setCommittedIndex(0).build() : request,
+				new RpcRequestClosure(reply));
 		long now = System.nanoTime();
-		if (response == null && now - this.committedNanos >= CommitNotices.DELAY_NANOS) {
+		if (response != null) {
+			reply.sendResponse(response);
+		}
+		else if (now - this.committedNanos >= APPLY_NANOS) {
 			this.committedNanos = now;
 			running.handleAppendEntriesRequest(request.toBuilder().clearEntries().clearData().build(),
 					new RpcRequestClosure(reply));
 		}
-		return response;
 	}
 
 	/** Processes a request that waits for the disk or for other members. */
@@ -223,17 +247,12 @@ public final class PeerRequests {
 	}
 
 	/** Sends the response to a request. */
-	private record Reply(PeerInbox to, long id, boolean direct) implements RpcContext, Completion {
+	private record Reply(PeerInbox to, long id) implements RpcContext, Completion {
 
 		@Override
 		public void sendResponse(Object response) {
 			MessageKind kind = (response instanceof ErrorResponse) ? MessageKind.ERROR : MessageKind.RESPONSE;
-			if (this.direct) {
-				this.to.sendDirectly(kind, this.id, (Message) response);
-			}
-			else {
-				this.to.send(kind, this.id, (Message) response);
-			}
+			this.to.send(kind, this.id, (Message) response);
 		}
 
 		@Override

@@ -53,9 +53,9 @@ public final class PeerService {
 	 */
 	public ServerServiceDefinition definition() {
 		return ServerServiceDefinition.builder(PeerMethods.SERVICE)
-			.addMethod(PeerMethods.MESSAGES, (call, headers) -> start(call, headers,
-					(receiver) -> new PeerInbox(call, this.current, sender(headers),
-							headers.containsKey(PeerMethods.RESPONSES), receiver.metrics().peer(sender(headers)))))
+			.addMethod(PeerMethods.MESSAGES,
+					(call, headers) -> start(call, headers,
+							(receiver) -> new PeerInbox(call, this.current, receiver.metrics().peer(sender(headers)))))
 			.addMethod(PeerMethods.SNAPSHOT, (call, headers) -> start(call, headers, (receiver) -> {
 				SnapshotSink sink = new SnapshotSink(call, sender(headers));
 				this.executor.execute(() -> receiver.snapshots().accept(sink));

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The connections to all other members. Thread-safe except for the methods of the agent.
  * Only the constructor blocks.
  */
-public final class Peers implements Agent, Responses, AutoCloseable {
+public final class Peers implements Agent, AutoCloseable {
 
 	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -137,19 +137,12 @@ public final class Peers implements Agent, Responses, AutoCloseable {
 		this.notices.committed(entries);
 	}
 
-	@Override
-	public boolean send(long memberId, byte[] message) {
-		return link(memberId).respond(message);
-	}
-
-	@Override
-	public void receive(long memberId, byte[] message) {
-		link(memberId).received(message);
-	}
-
-	@Override
-	public void lost(long memberId) {
-		link(memberId).lost();
+	/**
+	 * Whether all entries are committed that this member has sent as the leader.
+	 * @return {@code false} while entries are under way
+	 */
+	public boolean isIdle() {
+		return this.notices.isIdle();
 	}
 
 	CommitNotices notices() {

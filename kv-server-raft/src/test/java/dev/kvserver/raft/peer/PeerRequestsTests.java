@@ -3,17 +3,19 @@ package dev.kvserver.raft.peer;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.server.consensus.LeaderCall;
 import dev.kvserver.server.log.Completion;
 import dev.kvserver.server.metrics.ClusterMetrics;
-import dev.kvserver.server.storage.MemberIdentity;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Requests that the engine cannot process, for example since it is stopping. */
+/** Which thread processes a request, and what happens if the engine cannot. */
 class PeerRequestsTests {
 
 	private final RecordedCall call = new RecordedCall();
@@ -35,8 +37,8 @@ class PeerRequestsTests {
 				});
 		PeerRequests requests = new PeerRequests(() -> stopping, () -> 0, new Unused(),
 				// As in a pool of threads, exceptions do not reach the caller.
-				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join());
-		PeerInbox inbox = new PeerInbox(this.call, () -> null, 1, false, new ClusterMetrics(2).peer(1));
+				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join(), Runnable::run);
+		PeerInbox inbox = new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1));
 		TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
 			.setGroupId("group")
 			.setServerId("1:1")
@@ -49,40 +51,34 @@ class PeerRequestsTests {
 		assertThat(PeerMessage.id(this.call.sent.get(0))).isEqualTo(7);
 	}
 
-	/** They arrive over a connection that the other member has opened. */
 	@Test
-	void lossOfResponsesIsReported() {
-		List<String> events = new ArrayList<>();
-		Responses responses = new Responses() {
+	void onlyASingleEntryAfterCommittedOnesIsWrittenByTheCallingThread() {
+		assertThat(isWrittenByCaller(1, 5)).isTrue();
+		assertThat(isWrittenByCaller(1, 4)).isFalse();
+		assertThat(isWrittenByCaller(2, 5)).isFalse();
+		assertThat(isWrittenByCaller(0, 5)).isFalse();
+	}
 
-			@Override
-			public boolean send(long memberId, byte[] message) {
-				throw new UnsupportedOperationException();
-			}
-
-			@Override
-			public void receive(long memberId, byte[] message) {
-				events.add("response " + PeerMessage.id(message) + " of " + memberId);
-			}
-
-			@Override
-			public void lost(long memberId) {
-				events.add("lost those of " + memberId);
-			}
-
-		};
-		ClusterMetrics metrics = new ClusterMetrics(2);
-		List<String> urls = List.of("http://localhost:2380");
-		PeerReceiver receiver = new PeerReceiver(MemberIdentity.of(urls, List.of(urls), "test"), "3.7.0", 1,
-				(id) -> false, new PeerRequests(() -> null, () -> 0, new Unused(), Runnable::run), responses,
-				(sink) -> {
-				}, metrics);
-		PeerInbox unused = new PeerInbox(this.call, () -> receiver, 2, true, metrics.peer(2));
-		unused.onCancel();
-		PeerInbox inbox = new PeerInbox(this.call, () -> receiver, 3, true, metrics.peer(3));
-		inbox.onMessage(PeerMessage.encode(MessageKind.RESPONSE, 7, Empty.getDefaultInstance()));
-		inbox.onCancel();
-		assertThat(events).containsExactly("response 7 of 3", "lost those of 3");
+	/** The entries follow entry 5. */
+	private boolean isWrittenByCaller(int entries, long committedIndex) {
+		RaftServerService accepting = (RaftServerService) Proxy.newProxyInstance(getClass().getClassLoader(),
+				new Class<?>[] { RaftServerService.class }, (proxy, method, arguments) -> null);
+		List<Runnable> written = new ArrayList<>();
+		AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+			.setGroupId("group")
+			.setServerId("1:1")
+			.setPeerId("2:1")
+			.setTerm(1)
+			.setPrevLogTerm(1)
+			.setPrevLogIndex(5)
+			.setCommittedIndex(committedIndex)
+			.addAllEntries(Collections.nCopies(entries,
+					EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA).build()))
+			.build();
+		new PeerRequests(() -> accepting, () -> 1, new Unused(), Runnable::run, written::add).handle(
+				PeerMessage.encode(MessageKind.APPEND, 7, request),
+				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
+		return !written.isEmpty();
 	}
 
 	private static final class Unused implements PeerRequests.Leading {
