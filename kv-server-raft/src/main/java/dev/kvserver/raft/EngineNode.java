@@ -163,14 +163,14 @@ final class EngineNode {
 	}
 
 	/**
-	 * Appends an entry in any term, as {@link #log}. If no others are under way, an event
-	 * loop also sends it to the other members. Threads of the application do not, since
-	 * an interrupt would close the connection or the file that they use.
-	 * @param idle whether all earlier entries are committed
+	 * Appends an entry in any term, as {@link #log}. An event loop also sends a single
+	 * one to the other members. Threads of the application do not, since an interrupt
+	 * would close the connection or the file that they use.
+	 * @param single whether no other entries are expected, to be sent together with it
 	 */
-	void logInAnyTerm(ByteBuffer entry, boolean idle, Runnable notTaken) {
+	void logInAnyTerm(ByteBuffer entry, boolean single, Runnable notTaken) {
 		EngineQueues current = this.queues;
-		if (idle && current != null && Thread.currentThread() instanceof FastThreadLocalThread) {
+		if (single && current != null && Thread.currentThread() instanceof FastThreadLocalThread) {
 			current.appending().processAfter(() -> log(entry, ANY_TERM, notTaken));
 		}
 		else {

@@ -279,7 +279,7 @@ final class RaftMember implements Consensus {
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
 		}
 		else if (this.engine.leads()) {
-			this.engine.logInAnyTerm(ByteBuffer.wrap(entry), this.peers.isIdle(), () -> notTaken(id));
+			this.engine.logInAnyTerm(ByteBuffer.wrap(entry), this.peers.expectsSingleEntry(), () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
@@ -465,7 +465,7 @@ final class RaftMember implements Consensus {
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
 			LoggedRequest.requireReadable(entry);
-			RaftMember.this.engine.logInAnyTerm(entry, RaftMember.this.peers.isIdle(), notTaken);
+			RaftMember.this.engine.logInAnyTerm(entry, RaftMember.this.peers.expectsSingleEntry(), notTaken);
 		}
 
 		@Override

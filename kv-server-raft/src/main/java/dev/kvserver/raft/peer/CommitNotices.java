@@ -38,8 +38,8 @@ final class CommitNotices {
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
-	/** The last entry that was sent to any member before it was committed. */
-	private volatile long sentIndex;
+	/** The last entry that was sent, if it was the only uncommitted one. */
+	private volatile long singleIndex = Long.MAX_VALUE;
 
 	private volatile long appendedNanos;
 
@@ -81,14 +81,16 @@ final class CommitNotices {
 		return false;
 	}
 
-	/** Called when entries up to an index are sent, of which some are not committed. */
-	void sending(long index) {
-		this.sentIndex = index;
+	/** Called when entries up to an index are sent to a member. */
+	void sending(long index, long committedIndex) {
+		if (index > committedIndex) {
+			this.singleIndex = (index == committedIndex + 1) ? index : Long.MAX_VALUE;
+		}
 	}
 
-	/** Whether all entries that were sent are committed. */
-	boolean isIdle() {
-		return this.sentIndex <= this.last.index;
+	/** See {@link Peers#expectsSingleEntry()}. */
+	boolean expectsSingleEntry() {
+		return this.singleIndex <= this.last.index;
 	}
 
 	/** Called when a member has appended entries. Any thread. */

@@ -93,10 +93,7 @@ final class PeerRpcClient implements RpcClient {
 	 * PeerRequests.
 	 */
 	private static AppendEntriesRequest entries(Peers all, PeerLink link, AppendEntriesRequest append) {
-		long last = append.getPrevLogIndex() + append.getEntriesCount();
-		if (last > append.getCommittedIndex()) {
-			all.notices().sending(last);
-		}
+		all.notices().sending(append.getPrevLogIndex() + append.getEntriesCount(), append.getCommittedIndex());
 		long confirmed = link.matchIndex(append.getTerm());
 		return (confirmed < append.getCommittedIndex()) ? append.toBuilder().setCommittedIndex(confirmed).build()
 				: append;

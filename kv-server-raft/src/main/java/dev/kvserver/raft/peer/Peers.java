@@ -138,11 +138,12 @@ public final class Peers implements Agent, AutoCloseable {
 	}
 
 	/**
-	 * Whether all entries are committed that this member has sent as the leader.
-	 * @return {@code false} while entries are under way
+	 * Whether the leader's next entry will probably be the only one under way, since the
+	 * last one was, and is committed.
+	 * @return {@code false} if entries should be sent in batches
 	 */
-	public boolean isIdle() {
-		return this.notices.isIdle();
+	public boolean expectsSingleEntry() {
+		return this.notices.expectsSingleEntry();
 	}
 
 	CommitNotices notices() {
