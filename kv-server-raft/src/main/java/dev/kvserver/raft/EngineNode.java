@@ -164,8 +164,8 @@ final class EngineNode {
 
 	/**
 	 * Appends an entry in any term, as {@link #log}. An event loop also sends a single
-	 * one to the other members. Threads of the application do not, since an interrupt
-	 * would close the connection or the file that they use.
+	 * one to the other members. Other threads do not, since an interrupt would close the
+	 * connection or the file that they use.
 	 * @param single whether no other entries are expected, to be sent together with it
 	 */
 	void logInAnyTerm(ByteBuffer entry, boolean single, Runnable notTaken) {
@@ -230,17 +230,30 @@ final class EngineNode {
 
 	private void stop() {
 		this.node.shutdown();
-		try {
-			this.node.join();
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		join();
 		EngineQueues current = this.queues;
 		if (current != null) {
 			current.close();
 		}
 		NodeManager.getInstance().removeAddress(this.name.getEndpoint());
+	}
+
+	/** Ignores interrupts, since the engine needs its queues until it has stopped. */
+	private void join() {
+		boolean interrupted = false;
+		boolean stopped = false;
+		while (!stopped) {
+			try {
+				this.node.join();
+				stopped = true;
+			}
+			catch (InterruptedException ex) {
+				interrupted = true;
+			}
+		}
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 }

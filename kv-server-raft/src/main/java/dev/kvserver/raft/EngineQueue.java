@@ -1,5 +1,6 @@
 package dev.kvserver.raft;
 
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -135,6 +136,9 @@ final class EngineQueue implements AutoCloseable {
 
 		@Override
 		public void signalAllWhenBlocking() {
+			// The event was published without a volatile write. It must be visible before
+			// this finds the thread awake, which would otherwise go to sleep without it.
+			VarHandle.fullFence();
 			if (!Thread.currentThread().equals(EngineQueue.this.caller.get())) {
 				EngineQueue.this.thread.wakeUp();
 			}

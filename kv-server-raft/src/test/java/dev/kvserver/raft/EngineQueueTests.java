@@ -6,6 +6,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -120,6 +122,25 @@ class EngineQueueTests {
 		callers.forEach(CompletableFuture::join);
 		assertThat(processed).isEqualTo(IntStream.range(0, 20_000).boxed().toList());
 		assertThat(this.failures).isEmpty();
+	}
+
+	/** For a second, adds each event at about the time when the thread goes to sleep. */
+	@Test
+	void eventThatIsAddedWhileTheThreadGoesToSleepIsProcessed() {
+		AtomicInteger processed = new AtomicInteger();
+		Runnable task = processed::incrementAndGet;
+		long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+		for (int added = 1; System.nanoTime() - end < 0; added++) {
+			add(task);
+			int expected = added;
+			for (int i = 0; i < 10_000 && processed.get() < expected; i++) {
+				Thread.onSpinWait();
+			}
+			Conditions.await("an event", () -> processed.get() == expected);
+			for (int i = added % 8; i > 0; i--) {
+				Thread.onSpinWait();
+			}
+		}
 	}
 
 	private void addMany(List<Integer> processed) {

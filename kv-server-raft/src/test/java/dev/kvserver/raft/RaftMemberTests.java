@@ -171,6 +171,20 @@ class RaftMemberTests {
 	}
 
 	@Test
+	void interruptedThreadWaitsUntilTheEngineHasStopped() {
+		for (ToyMember member : this.cluster.running()) {
+			Thread.currentThread().interrupt();
+			member.stop();
+			assertThat(Thread.interrupted()).isTrue();
+		}
+		Conditions.await("the end of the engines", () -> Thread.getAllStackTraces()
+			.values()
+			.stream()
+			.flatMap(Stream::of)
+			.noneMatch((call) -> call.getClassName().endsWith("NodeImpl") && call.getMethodName().equals("join")));
+	}
+
+	@Test
 	void memberThatCannotBeOpenedHasNoOpenFiles() throws IOException {
 		ToyMember member = this.cluster.follower();
 		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
@@ -195,7 +209,7 @@ class RaftMemberTests {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
-			.filter((thread) -> thread.getName().startsWith("JRaft") && thread.getName().contains("Disruptor"))
+			.filter((thread) -> thread.getName().matches("JRaft.*Disruptor.*|kv-raft-(append|log|apply)"))
 			.collect(Collectors.toSet());
 	}
 

@@ -56,7 +56,9 @@ public final class LoopThread implements AutoCloseable {
 	}
 
 	/**
-	 * Wakes up the thread if it sleeps. Any thread; does not block.
+	 * Wakes up the thread if it sleeps. Any thread; does not block. The work must have
+	 * been added with a volatile write, an atomic update or a lock, or the thread may
+	 * miss it.
 	 */
 	public void wakeUp() {
 		if (this.asleep.get() && this.asleep.compareAndSet(true, false)) {

@@ -154,11 +154,12 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
-	 * Whether the last write has taken less than a millisecond, including its sync.
+	 * Whether the last write has taken less than a millisecond, including its sync, and
+	 * the next one need not wait for a new file.
 	 * @return {@code false} also if there was none
 	 */
 	public boolean isFast() {
-		return this.fast;
+		return this.fast && !this.records.isUnprepared();
 	}
 
 	/**
