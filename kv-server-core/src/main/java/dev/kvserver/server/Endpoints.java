@@ -92,7 +92,7 @@ final class Endpoints {
 		return "{\"id\":" + hex(self) + ",\"term\":" + leadership.term() + ",\"vote\":" + hex(leadership.leaderId())
 				+ ",\"commit\":" + consensus.committedIndex() + ",\"lead\":" + hex(leadership.leaderId())
 				+ ",\"raftState\":\"" + (leadership.isLeading() ? "StateLeader" : "StateFollower") + "\",\"applied\":"
-				+ this.engine.store().view().appliedIndex() + ",\"progress\":{" + progress
+				+ consensus.appliedIndex(this.engine.store().view().appliedIndex()) + ",\"progress\":{" + progress
 				+ "},\"leadtransferee\":\"0\"}";
 	}
 

@@ -23,21 +23,21 @@ final class StatusReader {
 		DataStore data = engine.data();
 		StoreView view = engine.store().view();
 		long member = data.memberId();
+		long applied = engine.consensus().appliedIndex(view.appliedIndex());
 		return new KvServerStatus(options.name(), options.version(), data.clusterId(), member,
 				engine.isUp() ? engine.consensus().leadership().leaderId() : 0, view.revision(), view.compactRevision(),
-				engine.consensus().leadership().term(), engine.consensus().committedIndex(), view.appliedIndex(),
-				view.keyCount(), engine.lessor().count(), engine.membership().members(clientUrls), lags(engine),
+				engine.consensus().leadership().term(), engine.consensus().committedIndex(), applied, view.keyCount(),
+				engine.lessor().count(), engine.membership().members(clientUrls), lags(engine, applied),
 				engine.alarms().active(AlarmType.NONE), space(engine), engine.watches().stats(),
 				pendingRevisions(engine));
 	}
 
-	private static Map<Long, Long> lags(Engine engine) {
+	private static Map<Long, Long> lags(Engine engine, long applied) {
 		long committed = engine.consensus().committedIndex();
 		Map<Long, Long> lags = new HashMap<>();
 		for (Member member : engine.membership().members()) {
 			long id = member.getID();
-			long index = (id == engine.data().memberId()) ? engine.store().view().appliedIndex()
-					: engine.consensus().peer(id).matchIndex();
+			long index = (id == engine.data().memberId()) ? applied : engine.consensus().peer(id).matchIndex();
 			if (index > 0) {
 				lags.put(id, Math.max(0, committed - index));
 			}

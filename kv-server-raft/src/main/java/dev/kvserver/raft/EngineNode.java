@@ -2,6 +2,7 @@ package dev.kvserver.raft;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.NodeManager;
@@ -205,8 +206,17 @@ final class EngineNode {
 
 	/** The index of the last committed entry; 0 if the engine is not running. */
 	long committedIndex() {
+		return index(this.node::getLastCommittedIndex);
+	}
+
+	/** The index of the last applied entry; 0 if the engine is not running. */
+	long appliedIndex() {
+		return index(this.node::getLastAppliedLogIndex);
+	}
+
+	private long index(LongSupplier ofEngine) {
 		try {
-			return this.running ? this.node.getLastCommittedIndex() : 0;
+			return this.running ? ofEngine.getAsLong() : 0;
 		}
 		catch (IllegalStateException ex) {
 			return 0;

@@ -382,6 +382,11 @@ final class RaftMember implements Consensus {
 	}
 
 	@Override
+	public long appliedIndex(long stateIndex) {
+		return Math.max(this.engine.appliedIndex(), stateIndex);
+	}
+
+	@Override
 	public ProposalMetrics proposals() {
 		return this.proposals.metrics();
 	}

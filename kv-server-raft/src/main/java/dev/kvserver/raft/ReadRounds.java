@@ -65,7 +65,7 @@ final class ReadRounds implements Agent {
 	 * @param clock the clock
 	 * @param timeoutNanos the timeout of a read
 	 * @param roundNanos the timeout of a round, which is then repeated
-	 * @param slow counts rounds without a response in time
+	 * @param slow counts rounds without a response in time, and timeouts of reads
 	 */
 	ReadRounds(Node engine, BooleanSupplier available, BooleanSupplier complete, Clock clock, long timeoutNanos,
 			long roundNanos, Counter slow) {
@@ -155,6 +155,9 @@ final class ReadRounds implements Agent {
 				boolean isLate = now - waiting.startNanos >= this.timeoutNanos;
 				return isLate && late.add(waiting);
 			});
+		}
+		if (!late.isEmpty()) {
+			this.slow.increment();
 		}
 		late.forEach((waiting) -> waiting.failed(EtcdError.TIMEOUT));
 		begin();

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ class ClusterMetricsTests {
 			receiver.await("etcd_network_peer_received_bytes_total", "From", from);
 			sender.await("etcd_network_peer_round_trip_time_seconds", "To", to);
 			sender.await("etcd_network_active_peers", "Local", from, "Remote", to);
+			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", from)).isNegative();
 
 			cluster.get(follower).controls().isolate(true);
 			sender.await("etcd_network_disconnected_peers_total", "Local", from, "Remote", to);
@@ -83,6 +85,28 @@ class ClusterMetricsTests {
 			Conditions.await("all entries", () -> revision(cluster, away) == revision(cluster, leader));
 			assertThat(new Member(cluster, leader).value("etcd_network_snapshot_send_success", "To", to))
 				.isLessThanOrEqualTo(0);
+		}
+	}
+
+	/** The first entry of a leader has the voting members, and no request. */
+	@Test
+	void idleMembersHaveAppliedAllEntriesAfterAChangeOfTheLeader() {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+			int first = cluster.leader();
+			Conditions.await("the URLs of all members",
+					() -> cluster.get(first)
+						.status()
+						.members()
+						.stream()
+						.allMatch((member) -> member.getClientURLsCount() > 0));
+			cluster.stop(first);
+			int leader = cluster.leader();
+			Member member = new Member(cluster, leader);
+			Conditions.await("all entries", () -> {
+				KvServerStatus status = cluster.get(leader).status();
+				return status.appliedIndex() == status.committedIndex()
+						&& member.value("etcd_server_proposals_applied_total") == status.committedIndex();
+			});
 		}
 	}
 

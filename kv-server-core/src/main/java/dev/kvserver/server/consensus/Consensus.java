@@ -111,6 +111,16 @@ public interface Consensus extends AutoCloseable {
 	 */
 	long committedIndex();
 
+	/**
+	 * Returns the index of the last applied entry, including entries that the consensus
+	 * applies itself, such as changes of the voting members.
+	 * @param stateIndex the index of the last entry that the state machine has applied
+	 * @return the index, 0 for none
+	 */
+	default long appliedIndex(long stateIndex) {
+		return stateIndex;
+	}
+
 	/** Returns the metrics about proposals. */
 	ProposalMetrics proposals();
 

@@ -18,6 +18,8 @@ public final class ClusterMetrics {
 
 	private static final String NETWORK = "etcd_network_";
 
+	private final long memberId;
+
 	private final String self;
 
 	private final Map<Long, Peer> peers = new ConcurrentSkipListMap<>(Long::compareUnsigned);
@@ -34,6 +36,7 @@ public final class ClusterMetrics {
 
 	/** Creates the metrics. */
 	public ClusterMetrics(long memberId) {
+		this.memberId = memberId;
 		this.self = Long.toHexString(memberId);
 	}
 
@@ -43,7 +46,8 @@ public final class ClusterMetrics {
 	 * @return its metrics, which are created at the first call
 	 */
 	public Peer peer(long memberId) {
-		return this.peers.computeIfAbsent(memberId, (id) -> new Peer());
+		// A member connects to its own address to find duplicates, which is not counted.
+		return (memberId == this.memberId) ? new Peer() : this.peers.computeIfAbsent(memberId, (id) -> new Peer());
 	}
 
 	/** The number of heartbeats that the leader has sent too late. */
