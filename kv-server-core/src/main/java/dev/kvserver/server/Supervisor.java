@@ -174,7 +174,8 @@ final class Supervisor implements Agent {
 		}
 		this.dueNanos = nowNanos + this.pauseNanos;
 		if (this.action == FailurePolicy.Action.EXIT) {
-			exit();
+			// As in etcd, a removal is no failure, after which the process is restarted.
+			exit((failure.cause() instanceof MembershipException left && left.isRemoval()) ? 0 : EXIT_CODE);
 		}
 	}
 
@@ -198,9 +199,9 @@ final class Supervisor implements Agent {
 	 * Exits on another thread, since shutdown hooks close the server, which waits for
 	 * this one.
 	 */
-	private static void exit() {
-		logger.error("The application exits with code {}, as configured for failures of the KV server", EXIT_CODE);
-		new Thread(() -> System.exit(EXIT_CODE), "kv-exit").start();
+	private static void exit(int code) {
+		logger.error("The process exits with code {}, since the KV server has stopped", code);
+		new Thread(() -> System.exit(code), "kv-exit").start();
 	}
 
 	/**

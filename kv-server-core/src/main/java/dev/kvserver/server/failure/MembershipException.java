@@ -14,6 +14,8 @@ public final class MembershipException extends RuntimeException {
 	public static final String JOIN = "Run 'etcdctl member add' for this member, and start it with an empty data "
 			+ "directory and 'kv.server.cluster.state=existing' (etcd: --initial-cluster-state=existing)";
 
+	private static final String REMOVED = "the member has been permanently removed from the cluster";
+
 	private final String problem;
 
 	private final String action;
@@ -34,7 +36,7 @@ public final class MembershipException extends RuntimeException {
 	 * @return the exception
 	 */
 	public static MembershipException ofRemoved() {
-		return new MembershipException("the member has been permanently removed from the cluster", JOIN);
+		return new MembershipException(REMOVED, JOIN);
 	}
 
 	/**
@@ -60,6 +62,14 @@ public final class MembershipException extends RuntimeException {
 				"another process already runs as member '%s' at %s".formatted(name, String.join(", ", peerUrls)),
 				"Set 'kv.server.name' (etcd: --name) of each member to its own name in the list of members. If the "
 						+ "data directory was copied from the other member, use an empty one");
+	}
+
+	/**
+	 * Whether the member was removed from its cluster.
+	 * @return {@code false} for all other reasons
+	 */
+	public boolean isRemoval() {
+		return this.problem.equals(REMOVED);
 	}
 
 	/**

@@ -31,7 +31,10 @@ public record FailurePolicy(Action action, Duration recoveryTimeout) {
 		/** Does nothing. The server rejects calls and is reported as not live. */
 		STAY,
 
-		/** Shuts the JVM down with exit code 1. */
+		/**
+		 * Shuts the JVM down with exit code 1, or with 0 if the member was removed from
+		 * its cluster.
+		 */
 		EXIT
 
 	}
