@@ -4,17 +4,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 import dev.kvserver.server.apply.Membership;
-import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.log.Log;
 import dev.kvserver.server.log.MemoryLog;
 import dev.kvserver.server.mvcc.AppliedIndex;
 import dev.kvserver.server.mvcc.CheckpointFile;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.storage.DiskRoom;
 import dev.kvserver.server.storage.MemberIdentity;
 import dev.kvserver.server.storage.MemoryStorage;
 import dev.kvserver.server.storage.Storage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -34,6 +35,8 @@ import static java.util.Objects.requireNonNull;
  */
 record DataStore(Storage storage, @Nullable Log log, MemberIdentity identity, @Nullable CheckpointFile checkpoint,
 		@Nullable DiskRoom room, @Nullable Path consensusDirectory, @Nullable Path snapshotDirectory) {
+
+	private static final Logger logger = LoggerFactory.getLogger(DataStore.class);
 
 	/** Uses the existing data of a storage, which is closed by the caller. */
 	static DataStore inMemory(KvServerOptions options, MemoryStorage storage, Closer closer) {
@@ -63,6 +66,11 @@ record DataStore(Storage storage, @Nullable Log log, MemberIdentity identity, @N
 		}
 		else {
 			forced.forget();
+			if (!peers.existing() && peers.initialMembers().size() > 1 && members.members().size() == 1) {
+				logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
+						+ "'kv.server.cluster.members' (etcd: --initial-cluster) is ignored. To keep the data, run "
+						+ "'etcdctl member add' for the others. For a new cluster, delete the data directory");
+			}
 		}
 		return members;
 	}

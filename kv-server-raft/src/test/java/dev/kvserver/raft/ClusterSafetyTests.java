@@ -188,6 +188,13 @@ class ClusterSafetyTests {
 	}
 
 	@Test
+	void serverWithDataWarnsThatItContinuesAlone() {
+		this.cluster.startAlone(0);
+		this.cluster.stop(0);
+		awaitLog("dev.kvserver.server.DataStore", "continues alone", () -> this.cluster.start(0));
+	}
+
+	@Test
 	void serverWithDataDoesNotContinueBesideACluster() {
 		this.cluster.startAlone(0);
 		put(0);

@@ -34,6 +34,10 @@ public final class EarlyServer implements AutoCloseable {
 	 * data then
 	 */
 	public static @Nullable EarlyServer open(Binder binder, SslBundles bundles) {
+		// With a misspelled property, the data directory could be created for a single
+		// server
+		// instead of a member of a cluster.
+		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		String name = binder.bind("spring.application.name", String.class).orElse("");
 		KvServerOptions options = PropertiesOptions

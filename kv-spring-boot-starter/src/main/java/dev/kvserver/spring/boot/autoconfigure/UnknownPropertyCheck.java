@@ -6,9 +6,14 @@ import java.util.regex.Pattern;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
@@ -41,13 +46,36 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+		Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(this.environment);
 		KnownProperties known = new KnownProperties();
-		List<UnknownPropertyException.Unknown> unknown = new ArrayList<>();
-		for (ConfigurationPropertySource source : ConfigurationPropertySources.get(this.environment)) {
+		for (ConfigurationPropertySource source : sources) {
 			if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 				warn(variables, known);
 			}
-			else if (source instanceof IterableConfigurationPropertySource properties) {
+		}
+		check(sources, known);
+	}
+
+	/** Checks the properties of a binder, before there is a context. */
+	static void check(Binder binder) {
+		binder.bind("kv", Bindable.of(String.class), new BindHandler() {
+
+			@Override
+			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+					BindContext context) {
+				// A binder has no other way to provide its sources.
+				check(context.getSources(), new KnownProperties());
+				return null;
+			}
+
+		});
+	}
+
+	private static void check(Iterable<ConfigurationPropertySource> sources, KnownProperties known) {
+		List<UnknownPropertyException.Unknown> unknown = new ArrayList<>();
+		for (ConfigurationPropertySource source : sources) {
+			if (source instanceof IterableConfigurationPropertySource properties
+					&& !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
 				properties.stream()
 					.filter((name) -> isUnknown(name, known))
 					.map((name) -> new UnknownPropertyException.Unknown(name.toString(),

@@ -43,7 +43,7 @@ final class EtcdSettings {
 	private static final Map<String, String> GATES = Map.of("enable-lease-checkpoint", FeatureGates.LEASE_CHECKPOINT,
 			"enable-lease-checkpoint-persist", FeatureGates.LEASE_CHECKPOINT_PERSIST);
 
-	private static final String NO_DISCOVERY = "Discovery is not supported. Set ETCD_INITIAL_CLUSTER instead.";
+	private static final String NO_DISCOVERY = "Discovery services are not supported. Set ETCD_INITIAL_CLUSTER.";
 
 	private final ConfigurableEnvironment environment;
 

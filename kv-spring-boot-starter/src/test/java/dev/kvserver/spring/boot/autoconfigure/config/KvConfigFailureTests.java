@@ -157,6 +157,14 @@ class KvConfigFailureTests {
 		ImportingApplication.run(IMPORT, data).close();
 	}
 
+	/** It would belong to a single server, also after the property was corrected. */
+	@Test
+	void unknownPropertyFailsTheStartBeforeTheDirectoryIsUsed(@TempDir Path directory, CapturedOutput output) {
+		assertThatItDoesNotStart(IMPORT, "kv.server.store.data-dir=" + directory, "kv.cluster.members=a=http://a:2380");
+		assertThat(output).contains("APPLICATION FAILED TO START", "the nearest is 'kv.server.cluster.members'");
+		assertThat(directory).isEmptyDirectory();
+	}
+
 	/** Changes the options of the server. */
 	static class Customized implements KvServerOptionsCustomizer {
 
