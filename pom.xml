@@ -40,6 +40,9 @@
 	<properties>
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
+		<!-- Tests that only pass the second time are reported as flakes. Four of them fail the module. -->
+		<surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+		<surefire.failOnFlakeCount>4</surefire.failOnFlakeCount>
 
 		<archunit.version>1.4.1</archunit.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
@@ -203,9 +206,6 @@
 					<artifactId>maven-surefire-plugin</artifactId>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
-						<!-- Tests that only pass the second time are reported as flakes. Four of them fail the module. -->
-						<rerunFailingTestsCount>1</rerunFailingTestsCount>
-						<failOnFlakeCount>4</failOnFlakeCount>
 						<systemPropertyVariables>
 							<!-- Otherwise, encrypting the keys takes most of the time of TLS tests. -->
 							<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
