@@ -30,11 +30,13 @@ class PendingProposalsTests {
 
 	private final List<InternalRaftRequest> sent = new ArrayList<>();
 
+	private final List<Long> terms = new ArrayList<>();
+
 	private final List<String> outcomes = new ArrayList<>();
 
-	private final PendingProposals proposals = new PendingProposals(0x0102030405060708L, 1L << 41,
-			(id, request, term) -> this.sent.add(request), () -> 0, () -> 0, LogLimits.DEFAULTS, this.clock,
-			TIMEOUT.toNanos(), (since) -> (since == 0) ? EtcdError.TIMEOUT_LEADER_FAILED : EtcdError.TIMEOUT);
+	private final PendingProposals proposals = new PendingProposals(0x0102030405060708L, 1L << 41, this::send, () -> 0,
+			() -> 0, LogLimits.DEFAULTS, this.clock, TIMEOUT.toNanos(),
+			(since) -> (since == 0) ? EtcdError.TIMEOUT_LEADER_FAILED : EtcdError.TIMEOUT);
 
 	@Test
 	void entryCompletesItsProposalOnce() {
@@ -57,6 +59,14 @@ class PendingProposalsTests {
 			propose("a");
 		}
 		assertThat(new HashSet<>(ids())).hasSize(300).allMatch((id) -> id >>> 48 == 0x0708);
+	}
+
+	@Test
+	void onlyProposalsOfALeaderAreSentWithATerm() {
+		propose("a");
+		this.proposals.ofLeader(7).propose(PUT, outcome("b"));
+		propose("c");
+		assertThat(this.terms).containsExactly(PendingProposals.ANY_TERM, 7L, PendingProposals.ANY_TERM);
 	}
 
 	@Test
@@ -148,6 +158,12 @@ class PendingProposalsTests {
 		assertThat(this.sent).hasSize(64);
 	}
 
+	private void send(long id, InternalRaftRequest request, long term) {
+		assertThat(request.getHeader().getID()).isEqualTo(id);
+		this.sent.add(request);
+		this.terms.add(term);
+	}
+
 	private List<Long> ids() {
 		return this.sent.stream().map((request) -> request.getHeader().getID()).toList();
 	}
@@ -157,8 +173,12 @@ class PendingProposalsTests {
 	}
 
 	private void propose(InternalRaftRequest request, String name) {
-		this.proposals.propose(request, Completion.of((response) -> this.outcomes.add(name),
-				(failure) -> this.outcomes.add(name + ": " + failure.getMessage())));
+		this.proposals.propose(request, outcome(name));
+	}
+
+	private Completion outcome(String name) {
+		return Completion.of((response) -> this.outcomes.add(name),
+				(failure) -> this.outcomes.add(name + ": " + failure.getMessage()));
 	}
 
 }
