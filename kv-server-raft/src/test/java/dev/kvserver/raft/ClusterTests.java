@@ -167,6 +167,22 @@ class ClusterTests {
 	}
 
 	@Test
+	void leaderReportsTheLagOfAStoppedMember() {
+		int leader = cluster.leader();
+		int follower = cluster.follower();
+		long id = cluster.get(follower).status().memberId();
+		Conditions.await("a member without a lag", () -> lag(leader, id) == 0);
+		cluster.stop(follower);
+		for (int i = 0; i < 3; i++) {
+			put(leader, "key", "value " + i);
+		}
+		long lag = lag(leader, id);
+		cluster.start(follower);
+		assertThat(lag).isGreaterThanOrEqualTo(3);
+		Conditions.await("the end of the lag", () -> lag(cluster.leader(), id) == 0);
+	}
+
+	@Test
 	void memberFarBehindReceivesTheWholeState() {
 		int behind = cluster.follower();
 		put(behind, "old", "value");
@@ -265,6 +281,11 @@ class ClusterTests {
 
 	private static List<Member> members(int member) {
 		return cluster.get(member).status().members();
+	}
+
+	/** The lag of a member in the status of another one; -1 if it is unknown. */
+	private static long lag(int member, long id) {
+		return cluster.get(member).status().lags().getOrDefault(id, -1L);
 	}
 
 	private static long revision(int member) {

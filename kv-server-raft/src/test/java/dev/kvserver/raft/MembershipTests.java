@@ -224,6 +224,19 @@ class MembershipTests {
 	}
 
 	@Test
+	void memberIsAddedBesideOneThatHasNotStartedOnlyWithoutTheStrictCheck() {
+		add(this.cluster.add(), false);
+		int third = this.cluster.add();
+		assertThatThrownBy(() -> add(third, false)).hasMessageContaining("not enough started members");
+		this.cluster.stop(0);
+		this.cluster.start(0, (peers) -> peers.strictReconfigCheck(false));
+		this.cluster.leader();
+		awaitFounded();
+		Member added = add(third, false);
+		assertThat(members(0)).hasSize(3).extracting(Member::getID).contains(added.getID());
+	}
+
+	@Test
 	void serverThatIsNotAMemberIsRejected() {
 		this.cluster.add();
 		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("belongs to the cluster");
