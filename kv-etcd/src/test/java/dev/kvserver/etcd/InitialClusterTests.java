@@ -50,6 +50,28 @@ class InitialClusterTests {
 	}
 
 	@Test
+	void corruptionIsOnlyCheckedIfFlagsRequireIt() throws FlagException {
+		PeerOptions usual = requireNonNull(peers(true));
+		assertThat(usual.corruptCheckInterval()).isZero();
+		assertThat(usual.initialCorruptCheck()).isFalse();
+		this.values.set(EtcdFlag.CORRUPT_CHECK_TIME, "1m30s");
+		this.values.set(EtcdFlag.FEATURE_GATES, "InitialCorruptCheck=true");
+		PeerOptions peers = requireNonNull(peers(true));
+		assertThat(peers.corruptCheckInterval()).isEqualTo(Duration.ofSeconds(90));
+		assertThat(peers.initialCorruptCheck()).isTrue();
+	}
+
+	@Test
+	void snapshotCountIsLimitedToTheValidRange() throws FlagException {
+		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "1234");
+		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(1234);
+		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
+		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(1);
+		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "5000000000");
+		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(Integer.MAX_VALUE);
+	}
+
+	@Test
 	void moreEntriesThanInEtcdAreKeptForSlowMembersByDefault() throws FlagException {
 		this.values.set(EtcdFlag.INITIAL_CLUSTER, "a=http://a:2380,b=http://b:2380");
 		int usual = requireNonNull(peers(false)).catchUpEntries();
