@@ -6,17 +6,15 @@ import statistics
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 
-from common import (COMMAND, ETCD, ONE_KEY, PUT, TARGET, ProcessorLimit, build_command, cpu_seconds, free_port, grpc,
-                    post)
+from common import COMMAND, ETCD, ONE_KEY, PUT, TARGET, build_command, cpu_seconds, free_port, grpc, pin, post
 
 AWAY_WRITES = 100_000
-LOAD_SECONDS = 45  # long enough for the missed writes and for catching up
 LOADS = {256: (32, 8), 64: (8, 8), 1: (1, 1)}  # calls at once: streams, connections
+ALL_PROCESSORS = sorted(os.sched_getaffinity(0))
 ENTRY = {'key': 'a2V5', 'value': 'dmFsdWU='}
 
 
@@ -27,10 +25,8 @@ class Member:
         self.cluster, self.name = cluster, f'm{number}'
         self.address, self.peer = f'127.0.0.1:{free_port()}', f'127.0.0.1:{free_port()}'
         self.process = None
-        group = f'kv-{os.getpid()}-{cluster.name}-{self.name}'
-        self.limit = ProcessorLimit(group, cluster.processors) if cluster.processors else None
 
-    def start(self):
+    def start(self, processors=ALL_PROCESSORS):
         with open(f'{self.cluster.directory}/{self.name}.log', 'ab') as log:
             self.process = subprocess.Popen(
                 [self.cluster.program, f'--name={self.name}', f'--data-dir={self.cluster.directory}/{self.name}',
@@ -38,7 +34,7 @@ class Member:
                  f'--listen-peer-urls=http://{self.peer}', f'--initial-advertise-peer-urls=http://{self.peer}',
                  '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members),
                  '--quota-backend-bytes=8589934592', '--log-level=warn'], stdout=log, stderr=log,
-                preexec_fn=self.limit and self.limit.enter)
+                preexec_fn=lambda: os.sched_setaffinity(0, processors))
 
     def stop(self, with_signal=signal.SIGTERM):
         self.process.send_signal(with_signal)
@@ -58,8 +54,8 @@ class Member:
 
 
 class Cluster:
-    def __init__(self, name, program, processors):
-        self.name, self.program, self.processors = name, str(program), processors
+    def __init__(self, name, program):
+        self.name, self.program = name, str(program)
         self.directory = tempfile.mkdtemp(prefix='cluster-', dir=TARGET)
         self.members = [Member(self, number) for number in range(3)]
 
@@ -90,8 +86,6 @@ class Cluster:
         for member in self.members:
             if member.process and member.process.poll() is None:
                 member.stop(signal.SIGKILL)
-            if member.limit:
-                member.limit.close()
         shutil.rmtree(self.directory)
 
 
@@ -135,31 +129,38 @@ def interruption(cluster, with_signal):
     return max(later - earlier for earlier, later in zip(acknowledged, acknowledged[1:])) * 1000
 
 
-def catch_up(cluster, writes):
+def rate_during(leader, step):
+    """The seconds that a step takes, and the puts a second meanwhile."""
+    written, begin = revision(leader), time.monotonic()
+    step()
+    seconds = time.monotonic() - begin
+    return seconds, (revision(leader) - written) / seconds
+
+
+def catch_up(cluster, writes, own_processor):
     """Seconds from the start of a member that has missed writes until it has them, while clients write.
 
-    Also returns by which fraction this reduced the rate of the clients, and increased the leader's CPU time for a put.
+    Also returns by which fraction the rate of the clients is lower meanwhile than before or afterwards, whichever is
+    higher. If the member has its own processor, the other members and the clients share the remaining ones.
     """
-    leader, _, away = cluster.leader_first()
+    leader, follower, away = cluster.leader_first()
+    own, others = (ALL_PROCESSORS[-1:], ALL_PROCESSORS[:-1]) if own_processor else (ALL_PROCESSORS, ALL_PROCESSORS)
+
+    def miss_writes():
+        while revision(leader) < end:
+            time.sleep(0.1)
+
     away.stop()
-    put = grpc('Put', PUT, *LOADS[64])
-    begin = revision(leader)
-    results = []
-    load = threading.Thread(target=lambda: results.append(put.log(leader, LOAD_SECONDS)[1]))
-    load.start()
-    while revision(leader) - begin < writes:
-        time.sleep(0.1)
-    points = []
-    for step in (lambda: time.sleep(4), lambda: (away.start(), away.await_read()), lambda: None):
-        points.append((time.time(), cpu_seconds(leader.process)))
-        step()
-    load.join()
-    ends = [(begin + elapsed) / 1e6 for begin, elapsed in results[0]]
-    (rate, cpu), (slower, more) = [
-        (puts / (end - start), (used - unused) / puts)
-        for (start, unused), (end, used) in zip(points, points[1:])
-        for puts in [sum(start <= at < end for at in ends)]]
-    return points[2][0] - points[1][0], 1 - slower / rate, more / cpu - 1
+    end = revision(leader) + writes
+    with grpc('Put', PUT, *LOADS[64]).running(leader) as load:
+        for process in leader.process, follower.process, load:
+            pin(process, others)
+        _, before = rate_during(leader, miss_writes)
+        seconds, meanwhile = rate_during(leader, lambda: (away.start(own), away.await_read()))
+        _, after = rate_during(leader, lambda: time.sleep(4))
+    for member in cluster.members:
+        pin(member.process, ALL_PROCESSORS)
+    return seconds, 1 - meanwhile / max(before, after)
 
 
 def compare_calls(clusters, given):
@@ -187,20 +188,25 @@ def failures(cluster, given):
     cluster.start()
     for member in cluster.leader_first():
         grpc('Put', PUT, *LOADS[64]).run(member, given.warm_up / 10)
-    results = {f'no put is acknowledged after {name} of the leader for':
-               statistics.median(interruption(cluster, getattr(signal, name)) for _ in range(3))
-               for name in ('SIGKILL', 'SIGTERM')}
-    return results, catch_up(cluster, given.away_writes)
+    results = {}
+    for name in 'SIGKILL', 'SIGTERM':
+        millis = statistics.median(interruption(cluster, getattr(signal, name)) for _ in range(given.rounds))
+        results[f'no put is acknowledged after {name} of the leader for'] = f'{millis:,.0f} ms'
+    for own_processor, place in (True, 'with its own processor'), (False, 'on the processors of the others'):
+        grpc('Put', PUT, *LOADS[64]).run(cluster.leader_first()[0], given.warm_up / 10)
+        rounds = [catch_up(cluster, given.away_writes, own_processor) for _ in range(given.rounds)]
+        seconds, slower = map(statistics.median, zip(*rounds))
+        results[f'a member {place} is back after {given.away_writes:,} writes in'] = f'{seconds:.1f} s'
+        results[f'the rate of puts falls meanwhile, {place}, by'] = f'{slower:.0%}'
+    return results
 
 
 def add_options(options):
     options.add_argument('--seconds', type=int, default=5, help='how long each round takes (5)')
-    options.add_argument('--rounds', type=int, default=3, help='how often calls are measured (3)')
+    options.add_argument('--rounds', type=int, default=3, help='how often everything is measured (3)')
     options.add_argument('--warm-up', type=int, default=20, help='seconds of the same calls before them (20)')
     options.add_argument('--away-writes', type=int, default=AWAY_WRITES,
                          help=f'how many writes a member misses ({AWAY_WRITES:,})')
-    options.add_argument('--processors', type=float,
-                         help='limit for each member, for example 0.5; needs root (members share all of them)')
     options.add_argument('--only', choices=['calls', 'failures'], help='only one of the tables')
     options.add_argument('--cluster', choices=['etcd', 'here'], help='only one of the clusters')
 
@@ -210,14 +216,14 @@ def run(given):
     programs = {name: program for name, program in (('etcd', ETCD), ('here', COMMAND)) if given.cluster in (None, name)}
     if given.only != 'failures':
         with ExitStack() as opened:
-            report_calls(compare_calls([opened.enter_context(closing(Cluster(name, program, given.processors)))
+            report_calls(compare_calls([opened.enter_context(closing(Cluster(name, program)))
                                         for name, program in programs.items()], given))
     if given.only != 'calls':
         results = {}
         for name, program in programs.items():
-            with closing(Cluster(name, program, given.processors)) as cluster:
+            with closing(Cluster(name, program)) as cluster:
                 results[name] = failures(cluster, given)
-        report_failures(results, given)
+        report_failures(results)
 
 
 def report_calls(columns):
@@ -230,12 +236,7 @@ def report_calls(columns):
                                         + [f'{cpu:,.0f} ms' for _, _, cpu in results]), '|', flush=True)
 
 
-def report_failures(columns, given):
+def report_failures(columns):
     print('\n| Failures |', ' | '.join(columns), '|\n|' + '---|' * (len(columns) + 1))
-    interruptions, back = zip(*columns.values())
-    for name in interruptions[0]:
-        print(f'| {name} |', ' | '.join(f'{results[name]:,.0f} ms' for results in interruptions), '|')
-    print(f'| a member is back after {given.away_writes:,} writes in |',
-          ' | '.join(f'{seconds:.1f} s' for seconds, _, _ in back), '|')
-    print('| the rate of other calls falls meanwhile by |', ' | '.join(f'{slower:.0%}' for _, slower, _ in back), '|')
-    print('| the leader needs more CPU time for a put by |', ' | '.join(f'{more:.0%}' for _, _, more in back), '|')
+    for name in next(iter(columns.values())):
+        print(f'| {name} |', ' | '.join(results[name] for results in columns.values()), '|')

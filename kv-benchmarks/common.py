@@ -7,6 +7,7 @@ import subprocess
 import sys
 import tempfile
 import urllib.request
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -45,28 +46,11 @@ def cpu_seconds(process):
     return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
 
 
-class ProcessorLimit:
-    """Limits the processor time of processes with a control group, as for containers. Needs root."""
-
-    def __init__(self, name, processors):
-        version1 = Path('/sys/fs/cgroup/cpu')
-        self.group = (version1 if version1.exists() else Path('/sys/fs/cgroup')) / name
-        self.group.mkdir()
-        period = 20_000  # in microseconds; short, so that processes are not suspended for long
-        quota = round(processors * period)
-        if version1.exists():
-            (self.group / 'cpu.cfs_period_us').write_text(str(period))
-            (self.group / 'cpu.cfs_quota_us').write_text(str(quota))
-        else:
-            (self.group / 'cpu.max').write_text(f'{quota} {period}')
-
-    def enter(self):
-        """Called by a process to be limited, together with its future children."""
-        (self.group / 'cgroup.procs').write_text(str(os.getpid()))
-
-    def close(self):
-        """The processes must have ended."""
-        self.group.rmdir()
+def pin(process, processors):
+    """Restricts all threads of a process, and those that they start, to some processors."""
+    for thread in os.listdir(f'/proc/{process.pid}/task'):
+        with suppress(ProcessLookupError):
+            os.sched_setaffinity(int(thread), processors)
 
 
 def output(command):
@@ -90,22 +74,29 @@ class H2load:
 
     def run(self, server, scale):
         """Returns how many requests were sent, requests a second, and their 99th percentile in ms."""
-        report, requests = self.log(server, max(1, round(10 * scale)))
-        times = sorted(elapsed for _, elapsed in requests)
+        with self.command(server, max(1, round(10 * scale))) as command, tempfile.NamedTemporaryFile('r') as log:
+            report = output([*command, f'--log-file={log.name}'])
+            times = sorted(int(line.split()[2]) for line in log)  # in microseconds
+        if int(re.search(r'(\d+) failed', report).group(1)) or not times:
+            sys.exit(f'{server.name}: {report}')
         rate = float(re.search(r'([\d.]+) req/s', report).group(1))
         return len(times), rate, times[len(times) * 99 // 100] / 1000
 
-    def log(self, server, seconds):
-        """Returns the report, and when each request began and how long it took, in microseconds."""
-        with tempfile.TemporaryDirectory() as directory:
-            (Path(directory) / 'body').write_bytes(self.body)
-            report = output(['h2load', f'--duration={seconds}', f'--data={directory}/body',
-                             f'--log-file={directory}/log', *self.arguments, f'http://{server.address}{self.path}'])
-            with open(f'{directory}/log') as lines:
-                requests = [(int(begin), int(elapsed)) for begin, _, elapsed in map(str.split, lines)]
-        if int(re.search(r'(\d+) failed', report).group(1)) or not requests:
-            sys.exit(f'{server.name}: {report}')
-        return report, requests
+    @contextmanager
+    def running(self, server):
+        """Provides a process that sends requests until the end of the block, but for 10 minutes at most."""
+        with self.command(server, 600) as command, subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    @contextmanager
+    def command(self, server, seconds):
+        with tempfile.NamedTemporaryFile(buffering=0) as body:
+            body.write(self.body)
+            yield ['h2load', f'--duration={seconds}', f'--data={body.name}', *self.arguments,
+                   f'http://{server.address}{self.path}']
 
 
 def grpc(method, message, streams=32, connections=8):
