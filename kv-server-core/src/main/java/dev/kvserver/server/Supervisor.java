@@ -174,7 +174,7 @@ final class Supervisor implements Agent {
 		}
 		this.dueNanos = nowNanos + this.pauseNanos;
 		if (this.action == FailurePolicy.Action.EXIT) {
-			// As in etcd, a removal is no failure, after which the process is restarted.
+			// As in etcd, a removed member exits with 0, so that it is not restarted.
 			exit((failure.cause() instanceof MembershipException left && left.isRemoval()) ? 0 : EXIT_CODE);
 		}
 	}

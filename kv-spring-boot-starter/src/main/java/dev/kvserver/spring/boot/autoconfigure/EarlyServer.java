@@ -35,8 +35,7 @@ public final class EarlyServer implements AutoCloseable {
 	 */
 	public static @Nullable EarlyServer open(Binder binder, SslBundles bundles) {
 		// With a misspelled property, the data directory could be created for a single
-		// server
-		// instead of a member of a cluster.
+		// server instead of a member of a cluster.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		String name = binder.bind("spring.application.name", String.class).orElse("");
