@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
@@ -76,6 +77,7 @@ class RefreshTests {
 						"kv.client.request-timeout=3s", "kv.config.settle-time=0")) {
 			context.addApplicationListener(outage);
 			context.getBean(KvClient.class).put("config/orders/limit", "5");
+			outage.acknowledged.complete(null);
 			assertThat(context.getBean(CloudApplication.class).nextRefresh()).containsExactly("limit");
 			assertThat(context.getBean(CloudApplication.Limit.class).value()).isEqualTo(5);
 		}
@@ -94,6 +96,9 @@ class RefreshTests {
 		private final Path directory;
 
 		private final int port;
+
+		/** The event of a change can arrive before the response to it. */
+		private final CompletableFuture<Void> acknowledged = new CompletableFuture<>();
 
 		private KvServer server;
 
@@ -119,6 +124,7 @@ class RefreshTests {
 		public void onApplicationEvent(RefreshEvent event) {
 			this.refreshes++;
 			if (this.refreshes == 1) {
+				this.acknowledged.orTimeout(1, TimeUnit.MINUTES).join();
 				this.server.close();
 			}
 			else if (this.refreshes == 2) {

@@ -84,12 +84,13 @@ class KvMetricsAutoConfigurationTests {
 			.run((context) -> {
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				context.getBean(KvLocks.class).tryAcquire("import");
-				assertThat(registry.get("kv.lock.wait").timer().count()).isOne();
 				context.getBean(KvLocks.class).releaseAll();
 				// Other threads call the listeners.
-				while (registry.get("kv.lock.lost").counter().count() < 1) {
+				while (registry.get("kv.lock.lost").counter().count() < 1
+						|| registry.get("kv.lock.wait").timer().count() < 1) {
 					Thread.onSpinWait();
 				}
+				assertThat(registry.get("kv.lock.wait").timer().count()).isOne();
 				context.getBean(Job.class).awaitLeadership();
 				assertThat(registry.get("kv.leadership").tag("role", "application").gauge().value()).isOne();
 				context.getBean(KvLeadership.class).stop();
