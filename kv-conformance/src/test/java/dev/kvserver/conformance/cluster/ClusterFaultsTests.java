@@ -3,11 +3,11 @@ package dev.kvserver.conformance.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.MemberProcess;
@@ -53,7 +53,7 @@ class ClusterFaultsTests {
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		LOGGER.info("Seed {} (-Dkv.seed={})", seed, seed);
 		Dice dice = new Dice(seed);
-		Map<Fault, Integer> counts = new EnumMap<>(Fault.class);
+		Map<String, Integer> counts = new TreeMap<>();
 		int operations = 0;
 		for (int round = 0; round < rounds; round += ROUNDS_PER_CLUSTER) {
 			try (FaultRounds cluster = new FaultRounds(dice, faults, counts)) {

@@ -2,15 +2,8 @@ package dev.kvserver.conformance.cluster;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.conformance.history.Dice;
-import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
-import dev.kvserver.proto.etcdserverpb.MemberListRequest;
-import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
-import io.grpc.StatusRuntimeException;
 
 /** Faults of the members of a cluster. */
 enum Fault {
@@ -156,56 +149,51 @@ enum Fault {
 
 		@Override
 		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int member = dice.below(ProcessCluster.MEMBERS);
-			int helper = other(member, dice);
-			cluster.await("the removal of member " + member, () -> changeMembers(cluster, helper, member, false));
-			cluster.member(member).kill();
-			cluster.member(member).loseData();
-			cluster.await("the new member " + member, () -> changeMembers(cluster, helper, member, true));
-			cluster.start(List.of(member));
+			new Replacement(cluster, dice).add(false);
+		}
+
+	},
+
+	/** The same with a learner, which is promoted as soon as possible. */
+	PROMOTION {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
+			Replacement replacement = new Replacement(cluster, dice);
+			replacement.add(true);
+			replacement.promote();
+		}
+
+	},
+
+	/** The leader is asked to transfer the leadership, which may fail. */
+	MOVE_OF_LEADER {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
+			int leader = cluster.leader();
+			cluster.moveLeader(leader, other(leader, dice));
+			pause.run();
 		}
 
 	};
 
 	/**
+	 * The faults that only concern the network. One can happen during any other fault.
+	 */
+	static final List<Fault> OF_NETWORK = List.of(PARTITION_OF_LEADER, PARTITION_OF_FOLLOWER, ONE_WAY_PARTITION,
+			BRIDGE_PARTITION, SLOW_NETWORK);
+
+	/**
 	 * Runs the fault from the beginning to the end. Blocks.
-	 * @param cluster the cluster, all members of which work
+	 * @param cluster the cluster
 	 * @param dice the random choices
 	 * @param pause blocks for as long as the fault lasts
 	 */
 	abstract void run(ProcessCluster cluster, Dice dice, Runnable pause);
 
-	private static int other(int member, Dice dice) {
+	static int other(int member, Dice dice) {
 		return (member + 1 + dice.below(ProcessCluster.MEMBERS - 1)) % ProcessCluster.MEMBERS;
-	}
-
-	/**
-	 * Makes sure that a member is or is not in the cluster. The outcome of a failed
-	 * request is unknown, so the list is read first.
-	 * @return whether that is so
-	 */
-	private static boolean changeMembers(ProcessCluster cluster, int helper, int member, boolean present) {
-		ClusterGrpc.ClusterBlockingStub stub = ClusterGrpc.newBlockingStub(cluster.connection(helper).channel())
-			.withDeadlineAfter(10, TimeUnit.SECONDS);
-		String url = PeerNetwork.url(member);
-		try {
-			List<Long> found = stub.memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
-				.getMembersList()
-				.stream()
-				.filter((listed) -> listed.getPeerURLsList().contains(url))
-				.map(Member::getID)
-				.toList();
-			if (present && found.isEmpty()) {
-				stub.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(url).build());
-			}
-			else if (!present && !found.isEmpty()) {
-				stub.memberRemove(MemberRemoveRequest.newBuilder().setID(found.get(0)).build());
-			}
-			return true;
-		}
-		catch (StatusRuntimeException ex) {
-			return false;
-		}
 	}
 
 }

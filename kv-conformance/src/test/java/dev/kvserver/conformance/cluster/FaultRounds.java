@@ -43,13 +43,15 @@ final class FaultRounds implements AutoCloseable {
 
 	private static final long FAULT_MILLIS_MAX = 1_500;
 
+	private static final int SECOND_FAULT_DELAY_MILLIS = 500;
+
 	private final ProcessCluster cluster = new ProcessCluster();
 
 	private final Dice dice;
 
 	private final List<Fault> faults;
 
-	private final Map<Fault, Integer> counts;
+	private final Map<String, Integer> counts;
 
 	private final List<Operation> operations = Collections.synchronizedList(new ArrayList<>());
 
@@ -65,14 +67,15 @@ final class FaultRounds implements AutoCloseable {
 	 * @param faults the faults to choose from
 	 * @param counts receives how often each fault has happened
 	 */
-	FaultRounds(Dice dice, List<Fault> faults, Map<Fault, Integer> counts) {
+	FaultRounds(Dice dice, List<Fault> faults, Map<String, Integer> counts) {
 		this.dice = dice;
 		this.faults = faults;
 		this.counts = counts;
 	}
 
 	/**
-	 * Runs rounds with a fault each, and verifies everything but the linearizability.
+	 * Runs rounds with one or two faults each, and verifies everything but the
+	 * linearizability.
 	 * @param rounds the number of rounds
 	 * @return the history
 	 */
@@ -92,7 +95,7 @@ final class FaultRounds implements AutoCloseable {
 		try {
 			List<CompletableFuture<Void>> load = load(threads);
 			for (int i = 0; i < rounds; i++) {
-				disturb();
+				disturb(threads);
 				load.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
 			}
 			this.over = true;
@@ -131,12 +134,18 @@ final class FaultRounds implements AutoCloseable {
 		return load;
 	}
 
-	private void disturb() {
+	private void disturb(ExecutorService threads) {
 		Fault fault = this.dice.pick(this.faults);
-		this.counts.merge(fault, 1, Integer::sum);
-		long millis = this.dice.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX);
+		this.counts.merge(fault.name(), 1, Integer::sum);
 		long start = System.nanoTime();
-		fault.run(this.cluster, this.dice, () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis)));
+		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
+		if (!Fault.OF_NETWORK.contains(fault) && this.dice.chance(50)) {
+			Dice choices = new Dice(this.dice.below(1 << 30));
+			this.counts.merge("with a second fault in the network", 1, Integer::sum);
+			second = CompletableFuture.runAsync(() -> disturbNetwork(choices), threads);
+		}
+		fault.run(this.cluster, this.dice, () -> pause(this.dice));
+		second.join();
 		long end = System.nanoTime();
 		this.cluster.awaitReads();
 		LOGGER.info("{} for {}, recovered after {}", fault, Duration.ofNanos(end - start),
@@ -145,6 +154,17 @@ final class FaultRounds implements AutoCloseable {
 		for (Follower follower : this.followers) {
 			follower.resume(this.cluster.connection(this.dice.below(ProcessCluster.MEMBERS)));
 		}
+	}
+
+	private void disturbNetwork(Dice choices) {
+		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(choices.below(SECOND_FAULT_DELAY_MILLIS)));
+		Fault fault = choices.pick(Fault.OF_NETWORK);
+		LOGGER.info("{} meanwhile", fault);
+		fault.run(this.cluster, choices, () -> pause(choices));
+	}
+
+	private static void pause(Dice choices) {
+		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(choices.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX)));
 	}
 
 	/** Compares the data of the members and returns the events. */

@@ -190,7 +190,8 @@ final class LoadClient implements Runnable {
 		Status.Code code = failure.getStatus().getCode();
 		// gRPC has no status of its own for connections that break during a write.
 		boolean lost = code == Status.Code.UNAVAILABLE || failure.getCause() instanceof IOException;
-		if (!lost && code != Status.Code.DEADLINE_EXCEEDED) {
+		boolean learner = String.valueOf(failure.getMessage()).endsWith("rpc not supported for learner");
+		if (!lost && !learner && code != Status.Code.DEADLINE_EXCEEDED) {
 			throw new AssertionError("A request was refused", failure);
 		}
 	}

@@ -15,6 +15,7 @@ import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.MemberProcess;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
@@ -95,9 +96,7 @@ final class ProcessCluster implements AutoCloseable {
 		await("a leader", () -> {
 			for (int member : all()) {
 				succeeds(member, (channel) -> {
-					StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
-						.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-						.status(StatusRequest.getDefaultInstance());
+					StatusResponse status = status(channel);
 					if (status.getLeader() == status.getHeader().getMemberId()) {
 						leader[0] = member;
 					}
@@ -106,6 +105,24 @@ final class ProcessCluster implements AutoCloseable {
 			return leader[0] >= 0;
 		});
 		return leader[0];
+	}
+
+	/**
+	 * Asks one member to transfer the leadership to another one, and ignores a failure.
+	 */
+	void moveLeader(int from, int to) {
+		succeeds(from, (channel) -> {
+			long target = status(connection(to).channel()).getHeader().getMemberId();
+			maintenance(channel).moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+		});
+	}
+
+	private static StatusResponse status(Channel channel) {
+		return maintenance(channel).status(StatusRequest.getDefaultInstance());
+	}
+
+	private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(Channel channel) {
+		return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
 	}
 
 	private boolean succeeds(int member, Consumer<Channel> call) {
