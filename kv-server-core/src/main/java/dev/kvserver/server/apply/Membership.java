@@ -270,6 +270,11 @@ public final class Membership {
 	 * @throws MembershipException if another member has one of them
 	 */
 	public void requireOwnUrls(List<String> configured) {
+		// A member that joins may only have applied the log up to the one that it
+		// replaces.
+		if (!this.members.containsKey(this.memberId)) {
+			return;
+		}
 		for (Member other : this.members.values()) {
 			if (other.getID() != this.memberId && !Collections.disjoint(other.getPeerURLsList(), configured)) {
 				throw new MembershipException(

@@ -18,12 +18,7 @@ import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
 import dev.kvserver.server.auth.AuthStore;
 import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
-import dev.kvserver.server.auth.TokenProvider;
+import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.lease.Lessor;
 import dev.kvserver.server.log.LogEntry;
 import dev.kvserver.server.mvcc.MvccOptions;
@@ -35,6 +30,7 @@ import dev.kvserver.server.storage.Storage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** All members have the same state after the same entries. */
 class ReplicatedApplyTests {
@@ -89,14 +85,34 @@ class ReplicatedApplyTests {
 		assertThat(stateAfter(requests, 99)).isEqualTo(applied);
 	}
 
+	@Test
+	void replacementMayStartWithTheStateBeforeTheRemovalOfItsPredecessor() {
+		Membership membership = Membership.loadOfCluster(new MemoryStorage(), LEARNER.getID(), List.of(), "3.7.0");
+		apply(membership, FIRST);
+		membership.requireOwnUrls(FIRST.getPeerURLsList());
+		apply(membership, LEARNER);
+		assertThatExceptionOfType(MembershipException.class)
+			.isThrownBy(() -> membership.requireOwnUrls(FIRST.getPeerURLsList()));
+	}
+
+	private static void apply(Membership membership, Member added) {
+		loop(new MemoryStorage(), membership)
+			.apply(List.of(new LogEntry(1, 2, InternalRaftRequest.newBuilder().setMemberAdd(added).build(), null)));
+	}
+
+	private static ApplyLoop loop(Storage storage, Membership membership) {
+		long memberId = membership.memberId();
+		return new ApplyLoop(new ServerState(MvccStore.open(storage, MvccOptions.defaults()), new Lessor(memberId),
+				AlarmStore.load(storage), membership, new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))),
+				1, memberId);
+	}
+
 	private static List<String> stateAfter(List<InternalRaftRequest> requests, long memberId) {
 		MemoryStorage storage = new MemoryStorage();
 		// A member that joins later has other initial members in its options.
 		List<Member> first = (memberId < 99) ? List.of(FIRST, SECOND) : List.of(member(99, false));
 		Membership membership = Membership.loadOfCluster(storage, memberId, first, "3.7.0");
-		ApplyLoop loop = new ApplyLoop(new ServerState(MvccStore.open(storage, MvccOptions.defaults()),
-				new Lessor(memberId), AlarmStore.load(storage), membership,
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 1, memberId);
+		ApplyLoop loop = loop(storage, membership);
 		long index = 0;
 		for (InternalRaftRequest request : requests) {
 			loop.apply(List.of(new LogEntry(++index, 2, request, null)));
