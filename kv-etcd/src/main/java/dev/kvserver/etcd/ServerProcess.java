@@ -177,10 +177,7 @@ final class ServerProcess {
 	private static boolean hasJoined(KvServer server) {
 		try {
 			KvServerStatus status = server.status();
-			boolean named = status.members()
-				.stream()
-				.anyMatch((member) -> member.getID() == status.memberId() && !member.getName().isEmpty());
-			if (!named || status.leaderId() == 0) {
+			if (status.leaderId() == 0 || !server.hasJoined()) {
 				return false;
 			}
 			if (status.members().size() > 1) {

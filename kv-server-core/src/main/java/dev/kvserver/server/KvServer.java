@@ -292,6 +292,15 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
+	 * Whether the name of this member is in the log, so that other members list it. Any
+	 * thread; does not block.
+	 * @return {@code false} before that, and while the server is closed or being reopened
+	 */
+	public boolean hasJoined() {
+		return this.engine.read((current) -> current.membership().hasRun(current.data().memberId()), false);
+	}
+
+	/**
 	 * Adds a listener for changes of {@link KvServerHealth#live()}.
 	 * @param listener called with the new value on a thread of the server; must not block
 	 * @return removes the listener
