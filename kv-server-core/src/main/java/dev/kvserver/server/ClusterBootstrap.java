@@ -225,11 +225,11 @@ final class ClusterBootstrap {
 				.formatted(cluster.url, cluster.clusterId), MembershipException.JOIN);
 		}
 		return new MembershipException(
-				("'kv.server.cluster.token' (etcd: --initial-cluster-token) is '%s', but the cluster of the member at "
+				("'kv.cluster.token' (etcd: --initial-cluster-token) is '%s', but the cluster of the member at "
 						+ "%s has another token")
 					.formatted(this.options.token(), cluster.url),
 				"Set the token of the other members. If this member was added to the cluster later, set "
-						+ "'kv.server.cluster.state=existing' (etcd: --initial-cluster-state=existing) instead");
+						+ "'kv.cluster.state=existing' (etcd: --initial-cluster-state=existing) instead");
 	}
 
 	private void requireUnused(long memberId, List<MemberList> responses) {

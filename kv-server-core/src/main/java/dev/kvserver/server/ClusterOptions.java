@@ -16,6 +16,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.rpc.PeerUrls;
 import dev.kvserver.server.snapshot.DatabaseImport;
+import dev.kvserver.server.storage.DataDirectory;
 import dev.kvserver.server.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,18 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	public static boolean isOfCluster(Path dataDirectory, @Nullable Path walDirectory) {
 		return Files.isDirectory(DataOpener.ofCluster(dataDirectory, walDirectory))
 				&& !isWaiting(dataDirectory, walDirectory);
+	}
+
+	/**
+	 * Whether a data directory belongs to a single server. Blocks on the disk.
+	 * @param dataDirectory the directory, which may not exist
+	 * @param walDirectory the directory of the log, {@code null} if it is in the data
+	 * directory
+	 * @return {@code false} if it is new, or was used by a member of a cluster
+	 */
+	public static boolean isOfSingleServer(Path dataDirectory, @Nullable Path walDirectory) {
+		return DataDirectory.isUsed(dataDirectory)
+				&& !Files.isDirectory(DataOpener.ofCluster(dataDirectory, walDirectory));
 	}
 
 	/**

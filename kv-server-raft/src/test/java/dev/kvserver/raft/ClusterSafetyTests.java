@@ -151,7 +151,7 @@ class ClusterSafetyTests {
 		this.cluster.start(2);
 		customize("test");
 		this.cluster.start(0);
-		awaitLog(IdentityCheck.class.getName(), "'kv.server.cluster.token' (etcd: --initial-cluster-token)",
+		awaitLog(IdentityCheck.class.getName(), "'kv.cluster.token' (etcd: --initial-cluster-token)",
 				() -> this.cluster.start(1));
 		this.cluster.stop(2);
 		this.cluster.start(2);

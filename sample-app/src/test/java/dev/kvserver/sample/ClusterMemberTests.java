@@ -3,6 +3,8 @@ package dev.kvserver.sample;
 import java.nio.file.Path;
 
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpoint;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,17 +33,19 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 class ClusterMemberTests {
 
-	private static final String MEMBERS = "kv.server.cluster.members=a=http://localhost:1,b=http://localhost:2";
+	private static final String MEMBERS = "kv.cluster.members=a=http://localhost:1,b=http://localhost:2";
 
-	private static final String PORT = "kv.server.cluster.listen-addresses=localhost:0";
+	private static final String PORT = "kv.cluster.listen-addresses=localhost:0";
 
 	@Test
 	void memberWithoutMajorityIsDown(@TempDir Path directory) {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-					KvServerHealthContributorAutoConfiguration.class))
-			.withPropertyValues("kv.server.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory)
+					KvServerHealthContributorAutoConfiguration.class, KvEndpointAutoConfiguration.class))
+			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
+					"management.endpoints.web.exposure.include=kv")
 			.run((context) -> {
+				assertThat(context.getBean(KvEndpoint.class).kv().status().up()).isFalse();
 				Health health = requireNonNull(context.getBean("kvHealthContributor", HealthIndicator.class).health());
 				assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 				assertThat(health.getDetails()).containsEntry("leader", "none")
@@ -57,7 +61,7 @@ class ClusterMemberTests {
 					KvServerHealthContributorAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 					AvailabilityHealthContributorAutoConfiguration.class, AvailabilityProbesAutoConfiguration.class,
 					HealthContributorRegistryAutoConfiguration.class, HealthEndpointAutoConfiguration.class))
-			.withPropertyValues("kv.server.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
+			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
 					"management.endpoint.health.probes.enabled=true",
 					"management.endpoint.health.group.readiness.include=readinessState,kv")
 			.run((context) -> {
@@ -72,7 +76,7 @@ class ClusterMemberTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void requiredConfigurationNeedsAMajority(@TempDir Path directory, CapturedOutput output) {
-		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms", "--kv.server.name=a",
+		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms", "--kv.cluster.name=a",
 				"--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory };
 		assertThatException().isThrownBy(() -> SampleApplication.main(arguments));
 		assertThat(output).contains("The embedded KV server does not respond")

@@ -70,9 +70,9 @@ class ClusterMistakesTests {
 
 	/** Starts a member on one of several machines, which are numbered from 1. */
 	private ConfigurableApplicationContext startAt(int machine, String name, String... more) {
-		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.server.name=" + name,
-				"--kv.server.cluster.members=a=http://%1$s1:2380,b=http://%1$s2:2380".formatted(this.network),
-				"--kv.server.cluster.listen-addresses=" + this.network + machine + ":2380",
+		List<String> arguments = new ArrayList<>(List.of("--spring.config.name=none", "--kv.cluster.name=" + name,
+				"--kv.cluster.members=a=http://%1$s1:2380,b=http://%1$s2:2380".formatted(this.network),
+				"--kv.cluster.listen-addresses=" + this.network + machine + ":2380",
 				"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.store.data-dir=" + data(machine)));
 		arguments.addAll(List.of(more));
 		ConfigurableApplicationContext started = new SpringApplicationBuilder(Application.class)
@@ -103,13 +103,13 @@ class ClusterMistakesTests {
 	void membersOfANewClusterWithDifferentTokensReportTheProperty(CapturedOutput output) {
 		ConfigurableApplicationContext a = start("a");
 		awaitReason(a, "Waiting for b at http://" + this.network + "2:2380");
-		ConfigurableApplicationContext b = start("b", "--kv.server.cluster.token=other");
-		awaitReason(a, "'kv.server.cluster.token'");
-		awaitReason(b, "'kv.server.cluster.token'");
+		ConfigurableApplicationContext b = start("b", "--kv.cluster.token=other");
+		awaitReason(a, "'kv.cluster.token'");
+		awaitReason(b, "'kv.cluster.token'");
 		await().atMost(LONG)
 			.until(() -> output.getOut()
 				.contains("Waiting for b at http://" + this.network
-						+ "2:2380 (cluster ID mismatch: set the same 'kv.server.cluster.token'"));
+						+ "2:2380 (cluster ID mismatch: set the same 'kv.cluster.token'"));
 		b.close();
 		b = start("b");
 		awaitUp(a);
@@ -130,9 +130,9 @@ class ClusterMistakesTests {
 				.allMatch((member) -> member.getClientURLsCount() > 0));
 		b.close();
 		FileSystemUtils.deleteRecursively(data(2));
-		assertThatException().isThrownBy(() -> start("b", "--kv.server.cluster.token=other"));
+		assertThatException().isThrownBy(() -> start("b", "--kv.cluster.token=other"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
-			.contains("'kv.server.cluster.token' (etcd: --initial-cluster-token) is 'other'")
+			.contains("'kv.cluster.token' (etcd: --initial-cluster-token) is 'other'")
 			.contains("Set the token of the other members")
 			.doesNotContain("\tat ");
 	}
@@ -143,7 +143,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(() -> startAt(3, "a"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("another process already runs as member 'a' at http://" + this.network + "1:2380")
-			.contains("Set 'kv.server.name'")
+			.contains("Set 'kv.cluster.name'")
 			.doesNotContain("\tat ");
 	}
 
@@ -153,7 +153,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(() -> start("a"));
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("Member 'a' cannot listen for other members")
-			.contains("set 'kv.server.name'")
+			.contains("set 'kv.cluster.name'")
 			.doesNotContain("\tat ");
 	}
 
@@ -176,7 +176,7 @@ class ClusterMistakesTests {
 		assertThatException().isThrownBy(wrong::join);
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("another process already runs as member 'a'")
-			.contains("Set 'kv.server.name'");
+			.contains("Set 'kv.cluster.name'");
 	}
 
 	@Test

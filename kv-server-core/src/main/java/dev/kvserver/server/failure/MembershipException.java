@@ -12,7 +12,7 @@ public final class MembershipException extends RuntimeException {
 
 	/** What to do with a member that has to join an existing cluster. */
 	public static final String JOIN = "Run 'etcdctl member add' for this member, and start it with an empty data "
-			+ "directory and 'kv.server.cluster.state=existing' (etcd: --initial-cluster-state=existing)";
+			+ "directory and 'kv.cluster.state=existing' (etcd: --initial-cluster-state=existing)";
 
 	private static final String REMOVED = "the member has been permanently removed from the cluster";
 
@@ -60,7 +60,7 @@ public final class MembershipException extends RuntimeException {
 	public static MembershipException ofDuplicate(String name, Collection<String> peerUrls) {
 		return new MembershipException(
 				"another process already runs as member '%s' at %s".formatted(name, String.join(", ", peerUrls)),
-				"Set 'kv.server.name' (etcd: --name) of each member to its own name in the list of members. If the "
+				"Set 'kv.cluster.name' (etcd: --name) of each member to its own name in the list of members. If the "
 						+ "data directory was copied from the other member, use an empty one");
 	}
 

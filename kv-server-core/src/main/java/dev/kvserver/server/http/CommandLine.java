@@ -19,7 +19,7 @@ final class CommandLine {
 	 */
 	private static final Pattern PUBLIC = Pattern
 		.compile("-X(ms|mx|mn|ss)\\d+[kKmMgGtT]?|-XX:[+-]\\w+|-XX:\\w+=\\d+(\\.\\d+)?[kKmMgGtT]?"
-				+ "|--kv\\.server\\.(name|version|listen\\.addresses)=[\\w.:*,/\\[\\]-]*");
+				+ "|--kv\\.(cluster\\.name|server\\.(name|version|listen\\.addresses))=[\\w.:*,/\\[\\]-]*");
 
 	private CommandLine() {
 	}

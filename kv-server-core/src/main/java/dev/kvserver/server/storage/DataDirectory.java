@@ -209,6 +209,15 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	/**
+	 * Whether a server has used a directory. Blocks on the disk.
+	 * @param directory the directory, which may not exist
+	 * @return {@code true} if it has the ids of a server
+	 */
+	public static boolean isUsed(Path directory) {
+		return Files.exists(directory.resolve(META));
+	}
+
+	/**
 	 * The directory of the log.
 	 * @param directory the data directory
 	 * @param walDirectory the configured directory, or {@code null} for the default

@@ -105,8 +105,8 @@ public final class PeerService {
 			// The ids of members depend on the token, but not on the list.
 			return "cluster ID mismatch: set the same "
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
-							? "'kv.server.cluster.members' (etcd: --initial-cluster)"
-							: "'kv.server.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
+							? "'kv.cluster.members' (etcd: --initial-cluster)"
+							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
 					+ " for all members of a new cluster";
 		}
 		if (!Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))) {

@@ -29,9 +29,9 @@ final class SafeDefaults implements ContextCustomizerFactory {
 			"kv.server.listen.advertise", "", "kv.server.enabled", "true", "kv.server.mode", "standalone");
 
 	/** The server is not a member of the application's cluster. */
-	private static final Map<String, Object> CLUSTER = Map.of("kv.server.cluster.members", "",
-			"kv.server.cluster.discovery-srv", "", "kv.server.cluster.service", "", "kv.server.cluster.state", "new",
-			"kv.server.cluster.force-new-cluster", "false", "kv.server.cluster.listen-addresses", "");
+	private static final Map<String, Object> CLUSTER = Map.of("kv.cluster.name", "", "kv.cluster.members", "",
+			"kv.cluster.discovery-srv", "", "kv.cluster.service", "", "kv.cluster.state", "new",
+			"kv.cluster.force-new-cluster", "false", "kv.cluster.listen-addresses", "");
 
 	/** Clients use that server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",

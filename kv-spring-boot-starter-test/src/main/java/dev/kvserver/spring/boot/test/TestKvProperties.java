@@ -50,7 +50,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		properties.put("kv.server.in-process.name", "kv-test-" + UUID.randomUUID());
 		properties.put("kv.server.listen.enabled", transport != Transport.IN_PROCESS);
 		properties.put("kv.server.tls.enabled", "false");
-		properties.put("kv.server.cluster.tls.enabled", "false");
+		properties.put("kv.cluster.tls.enabled", "false");
 		properties.put("kv.server.enabled", members == 1);
 		// One thread is enough for a test, and starts and stops faster than several.
 		properties.put("kv.server.grpc.event-loop-threads", "1");

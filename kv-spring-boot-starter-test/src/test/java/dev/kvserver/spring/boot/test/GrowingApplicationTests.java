@@ -32,8 +32,8 @@ class GrowingApplicationTests {
 
 	private ConfigurableApplicationContext start(String name, String url, String... more) {
 		List<String> arguments = new ArrayList<>(List.of(more));
-		arguments.addAll(List.of("--kv.server.name=" + name, "--kv.server.cluster.peer-urls=" + url,
-				"--kv.server.cluster.listen-addresses=" + url, "--kv.server.listen.addresses=localhost:0",
+		arguments.addAll(List.of("--kv.server.name=" + name, "--kv.cluster.peer-urls=" + url,
+				"--kv.cluster.listen-addresses=" + url, "--kv.server.listen.addresses=localhost:0",
 				"--kv.server.store.data-dir=" + this.directory.resolve(name)));
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.run(arguments.toArray(String[]::new));
@@ -48,8 +48,8 @@ class GrowingApplicationTests {
 			client.put("before", "a");
 			add(first.getBean(KvServer.class).port(), added);
 			client.put("between", "b");
-			try (ConfigurableApplicationContext second = start("second", added, "--kv.server.cluster.state=existing",
-					"--kv.server.cluster.members=first=" + url + ",second=" + added)) {
+			try (ConfigurableApplicationContext second = start("second", added, "--kv.cluster.state=existing",
+					"--kv.cluster.members=first=" + url + ",second=" + added)) {
 				// The new member fails calls until it has received the data.
 				KvClient joined = second.getBean(KvClient.class);
 				await().atMost(Duration.ofMinutes(1))

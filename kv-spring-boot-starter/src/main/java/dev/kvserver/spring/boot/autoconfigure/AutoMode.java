@@ -74,8 +74,9 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 	/** Returns the URL that instances share, or {@code null} if there is none. */
 	private static @Nullable String address(Binder binder) {
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		// Each member of a cluster has its own server.
-		return (properties.getCluster().getMembers().size() > 1) ? null : url(properties);
+		return (cluster.getMembers().size() > 1) ? null : url(properties);
 	}
 
 	/** Whether there is a server. Waits for one that another instance is starting. */

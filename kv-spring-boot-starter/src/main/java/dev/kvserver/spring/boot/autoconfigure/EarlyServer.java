@@ -38,9 +38,10 @@ public final class EarlyServer implements AutoCloseable {
 		// server instead of a member of a cluster.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		String name = binder.bind("spring.application.name", String.class).orElse("");
 		KvServerOptions options = PropertiesOptions
-			.builder(properties, name.isEmpty() ? "default" : name, bundles, null)
+			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
 			.build();
 		boolean stored = options.store().dataDirectory() != null;
 		boolean storedByEtcd = binder.bind("etcd.data.dir", String.class).isBound()

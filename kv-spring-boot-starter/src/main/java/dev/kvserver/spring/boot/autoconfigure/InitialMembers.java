@@ -1,7 +1,5 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,13 +23,13 @@ final class InitialMembers {
 
 	private static final int PORT = 2380;
 
-	private final ClusterProperties properties;
+	private final KvClusterProperties properties;
 
 	private final @Nullable String domain;
 
 	private final @Nullable String service;
 
-	InitialMembers(ClusterProperties properties) {
+	InitialMembers(KvClusterProperties properties) {
 		this.properties = properties;
 		this.domain = StringUtils.hasText(properties.getDiscoverySrv()) ? properties.getDiscoverySrv() : null;
 		this.service = StringUtils.hasText(properties.getService()) ? properties.getService() : null;
@@ -50,22 +48,6 @@ final class InitialMembers {
 	}
 
 	/**
-	 * Returns the name of this member if the properties have none.
-	 * @param otherwise the name outside of a StatefulSet
-	 */
-	String defaultName(String otherwise) {
-		if (this.service == null) {
-			return otherwise;
-		}
-		try {
-			return InetAddress.getLocalHost().getHostName().replaceFirst("\\..*", "");
-		}
-		catch (UnknownHostException ex) {
-			return otherwise;
-		}
-	}
-
-	/**
 	 * Returns the members.
 	 * @param name the name of this member
 	 * @param secure whether pods use TLS between each other
@@ -76,8 +58,8 @@ final class InitialMembers {
 	Map<String, List<String>> members(String name, boolean secure, boolean joined) {
 		if ((this.domain != null && this.service != null)
 				|| (!this.properties.getMembers().isEmpty() && (this.domain != null || this.service != null))) {
-			throw new IllegalArgumentException("Only one of 'kv.server.cluster.members', "
-					+ "'kv.server.cluster.discovery-srv' and 'kv.server.cluster.service' can be set");
+			throw new IllegalArgumentException("Only one of 'kv.cluster.members', "
+					+ "'kv.cluster.discovery-srv' and 'kv.cluster.service' can be set");
 		}
 		if (this.service != null) {
 			return pods(name, (secure ? "https://%s." : "http://%s.") + this.service + ":" + PORT);

@@ -33,9 +33,9 @@ final class KnownProperties {
 
 	/** The groups and the classes that they are bound to. */
 	static final Map<String, Class<?>> GROUPS = Map.of("kv.leader", KvLeaderProperties.class, "kv.lock",
-			KvLockProperties.class, "kv.server", KvServerProperties.class, "kv.client", KvClientProperties.class,
-			"kv.config", KvConfigProperties.class, "kv.discovery", KvDiscoveryProperties.class, "kv.registration",
-			KvRegistrationProperties.class);
+			KvLockProperties.class, "kv.server", KvServerProperties.class, "kv.cluster", KvClusterProperties.class,
+			"kv.client", KvClientProperties.class, "kv.config", KvConfigProperties.class, "kv.discovery",
+			KvDiscoveryProperties.class, "kv.registration", KvRegistrationProperties.class);
 
 	private final Map<ConfigurationPropertyName, String> names = new HashMap<>();
 
@@ -81,7 +81,7 @@ final class KnownProperties {
 	}
 
 	/**
-	 * Whether a name only lacks the group of the server, as {@code kv.cluster.members}.
+	 * Whether a name only lacks the group of the server, as {@code kv.store.data-dir}.
 	 */
 	boolean lacksServer(String name) {
 		return name.matches("(?i)kv[._].*") && this.names.containsValue(withServer(name));

@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
-@EnableConfigurationProperties(KvServerProperties.class)
+@EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class })
 @ImportRuntimeHints(KvRuntimeHints.class)
 public final class KvServerAutoConfiguration {
 
@@ -38,12 +38,12 @@ public final class KvServerAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvServerOptions kvServerOptions(KvServerProperties properties, Clock clock, Environment environment,
-			ObjectProvider<SslBundles> bundles, ObjectProvider<KvKeepalivePolicy> keepalive,
+	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster, Clock clock,
+			Environment environment, ObjectProvider<SslBundles> bundles, ObjectProvider<KvKeepalivePolicy> keepalive,
 			ObjectProvider<KvServerOptionsCustomizer> customizers) {
 		String name = environment.getProperty("spring.application.name", "");
-		KvServerOptions.Builder builder = PropertiesOptions.builder(properties, name.isEmpty() ? "default" : name,
-				bundles.getIfAvailable(), keepalive.getIfAvailable());
+		KvServerOptions.Builder builder = PropertiesOptions.builder(properties, cluster,
+				name.isEmpty() ? "default" : name, bundles.getIfAvailable(), keepalive.getIfAvailable());
 		builder.clock(clock);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder.build();

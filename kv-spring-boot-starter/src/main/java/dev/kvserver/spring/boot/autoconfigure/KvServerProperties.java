@@ -26,7 +26,7 @@ public class KvServerProperties {
 
 	/**
 	 * Name of the member (etcd: --name). Defaults to 'spring.application.name', or
-	 * 'default' if that is not set.
+	 * 'default' if that is not set. 'kv.cluster.name' has precedence.
 	 */
 	private @Nullable String name;
 
@@ -42,9 +42,6 @@ public class KvServerProperties {
 	 * terminates the application.
 	 */
 	private FailurePolicy.Action onFailure = FailurePolicy.Action.REOPEN;
-
-	@NestedConfigurationProperty
-	private final ClusterProperties cluster = new ClusterProperties();
 
 	@NestedConfigurationProperty
 	private final ListenProperties listen = new ListenProperties();
@@ -108,10 +105,6 @@ public class KvServerProperties {
 
 	public void setVersion(String version) {
 		this.version = version;
-	}
-
-	public ClusterProperties getCluster() {
-		return this.cluster;
 	}
 
 	public FailurePolicy.Action getOnFailure() {

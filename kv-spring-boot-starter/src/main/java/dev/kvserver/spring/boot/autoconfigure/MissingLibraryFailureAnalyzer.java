@@ -19,7 +19,7 @@ class MissingLibraryFailureAnalyzer extends AbstractFailureAnalyzer<MissingLibra
 		return new FailureAnalysis("The KV server cannot start: " + cause.getMessage() + ".",
 				"Add the dependency '" + cause.library() + "', or remove its exclusion. Alternatively, remove the "
 						+ "property that requires it: 'kv.server.store.data-dir' to keep the data in memory, "
-						+ "'kv.server.cluster.members' to run a single server.",
+						+ "'kv.cluster.members' to run a single server.",
 				cause);
 	}
 

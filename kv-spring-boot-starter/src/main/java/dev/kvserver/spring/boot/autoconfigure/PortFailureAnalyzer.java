@@ -20,9 +20,9 @@ class PortFailureAnalyzer extends AbstractFailureAnalyzer<PortException> {
 	}
 
 	private static String actionForMembers() {
-		return "If another member on this machine uses the port, set 'kv.server.name' to the name of a member that is "
-				+ "not running. Each member has its own name and port in 'kv.server.cluster.members'. Otherwise set "
-				+ "'kv.server.cluster.listen-addresses' to an address of this machine with a free port.";
+		return "If another member on this machine uses the port, set 'kv.cluster.name' to the name of a member that is "
+				+ "not running. Each member has its own name and port in 'kv.cluster.members'. Otherwise set "
+				+ "'kv.cluster.listen-addresses' to an address of this machine with a free port.";
 	}
 
 	private static String actionWhenInUse() {

@@ -17,7 +17,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
-import dev.kvserver.spring.boot.autoconfigure.ClusterProperties.ClusterState;
+import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties.ClusterState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PropertiesCluster {
 
-	private final ClusterProperties properties;
+	private final KvClusterProperties properties;
 
 	private final String name;
 
@@ -40,7 +40,7 @@ final class PropertiesCluster {
 	 * @param properties the properties
 	 * @param known the options that do not depend on the cluster
 	 */
-	PropertiesCluster(ClusterProperties properties, KvServerOptions known) {
+	PropertiesCluster(KvClusterProperties properties, KvServerOptions known) {
 		this.properties = properties;
 		this.name = known.name();
 		this.store = known.store();
@@ -85,7 +85,7 @@ final class PropertiesCluster {
 		List<String> urls = members.isEmpty() ? this.properties.getPeerUrls() : members.get(this.name);
 		if (urls == null) {
 			throw new IllegalArgumentException(
-					"They do not contain this member: 'kv.server.name' is '" + this.name + "'");
+					"They do not contain this member: 'kv.cluster.name' is '" + this.name + "'");
 		}
 		boolean alone = members.size() <= 1 && this.properties.getState() == ClusterState.NEW
 				&& !this.properties.isForceNewCluster() && !clustered;
@@ -94,8 +94,8 @@ final class PropertiesCluster {
 		}
 		PeerOptions peers = alone ? null : peers(members.isEmpty() ? self() : members).build();
 		if (!alone && !secure && urls.stream().anyMatch(PropertiesCluster::isSecure)) {
-			throw new IllegalArgumentException("URLs with 'https' require 'kv.server.cluster.tls.bundle' or "
-					+ "'kv.server.tls.bundle', or 'kv.server.cluster.tls.auto' if members need not be authenticated");
+			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.tls.bundle' or "
+					+ "'kv.server.tls.bundle', or 'kv.cluster.tls.auto' if members need not be authenticated");
 		}
 		List<PortAddress> places = (alone || !listen.isEmpty()) ? listen : places(urls);
 		boolean growing = alone && data != null && !listen.isEmpty() && ClusterOptions.isSupported();

@@ -50,6 +50,8 @@ final class PropertiesOptions {
 
 	private final KvServerProperties properties;
 
+	private final KvClusterProperties cluster;
+
 	private final KvServerOptions.Builder builder = KvServerOptions.builder();
 
 	private final PortOptions.Builder port = PortOptions.builder();
@@ -65,9 +67,10 @@ final class PropertiesOptions {
 
 	private final @Nullable KvKeepalivePolicy keepalive;
 
-	private PropertiesOptions(KvServerProperties properties, @Nullable SslBundles bundles,
+	private PropertiesOptions(KvServerProperties properties, KvClusterProperties cluster, @Nullable SslBundles bundles,
 			@Nullable KvKeepalivePolicy keepalive) {
 		this.properties = properties;
+		this.cluster = cluster;
 		this.bundles = bundles;
 		this.keepalive = keepalive;
 	}
@@ -80,9 +83,10 @@ final class PropertiesOptions {
 	 * @throws InvalidConfigurationPropertyValueException for the first property with an
 	 * invalid value
 	 */
-	static KvServerOptions.Builder builder(KvServerProperties properties, String defaultName,
-			@Nullable SslBundles bundles, @Nullable KvKeepalivePolicy keepalive) {
-		PropertiesOptions options = new PropertiesOptions(properties, bundles, keepalive);
+	static KvServerOptions.Builder builder(KvServerProperties properties, KvClusterProperties cluster,
+			String defaultName, @Nullable SslBundles bundles, @Nullable KvKeepalivePolicy keepalive) {
+		Pod.current().complete(properties, cluster);
+		PropertiesOptions options = new PropertiesOptions(properties, cluster, bundles, keepalive);
 		options.member(defaultName);
 		options.inProcess();
 		options.listen();
@@ -100,13 +104,12 @@ final class PropertiesOptions {
 
 	private void member(String defaultName) {
 		String name = this.properties.getName();
-		InitialMembers members = new InitialMembers(this.properties.getCluster());
-		set("name", (name != null) ? name : members.defaultName(defaultName), this.builder::name);
+		set("name", (name != null) ? name : defaultName, this.builder::name);
+		set("cluster.name", this.cluster.getName(), this.builder::name);
 		set("version", this.properties.getVersion(), this.builder::version);
-		ClusterProperties cluster = this.properties.getCluster();
-		set("cluster.peer-urls", cluster.getPeerUrls(),
-				(urls) -> this.builder.cluster(new ClusterOptions(urls, cluster.getToken())));
-		places("cluster.listen-addresses", cluster.getListenAddresses(), Serves.ALL, peerTls(), this.peers);
+		set("cluster.peer-urls", this.cluster.getPeerUrls(),
+				(urls) -> this.builder.cluster(new ClusterOptions(urls, this.cluster.getToken())));
+		places("cluster.listen-addresses", this.cluster.getListenAddresses(), Serves.ALL, peerTls(), this.peers);
 	}
 
 	private void inProcess() {
@@ -132,7 +135,7 @@ final class PropertiesOptions {
 
 	/** Returns the TLS properties for other members, by default those for clients. */
 	private TlsProperties peerTls() {
-		TlsProperties own = this.properties.getCluster().getTls();
+		TlsProperties own = this.cluster.getTls();
 		return (own.getEnabled() != null || own.wanted()) ? own : this.properties.getTls();
 	}
 
@@ -331,14 +334,13 @@ final class PropertiesOptions {
 		TlsOptions tls = PropertiesTls.ofClients(this.properties.getTls(), this.bundles, directory, known.port(),
 				known.advertisedUrls());
 		this.builder.port(this.port.tls(tls).build());
-		ClusterProperties cluster = this.properties.getCluster();
-		TlsOptions own = PropertiesTls.ofPeers(cluster.getTls(), this.bundles, directory);
+		TlsOptions own = PropertiesTls.ofPeers(this.cluster.getTls(), this.bundles, directory);
 		TlsOptions ofClients = (tls != null) ? tls.withoutPlaintext() : null;
-		TlsOptions ofPeers = (peerTls() == cluster.getTls()) ? own : ofClients;
-		PropertiesCluster members = new PropertiesCluster(cluster, known);
-		set("cluster.catch-up-entries", cluster.getCatchUpEntries(), members::checkCatchUp);
-		set("cluster.election-timeout", cluster.getElectionTimeout(), (any) -> members.checkTimes());
-		InitialMembers initial = new InitialMembers(cluster);
+		TlsOptions ofPeers = (peerTls() == this.cluster.getTls()) ? own : ofClients;
+		PropertiesCluster members = new PropertiesCluster(this.cluster, known);
+		set("cluster.catch-up-entries", this.cluster.getCatchUpEntries(), members::checkCatchUp);
+		set("cluster.election-timeout", this.cluster.getElectionTimeout(), (any) -> members.checkTimes());
+		InitialMembers initial = new InitialMembers(this.cluster);
 		set(initial.property(), initial.value(),
 				(any) -> this.builder.cluster(members.options(initial, this.peers, ofPeers)));
 	}
@@ -369,7 +371,8 @@ final class PropertiesOptions {
 
 	private static InvalidConfigurationPropertyValueException invalid(String property, @Nullable Object value,
 			String reason) {
-		return new InvalidConfigurationPropertyValueException("kv.server." + property, value, reason + ".");
+		String name = (property.startsWith("cluster.") ? "kv." : "kv.server.") + property;
+		return new InvalidConfigurationPropertyValueException(name, value, reason + ".");
 	}
 
 	private static int bytes(DataSize size) {

@@ -24,8 +24,8 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Maps {@code kv.server.tls} or {@code kv.server.cluster.tls} to options. Keys and
- * certificates are loaded once, so that the start fails if they are invalid.
+ * Maps {@code kv.server.tls} or {@code kv.cluster.tls} to options. Keys and certificates
+ * are loaded once, so that the start fails if they are invalid.
  */
 final class PropertiesTls {
 
@@ -67,7 +67,7 @@ final class PropertiesTls {
 	static @Nullable TlsOptions ofPeers(TlsProperties properties, @Nullable SslBundles bundles,
 			@Nullable Path dataDirectory) {
 		// Members do not verify self-signed certificates.
-		return of("kv.server.cluster.tls.", properties, bundles,
+		return of("kv.cluster.tls.", properties, bundles,
 				() -> new SelfSigned(fixtures(dataDirectory, "peer"), Set.of("localhost")));
 	}
 

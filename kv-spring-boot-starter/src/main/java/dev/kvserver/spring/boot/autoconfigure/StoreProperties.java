@@ -22,7 +22,8 @@ public class StoreProperties {
 
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
-	 * can use it at a time.
+	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
+	 * volume is mounted there.
 	 */
 	private @Nullable String dataDir;
 

@@ -99,7 +99,7 @@ class FailureAnalysisTests {
 	@Test
 	void clusterWithoutItsLibraryIsReportedWithTheDependency(CapturedOutput output, @TempDir Path directory) {
 		assertThatItDoesNotStart("kv.server.name=a", "kv.server.store.data-dir=" + directory,
-				"kv.server.cluster.members=a=http://localhost:2380,b=http://b:2380");
+				"kv.cluster.members=a=http://localhost:2380,b=http://b:2380");
 		assertThat(output).contains("APPLICATION FAILED TO START")
 			.contains("Add the dependency 'dev.kvserver:kv-server-raft'")
 			.doesNotContain("\tat ");

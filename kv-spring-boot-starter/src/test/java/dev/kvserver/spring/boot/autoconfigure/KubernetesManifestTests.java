@@ -1,30 +1,41 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortAddress.Serves;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The pods of the manifest in the documentation must find each other. */
 class KubernetesManifestTests {
 
+	private static final String POD = "app-0.app.default.svc.cluster.local";
+
 	private final Map<String, Map<String, Object>> specs = specs();
+
+	@TempDir
+	private Path volume;
 
 	private static Map<String, Map<String, Object>> specs() {
 		try {
@@ -58,22 +69,63 @@ class KubernetesManifestTests {
 	void podsOfTheStatefulSetAreTheMembers() {
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> container = get(set, "template", "spec", "containers", 0);
+		assertThat(container).doesNotContainKeys("env", "args", "command");
+		assertThat(Pod.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
 		int replicas = get(set, "replicas");
 		String service = get(set, "serviceName");
 		List<String> pods = IntStream.range(0, replicas).mapToObj((pod) -> "app-" + pod).toList();
 		for (String pod : pods) {
-			KvServerOptions options = options(pod, environment(container));
+			KvServerOptions options = options(pod + "." + service + ".default.svc.cluster.local", Map.of());
 			PeerOptions peers = requireNonNull(options.cluster().peers());
+			assertThat(options.name()).isEqualTo(pod);
 			assertThat(peers.initialMembers().keySet()).containsExactlyElementsOf(pods);
-			assertThat(options.cluster().peerUrls()).containsExactly("http://" + pod + "." + service + ":2380");
+			assertThat(options.cluster().peerUrls())
+				.containsExactly("http://" + pod + "." + service + ".default.svc.cluster.local:2380");
 			assertThat(options.cluster().port().addresses()).singleElement()
 				.satisfies((address) -> assertThat(address.getAddress().isAnyLocalAddress()).isTrue());
-			assertThat(options.store().dataDirectory())
-				.startsWithRaw(Path.of(KubernetesManifestTests.<String>get(container, "volumeMounts", 0, "mountPath")));
+			assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
 			int probed = get(container, "readinessProbe", "httpGet", "port");
-			assertThat(options.port().addresses()).singleElement()
-				.satisfies((address) -> assertThat(address.getPort()).isEqualTo(probed));
+			assertThat(options.port().places())
+				.filteredOn((place) -> ((InetSocketAddress) place.address()).getAddress().isAnyLocalAddress())
+				.singleElement()
+				.satisfies((place) -> {
+					assertThat(place.serves()).isEqualTo(Serves.METRICS);
+					assertThat(((InetSocketAddress) place.address()).getPort()).isEqualTo(probed);
+				});
 		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "app-7d9f8b6c5-12345, kv.cluster.size, 3", "app-0.example.org, kv.cluster.size, 3",
+			POD + ", kv.cluster.service, ''", POD + ", kv.cluster.members, default=http://a:2380",
+			POD + ", kv.cluster.peer-urls, http://a:2380" })
+	void otherHostsAndPropertiesResultInASingleServer(String host, String property, String value) {
+		KvServerOptions options = options(host, Map.of(property, value));
+		assertThat(options.cluster().peers()).isNull();
+		assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
+		assertThat(options.port().places()).noneMatch((place) -> place.serves() == Serves.METRICS);
+	}
+
+	@Test
+	void serverInMemoryIsNotAMember() {
+		assertThat(options(POD, Map.of("kv.server.store.type", "memory")).cluster().peers()).isNull();
+	}
+
+	@Test
+	void existingSingleServerDoesNotBecomeAMember() {
+		KvServer.open(options(POD, Map.of("kv.cluster.service", ""))).close();
+		KvServerOptions options = options(POD, Map.of());
+		assertThat(options.cluster().peers()).isNull();
+		assertThat(options.cluster().port().addresses()).isEmpty();
+	}
+
+	/** The files of the container would be lost with it. */
+	@Test
+	void podWithoutAVolumeDoesNotStart() throws IOException {
+		Files.delete(this.volume);
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> options(POD, Map.of()))
+			.withMessageContaining("'kv.server.store.data-dir'");
 	}
 
 	@Test
@@ -86,21 +138,12 @@ class KubernetesManifestTests {
 		assertThat(set).containsEntry("podManagementPolicy", "Parallel");
 	}
 
-	private static Map<String, Object> environment(Map<String, Object> container) {
-		List<Map<String, Object>> variables = new ArrayList<>(get(container, "env"));
-		Map<String, Object> environment = new HashMap<>();
-		variables.forEach((variable) -> environment.put(get(variable, "name"), get(variable, "value")));
-		return environment;
-	}
-
-	private static KvServerOptions options(String pod, Map<String, Object> variables) {
-		StandardEnvironment environment = new StandardEnvironment();
-		environment.getPropertySources()
-			.replace(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, new SystemEnvironmentPropertySource(
-					StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables));
-		KvServerProperties properties = Binder.get(environment).bindOrCreate("kv.server", KvServerProperties.class);
-		properties.setName(pod);
-		return PropertiesOptions.builder(properties, "default", null, null).build();
+	private KvServerOptions options(String host, Map<String, String> properties) {
+		Binder binder = new Binder(new MapConfigurationPropertySource(properties));
+		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
+		new Pod(true, true, () -> host, this.volume).complete(server, cluster);
+		return PropertiesOptions.builder(server, cluster, "default", null, null).build();
 	}
 
 }

@@ -38,7 +38,9 @@ class KvServerPropertiesTests {
 	void defaultsAreThoseOfTheServer() {
 		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(Map.of()))
 			.bindOrCreate("kv.server", KvServerProperties.class);
-		KvServerOptions options = PropertiesOptions.builder(properties, "default", null, null).build();
+		KvServerOptions options = PropertiesOptions
+			.builder(properties, new KvClusterProperties(), "default", null, null)
+			.build();
 		KvServerOptions expected = KvServerOptions.builder().clock(options.clock()).build();
 		assertThat(options).isEqualTo(expected);
 	}

@@ -233,8 +233,8 @@ class KvServerTlsTests {
 		this.contextRunner
 			.withPropertyValues("spring.ssl.bundle.pem.members.keystore.certificate=" + member.getCertificatePathPEM(),
 					"spring.ssl.bundle.pem.members.keystore.private-key=" + member.getPrivateKeyPEM(),
-					"kv.server.cluster.listen-addresses=https://127.0.0.1:0", "kv.server.cluster.tls.bundle=members",
-					"kv.server.cluster.tls.min-version=TLS1.3", "kv.server.listen.enabled=" + listening)
+					"kv.cluster.listen-addresses=https://127.0.0.1:0", "kv.cluster.tls.bundle=members",
+					"kv.cluster.tls.min-version=TLS1.3", "kv.server.listen.enabled=" + listening)
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
 				assertThat(server.options().port().tls()).isNull();
@@ -258,12 +258,12 @@ class KvServerTlsTests {
 			assertThat(options.cluster().port().tls())
 				.isEqualTo(requireNonNull(options.port().tls()).withoutPlaintext());
 		});
-		both.withPropertyValues("kv.server.cluster.tls.enabled=false")
+		both.withPropertyValues("kv.cluster.tls.enabled=false")
 			.run((context) -> assertThat(context.getBean(KvServerOptions.class).cluster().port().tls()).isNull());
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "kv.server.tls.", "kv.server.cluster.tls." })
+	@CsvSource({ "kv.server.tls.", "kv.cluster.tls." })
 	void clientCertificatesRequireABundle(String prefix) {
 		this.contextRunner.withPropertyValues(prefix + "client-auth=require").run((context) -> {
 			assertThat(failure(context).getName()).isEqualTo(prefix + "client-auth");

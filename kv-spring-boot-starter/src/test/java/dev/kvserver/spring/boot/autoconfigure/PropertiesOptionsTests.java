@@ -56,7 +56,7 @@ class PropertiesOptionsTests {
 			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
 			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
 			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
-			"kv.server.cluster.discovery-srv", "kv.server.cluster.discovery-srv-name");
+			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -75,9 +75,10 @@ class PropertiesOptionsTests {
 				new Case("cluster.service", "app",
 						Map.of("app-0", List.of("http://app-0.app:2380"), "app-1", List.of("http://app-1.app:2380"),
 								"app-2", List.of("http://app-2.app:2380")),
-						peers(PeerOptions::initialMembers), Map.of("name", "app-1", "store.data-dir", "d")),
+						peers(PeerOptions::initialMembers), Map.of("cluster.name", "app-1", "store.data-dir", "d")),
+				new Case("cluster.name", "b", "b", KvServerOptions::name, Map.of("name", "a")),
 				new Case("cluster.size", "2", 2, peers((peers) -> peers.initialMembers().size()),
-						Map.of("cluster.service", "app", "name", "app-1", "store.data-dir", "d")),
+						Map.of("cluster.service", "app", "cluster.name", "app-1", "store.data-dir", "d")),
 				new Case("cluster.state", "existing", true, peers(PeerOptions::existing), others),
 				new Case("cluster.election-timeout", "2s", Duration.ofSeconds(2), peers(PeerOptions::electionTimeout),
 						others),
@@ -235,12 +236,12 @@ class PropertiesOptionsTests {
 	@Test
 	void everyPropertyIsTested() {
 		Set<String> tested = new TreeSet<>(TESTED_ELSEWHERE);
-		cases().forEach((each) -> tested.add("kv.server." + each.property()));
+		cases().forEach((each) -> tested.add(fullName(each.property())));
 		Set<String> ofTheServer = new TreeSet<>(MetadataJson.properties().keySet());
-		ofTheServer.removeIf((name) -> name.startsWith("kv.") && !name.startsWith("kv.server."));
+		ofTheServer.removeIf((name) -> name.startsWith("kv.") && !name.matches("kv\\.(server|cluster)\\..*"));
 		TESTED_ELSEWHERE.stream()
 			.filter((name) -> name.startsWith(TLS))
-			.forEach((name) -> tested.add(name.replace(TLS, "kv.server.cluster.tls.")));
+			.forEach((name) -> tested.add(name.replace(TLS, "kv.cluster.tls.")));
 		assertThat(tested).isEqualTo(ofTheServer);
 	}
 
@@ -261,7 +262,7 @@ class PropertiesOptionsTests {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))
 			.satisfies((ex) -> {
-				assertThat(ex.getName()).isEqualTo("kv.server." + property);
+				assertThat(ex.getName()).isEqualTo(fullName(property));
 				assertThat(ex.getReason()).isNotBlank().endsWith(".");
 			});
 	}
@@ -275,7 +276,7 @@ class PropertiesOptionsTests {
 		invalid.forEach(
 				(property, properties) -> assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 					.isThrownBy(() -> options(properties))
-					.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server." + property)));
+					.satisfies((ex) -> assertThat(ex.getName()).isEqualTo(fullName(property))));
 	}
 
 	@Test
@@ -287,7 +288,7 @@ class PropertiesOptionsTests {
 				.isThrownBy(() -> options(
 						Map.of("cluster.discovery-srv", "example.test", "cluster.discovery-srv-name", "blue")))
 				.satisfies((ex) -> {
-					assertThat(ex.getName()).isEqualTo("kv.server.cluster.discovery-srv");
+					assertThat(ex.getName()).isEqualTo("kv.cluster.discovery-srv");
 					assertThat(ex.getReason()).contains("lookup _etcd-server-blue._tcp.example.test: ");
 				});
 		}
@@ -307,7 +308,7 @@ class PropertiesOptionsTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			a=http://a:1,b=http://b:1 | d | 'kv.server.name'
+			a=http://a:1,b=http://b:1 | d | 'kv.cluster.name'
 			default=http://a:1,b=http://b:1 | | 'kv.server.store.data-dir'
 			http://a:1 | d | 'name=URL'
 			default=ftp://a:1 | d | URL scheme must be http
@@ -321,7 +322,7 @@ class PropertiesOptionsTests {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(properties))
 			.satisfies((ex) -> {
-				assertThat(ex.getName()).isEqualTo("kv.server.cluster.members");
+				assertThat(ex.getName()).isEqualTo("kv.cluster.members");
 				assertThat(ex.getReason()).contains(reason);
 			});
 	}
@@ -399,10 +400,16 @@ class PropertiesOptionsTests {
 
 	private static KvServerOptions options(Map<String, String> properties) {
 		Map<String, String> prefixed = new HashMap<>();
-		properties.forEach((name, value) -> prefixed.put("kv.server." + name, value));
-		KvServerProperties bound = new Binder(new MapConfigurationPropertySource(prefixed)).bindOrCreate("kv.server",
-				KvServerProperties.class);
-		return PropertiesOptions.builder(bound, "default", null, null).build();
+		properties.forEach((name, value) -> prefixed.put(fullName(name), value));
+		Binder binder = new Binder(new MapConfigurationPropertySource(prefixed));
+		return PropertiesOptions
+			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
+					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default", null, null)
+			.build();
+	}
+
+	private static String fullName(String property) {
+		return (property.startsWith("cluster.") ? "kv." : "kv.server.") + property;
 	}
 
 	private static Function<KvServerOptions, @Nullable Object> port(Function<PortOptions, Object> option) {

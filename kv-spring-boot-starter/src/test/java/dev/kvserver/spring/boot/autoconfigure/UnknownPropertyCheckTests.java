@@ -50,11 +50,11 @@ class UnknownPropertyCheckTests {
 
 	@Test
 	void missingGroupOfTheServerIsReported() {
-		this.runner.withPropertyValues("kv.cluster.members=a=http://a:2380")
+		this.runner.withPropertyValues("kv.store.data-dir=data")
 			.run((context) -> assertThat(context).getFailure()
 				.isInstanceOf(UnknownPropertyException.class)
-				.hasMessageContaining("no property 'kv.cluster.members'")
-				.hasMessageContaining("'kv.server.cluster.members'"));
+				.hasMessageContaining("no property 'kv.store.data-dir'")
+				.hasMessageContaining("'kv.server.store.data-dir'"));
 	}
 
 	@Test

@@ -51,9 +51,8 @@ public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarm
 	 * State of the member. While the server is reopened after a failure, there are no
 	 * IDs, and all numbers are 0.
 	 *
-	 * @param up whether the server is healthy
-	 * @param reason reason why it is not, or why there is no leader; {@code null} if
-	 * there is none
+	 * @param up whether the server works, and its cluster has a leader
+	 * @param reason why it is not up, {@code null} if there is no reason
 	 * @param name name of the member
 	 * @param version etcd version that is reported to clients
 	 * @param clusterId id of the cluster
@@ -71,8 +70,9 @@ public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarm
 			long revision, long compactRevision, long keys) {
 
 		static Status of(KvServerStatus status, KvServerHealth health) {
-			return new Status(health.up(), health.reason().isEmpty() ? null : health.reason(), status.name(),
-					status.version(), Long.toHexString(status.clusterId()), Long.toHexString(status.memberId()),
+			return new Status(health.up() && status.leaderId() != 0, health.reason().isEmpty() ? null : health.reason(),
+					status.name(), status.version(), Long.toHexString(status.clusterId()),
+					Long.toHexString(status.memberId()),
 					(status.leaderId() != 0) ? Long.toHexString(status.leaderId()) : null, status.term(),
 					status.committedIndex(), status.appliedIndex(), status.revision(), status.compactRevision(),
 					status.keys());

@@ -232,7 +232,7 @@ final class EtcdSettings {
 		CLIENT("listen", "kv.server.tls.", "etcd", EtcdFlag.CERT_FILE, EtcdFlag.KEY_FILE, EtcdFlag.TRUSTED_CA_FILE,
 				EtcdFlag.CLIENT_CERT_AUTH, EtcdFlag.AUTO_TLS),
 
-		PEER("peer", "kv.server.cluster.tls.", "etcd-peer", EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
+		PEER("peer", "kv.cluster.tls.", "etcd-peer", EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
 				EtcdFlag.PEER_TRUSTED_CA_FILE, EtcdFlag.PEER_CLIENT_CERT_AUTH, EtcdFlag.PEER_AUTO_TLS);
 
 		private final String urls;

@@ -25,20 +25,20 @@ final class FlagProperties {
 
 	static {
 		add(EtcdFlag.NAME, "name");
-		add(EtcdFlag.LISTEN_PEER_URLS, "cluster.listen-addresses");
-		add(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, "cluster.peer-urls");
-		add(EtcdFlag.INITIAL_CLUSTER, "cluster.members");
-		add(EtcdFlag.DISCOVERY_SRV, "cluster.discovery-srv");
-		add(EtcdFlag.DISCOVERY_SRV_NAME, "cluster.discovery-srv-name");
-		add(EtcdFlag.INITIAL_CLUSTER_STATE, "cluster.state");
-		add(EtcdFlag.INITIAL_CLUSTER_TOKEN, "cluster.token");
-		add(EtcdFlag.ELECTION_TIMEOUT, "cluster.election-timeout");
-		add(EtcdFlag.HEARTBEAT_INTERVAL, "cluster.heartbeat-interval");
-		add(EtcdFlag.STRICT_RECONFIG_CHECK, "cluster.strict-reconfig-check");
-		add(EtcdFlag.MAX_LEARNERS, "cluster.max-learners");
-		add(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES, "cluster.catch-up-entries");
-		add(EtcdFlag.CORRUPT_CHECK_TIME, "cluster.corrupt-check-interval");
-		add(EtcdFlag.FORCE_NEW_CLUSTER, "cluster.force-new-cluster");
+		addOfCluster(EtcdFlag.LISTEN_PEER_URLS, "listen-addresses");
+		addOfCluster(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, "peer-urls");
+		addOfCluster(EtcdFlag.INITIAL_CLUSTER, "members");
+		addOfCluster(EtcdFlag.DISCOVERY_SRV, "discovery-srv");
+		addOfCluster(EtcdFlag.DISCOVERY_SRV_NAME, "discovery-srv-name");
+		addOfCluster(EtcdFlag.INITIAL_CLUSTER_STATE, "state");
+		addOfCluster(EtcdFlag.INITIAL_CLUSTER_TOKEN, "token");
+		addOfCluster(EtcdFlag.ELECTION_TIMEOUT, "election-timeout");
+		addOfCluster(EtcdFlag.HEARTBEAT_INTERVAL, "heartbeat-interval");
+		addOfCluster(EtcdFlag.STRICT_RECONFIG_CHECK, "strict-reconfig-check");
+		addOfCluster(EtcdFlag.MAX_LEARNERS, "max-learners");
+		addOfCluster(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES, "catch-up-entries");
+		addOfCluster(EtcdFlag.CORRUPT_CHECK_TIME, "corrupt-check-interval");
+		addOfCluster(EtcdFlag.FORCE_NEW_CLUSTER, "force-new-cluster");
 		add(EtcdFlag.DATA_DIR, "store.data-dir");
 		add(EtcdFlag.WAL_DIR, "store.wal-dir");
 		add(EtcdFlag.LISTEN_CLIENT_URLS, "listen.addresses");
@@ -82,11 +82,11 @@ final class FlagProperties {
 		add(EtcdFlag.CIPHER_SUITES, "tls.ciphers");
 		add(EtcdFlag.TLS_MIN_VERSION, "tls.min-version");
 		add(EtcdFlag.TLS_MAX_VERSION, "tls.max-version");
-		add(EtcdFlag.PEER_AUTO_TLS, "cluster.tls.auto");
-		add(EtcdFlag.PEER_CLIENT_CERT_AUTH, "cluster.tls.client-auth");
-		add(EtcdFlag.PEER_CRL_FILE, "cluster.tls.crl");
-		add(EtcdFlag.PEER_CERT_ALLOWED_CN, "cluster.tls.allowed-cn");
-		add(EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, "cluster.tls.allowed-hostnames");
+		addOfCluster(EtcdFlag.PEER_AUTO_TLS, "tls.auto");
+		addOfCluster(EtcdFlag.PEER_CLIENT_CERT_AUTH, "tls.client-auth");
+		addOfCluster(EtcdFlag.PEER_CRL_FILE, "tls.crl");
+		addOfCluster(EtcdFlag.PEER_CERT_ALLOWED_CN, "tls.allowed-cn");
+		addOfCluster(EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, "tls.allowed-hostnames");
 		PROPERTIES.put(EtcdFlag.LOG_LEVEL, "logging.level.root");
 	}
 
@@ -95,6 +95,10 @@ final class FlagProperties {
 
 	private static void add(EtcdFlag flag, String property) {
 		PROPERTIES.put(flag, "kv.server." + property);
+	}
+
+	private static void addOfCluster(EtcdFlag flag, String property) {
+		PROPERTIES.put(flag, "kv.cluster." + property);
 	}
 
 	/** Returns all properties by flag, except for those of feature gates. */
@@ -160,7 +164,7 @@ final class FlagProperties {
 		return Map
 			.of(FeatureGates.LEASE_CHECKPOINT, "kv.server.lease.checkpoint", FeatureGates.LEASE_CHECKPOINT_PERSIST,
 					"kv.server.lease.checkpoint-persist", FeatureGates.INITIAL_CORRUPT_CHECK,
-					"kv.server.cluster.initial-corrupt-check")
+					"kv.cluster.initial-corrupt-check")
 			.entrySet()
 			.stream()
 			.filter((gate) -> gates.given(gate.getKey()) != null)

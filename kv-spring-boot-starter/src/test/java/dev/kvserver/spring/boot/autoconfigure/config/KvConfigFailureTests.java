@@ -160,8 +160,9 @@ class KvConfigFailureTests {
 	/** It would belong to a single server, also after the property was corrected. */
 	@Test
 	void unknownPropertyFailsTheStartBeforeTheDirectoryIsUsed(@TempDir Path directory, CapturedOutput output) {
-		assertThatItDoesNotStart(IMPORT, "kv.server.store.data-dir=" + directory, "kv.cluster.members=a=http://a:2380");
-		assertThat(output).contains("APPLICATION FAILED TO START", "the nearest is 'kv.server.cluster.members'");
+		assertThatItDoesNotStart(IMPORT, "kv.server.store.data-dir=" + directory,
+				"kv.server.cluster.members=a=http://a:2380");
+		assertThat(output).contains("APPLICATION FAILED TO START", "the nearest is 'kv.cluster.members'");
 		assertThat(directory).isEmptyDirectory();
 	}
 

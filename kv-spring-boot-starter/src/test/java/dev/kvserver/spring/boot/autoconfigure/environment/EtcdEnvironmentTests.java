@@ -96,7 +96,8 @@ class EtcdEnvironmentTests {
 			ETCD_CORS | * | http.cors | *
 			""")
 	void variablesBecomeProperties(String variable, String value, String property, String expected) {
-		assertThat(processed(Map.of(variable, value)).getProperty("kv.server." + property)).isEqualTo(expected);
+		String group = property.startsWith("cluster.") ? "kv." : "kv.server.";
+		assertThat(processed(Map.of(variable, value)).getProperty(group + property)).isEqualTo(expected);
 	}
 
 	@Test
@@ -190,14 +191,14 @@ class EtcdEnvironmentTests {
 	void membersCanUseTlsWithoutClients(CapturedOutput output) {
 		Map<String, String> variables = new HashMap<>(Map.of("ETCD_PEER_CERT_FILE", "/c", "ETCD_PEER_KEY_FILE", "/k",
 				"ETCD_PEER_TRUSTED_CA_FILE", "/ca", "ETCD_TLS_MIN_VERSION", "TLS1.3"));
-		assertThat(processed(variables).getProperty("kv.server.cluster.tls.bundle")).isNull();
+		assertThat(processed(variables).getProperty("kv.cluster.tls.bundle")).isNull();
 		assertThat(output).contains("The peer URLs do not use TLS").contains("ignored: peer-cert-file,peer-key-file");
 		variables.put("ETCD_INITIAL_CLUSTER", "a=https://a:2380,b=https://b:2380");
 		StandardEnvironment secured = processed(variables);
 		assertThat(secured.getProperty("kv.server.tls.min-version")).isNull();
-		assertThat(secured.getProperty("kv.server.cluster.tls.min-version")).isEqualTo("TLS1.3");
-		assertThat(secured.getProperty("kv.server.cluster.tls.client-auth")).isEqualTo("require");
-		String bundle = secured.getProperty("kv.server.cluster.tls.bundle");
+		assertThat(secured.getProperty("kv.cluster.tls.min-version")).isEqualTo("TLS1.3");
+		assertThat(secured.getProperty("kv.cluster.tls.client-auth")).isEqualTo("require");
+		String bundle = secured.getProperty("kv.cluster.tls.bundle");
 		assertThat(secured.getProperty("spring.ssl.bundle.pem." + bundle + ".keystore.certificate"))
 			.isEqualTo("file:/c");
 	}

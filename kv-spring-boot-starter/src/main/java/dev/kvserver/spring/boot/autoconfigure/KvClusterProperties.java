@@ -7,27 +7,38 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.StringUtils;
 
 /**
- * Cluster properties of the embedded server.
+ * Configuration properties of the cluster of the embedded server. Descriptions contain
+ * the corresponding flags of etcd.
  */
-public class ClusterProperties {
+@ConfigurationProperties("kv.cluster")
+public class KvClusterProperties {
+
+	/**
+	 * Name of this member in the cluster (etcd: --name). Defaults to 'kv.server.name', or
+	 * to the name of the pod if that is not set and the members are those of
+	 * 'kv.cluster.service'.
+	 */
+	private @Nullable String name;
 
 	/**
 	 * Members of a new cluster, including this one, each as 'name=URL' (etcd:
-	 * --initial-cluster). The name is the 'kv.server.name' of the member. Several members
-	 * require the dependency 'kv-server-raft' and a data directory. When empty, the
-	 * server is not part of a cluster.
+	 * --initial-cluster). The name is the 'kv.cluster.name' of the member. Several
+	 * members require the dependency 'kv-server-raft' and a data directory. When empty,
+	 * the server is not part of a cluster.
 	 */
 	private List<String> members = new ArrayList<>();
 
 	/**
 	 * Domain with DNS SRV records of the members (etcd: --discovery-srv), used instead of
-	 * 'kv.server.cluster.members' at the first start. The records are those of
+	 * 'kv.cluster.members' at the first start. The records are those of
 	 * '_etcd-server-ssl._tcp' and '_etcd-server._tcp'. The record of this member is
-	 * recognized by the host and port in 'kv.server.cluster.peer-urls'.
+	 * recognized by the host and port in 'kv.cluster.peer-urls'.
 	 */
 	private @Nullable String discoverySrv;
 
@@ -38,15 +49,17 @@ public class ClusterProperties {
 	private @Nullable String discoverySrvName;
 
 	/**
-	 * Name of the headless Service of a Kubernetes StatefulSet, used instead of
-	 * 'kv.server.cluster.members'. The pods are the members and use port 2380, with https
-	 * if 'kv.server.cluster.tls.bundle' or 'kv.server.tls.bundle' is set.
-	 * 'kv.server.name' defaults to the name of the pod.
+	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
+	 * 'kv.cluster.members'. The pods are the members and use port 2380, with https if
+	 * 'kv.cluster.tls.bundle' or 'kv.server.tls.bundle' is set, and port 2381 for health
+	 * probes. In a pod of a StatefulSet with the dependency 'kv-server-raft', it defaults
+	 * to the Service of the pod, unless other addresses of members are set or the data
+	 * belongs to a single server. An empty value turns that off.
 	 */
 	private @Nullable String service;
 
 	/**
-	 * Number of pods that begin the cluster when 'kv.server.cluster.service' is set.
+	 * Number of pods that begin the cluster when 'kv.cluster.service' is set.
 	 */
 	private int size = 3;
 
@@ -111,7 +124,7 @@ public class ClusterProperties {
 	 * Peer URLs of the member (etcd: --initial-advertise-peer-urls). They determine the
 	 * member ID and appear in the member list. An existing data directory keeps the URLs
 	 * of its first start, unless these were the default. Not used when
-	 * 'kv.server.cluster.members' is set.
+	 * 'kv.cluster.members' is set.
 	 */
 	private List<String> peerUrls = List.of("http://localhost:2380");
 
@@ -132,6 +145,20 @@ public class ClusterProperties {
 
 	@NestedConfigurationProperty
 	private final TlsProperties tls = new TlsProperties();
+
+	/** Whether a property says where the members are, or that there are no others. */
+	boolean hasAddresses() {
+		return this.service != null || !this.members.isEmpty() || StringUtils.hasText(this.discoverySrv)
+				|| !this.peerUrls.equals(new KvClusterProperties().peerUrls);
+	}
+
+	public @Nullable String getName() {
+		return this.name;
+	}
+
+	public void setName(@Nullable String name) {
+		this.name = StringUtils.hasText(name) ? name : null;
+	}
 
 	public List<String> getMembers() {
 		return this.members;

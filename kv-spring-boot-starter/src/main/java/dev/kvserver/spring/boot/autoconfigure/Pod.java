@@ -1,0 +1,97 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import dev.kvserver.server.ClusterOptions;
+import dev.kvserver.spring.boot.autoconfigure.StoreProperties.StoreType;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * The defaults of a server that runs in a pod of Kubernetes.
+ *
+ * @param kubernetes whether this process runs in a pod
+ * @param clusters whether the server can be a member of a cluster
+ * @param host returns the host name, fully qualified if possible; may block
+ * @param volume where a volume for the data is mounted, if there is one
+ */
+record Pod(boolean kubernetes, boolean clusters, Supplier<String> host, Path volume) {
+
+	static final Path VOLUME = Path.of("/var/lib/kv");
+
+	/** The port that kubeadm uses for the probes of etcd. */
+	private static final String PROBES = "http://*:2381";
+
+	/**
+	 * Kubernetes writes this name to /etc/hosts of the pods of a StatefulSet. The Service
+	 * is used with its whole domain, since a name like app-0.app can exist in the
+	 * internet.
+	 */
+	private static final Pattern HOST = Pattern.compile("[^.]+-\\d+\\.(?<service>[^.]+\\.[^.]+\\.svc\\..+)");
+
+	private static final Log logger = LogFactory.getLog(Pod.class);
+
+	/** Returns the pod of this process, which may be an ordinary machine. */
+	static Pod current() {
+		return new Pod(System.getenv("KUBERNETES_SERVICE_HOST") != null, ClusterOptions.isSupported(), Pod::hostName,
+				VOLUME);
+	}
+
+	private static String hostName() {
+		try {
+			InetAddress local = InetAddress.getLocalHost();
+			String qualified = local.getCanonicalHostName();
+			return qualified.equals(local.getHostAddress()) ? local.getHostName() : qualified;
+		}
+		catch (UnknownHostException ex) {
+			return "localhost";
+		}
+	}
+
+	/** Sets the properties that have no value. May block. */
+	void complete(KvServerProperties server, KvClusterProperties cluster) {
+		StoreProperties store = server.getStore();
+		if (this.kubernetes && store.getType() != StoreType.MEMORY) {
+			// Also for a single server, which would otherwise ignore existing data.
+			if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
+				// The root of a volume has other files, and may belong to another user.
+				store.setDataDir(this.volume.resolve("data").toString());
+			}
+			if (this.clusters && !cluster.hasAddresses() && !isOfSingleServer(store)) {
+				findService(cluster);
+			}
+		}
+		if (StringUtils.hasText(cluster.getService())) {
+			if (cluster.getName() == null && server.getName() == null) {
+				cluster.setName(this.host.get().replaceFirst("\\..*", ""));
+			}
+			if (server.getListen().getMetricsAddresses().isEmpty()) {
+				server.getListen().setMetricsAddresses(List.of(PROBES));
+			}
+		}
+	}
+
+	private static boolean isOfSingleServer(StoreProperties store) {
+		String data = store.getDataDir();
+		String wal = store.getWalDir();
+		return data != null && ClusterOptions.isOfSingleServer(Path.of(data), (wal != null) ? Path.of(wal) : null);
+	}
+
+	private void findService(KvClusterProperties cluster) {
+		Matcher name = HOST.matcher(this.host.get());
+		if (name.matches()) {
+			cluster.setService(name.group("service"));
+			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
+		}
+	}
+
+}
