@@ -147,7 +147,8 @@ final class EngineMetrics {
 		this.registry.gauge("etcd_server_proposals_applied_total", "The total number of consensus proposals applied.",
 				() -> this.engine.consensus().appliedIndex(this.engine.store().view().appliedIndex()));
 		this.registry.counter("etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.",
-				() -> this.engine.barrier().failed().value());
+				() -> this.engine.barrier().failed().value()
+						+ this.engine.consensus().clusterMetrics().failedReads().value());
 	}
 
 	private void store(long quotaBytes) {

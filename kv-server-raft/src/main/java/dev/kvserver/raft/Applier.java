@@ -57,8 +57,7 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	private volatile boolean failed;
 
-	/** Only used by the thread that applies entries. */
-	private boolean expectsEntry;
+	private volatile boolean expectsEntry;
 
 	/**
 	 * Creates it.
@@ -124,7 +123,7 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	/**
 	 * Whether a client seems to send one write after the other, and waits for this member
-	 * to apply each of them. Called by the thread that applies entries.
+	 * to apply each of them. Any thread.
 	 */
 	boolean expectsEntry() {
 		return this.expectsEntry;

@@ -2,12 +2,16 @@ package dev.kvserver.raft;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -70,8 +74,8 @@ final class EngineNode {
 		this.options = options;
 		this.log = files.log();
 		this.node = new NodeImpl(group, this.name);
-		options.setServiceFactory(new EngineStorage(files, vote,
-				() -> this.queues = EngineQueues.replace(this.node, applier::expectsEntry, applier::fail)));
+		options.setServiceFactory(
+				new EngineStorage(files, vote, () -> this.queues = EngineQueues.replace(this.node, applier)));
 	}
 
 	/** The engine, which must be running when it is used. */
@@ -114,6 +118,39 @@ final class EngineNode {
 			reset(new Configuration(voters, List.of(NOBODY)));
 		}
 		reset(new Configuration(voters));
+	}
+
+	/**
+	 * Completes the removal of the only other voting member if that has left too early,
+	 * so that there is no leader. This is safe, since each majority of two includes this
+	 * member: it has all committed entries, and the other one cannot commit without it.
+	 * Blocks on the disk in this case.
+	 * @param removed whether the removal of a member is committed
+	 */
+	void continueWithoutRemoved(LongPredicate removed) {
+		// The leader could append other voting members after the check.
+		Lock lock = (Lock) EngineFields.get(this.node, "writeLock");
+		lock.lock();
+		try {
+			Set<PeerId> others = ((ConfigurationEntry) EngineFields.get(this.node, "conf")).listPeers();
+			if (others.remove(this.name) && others.size() == 1 && this.node.getLeaderId() == null
+					&& !removed.test(MemberNames.id(this.name))
+					&& removed.test(MemberNames.id(others.iterator().next()))) {
+				logger.info("The other member was removed, so this one continues alone");
+				resetToSingleMember();
+			}
+		}
+		finally {
+			lock.unlock();
+		}
+	}
+
+	/**
+	 * Whether this member belongs to the voting members. A leader that removes itself
+	 * does not, but the engine still counts it for the majority that confirms reads.
+	 */
+	boolean votes() {
+		return this.node.getCurrentConf().contains(this.name);
 	}
 
 	private void reset(Configuration members) {

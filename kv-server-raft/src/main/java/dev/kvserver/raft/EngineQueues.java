@@ -27,17 +27,18 @@ record EngineQueues(EngineQueue appending, EngineQueue writing, EngineQueue appl
 	/**
 	 * Replaces the queues of an engine, and starts their threads.
 	 * @param engine an engine that has created its queues, and has not used them yet
-	 * @param expectsEntry whether the thread that applies entries polls for the next one
-	 * @param onFailure receives failures that the engine cannot handle
+	 * @param applier decides whether threads poll for the next entry, and receives
+	 * failures that the engine cannot handle
 	 */
-	static EngineQueues replace(NodeImpl engine, BooleanSupplier expectsEntry, Consumer<Throwable> onFailure) {
+	static EngineQueues replace(NodeImpl engine, Applier applier) {
+		Consumer<Throwable> onFailure = applier::fail;
 		Original append = new Original(engine, "applyDisruptor", "applyQueue", onFailure);
 		Original write = new Original(EngineFields.get(engine, "logManager"), "disruptor", "diskQueue", onFailure);
 		Original apply = new Original(EngineFields.get(engine, "fsmCaller"), "disruptor", "taskQueue", onFailure);
 		return new EngineQueues(
 				append.replace("kv-raft-append", EngineThreads.withoutPool(append.handler()), () -> false),
-				write.replace("kv-raft-log", write.handler(), () -> false),
-				apply.replace("kv-raft-apply", apply.handler(), expectsEntry));
+				write.replace("kv-raft-log", write.handler(), () -> applier.expectsEntry() && engine.isLeader(false)),
+				apply.replace("kv-raft-apply", apply.handler(), applier::expectsEntry));
 	}
 
 	/** Ends the threads, after the engine has stopped. */

@@ -3,12 +3,10 @@ package dev.kvserver.raft;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -57,8 +55,6 @@ final class RaftMember implements Consensus {
 	private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private static final int ELECTIONS = 2;
-
-	private static final int LOOK_MILLIS = 10;
 
 	static {
 		EngineWarnings.suppress();
@@ -151,8 +147,8 @@ final class RaftMember implements Consensus {
 		NodeImpl node = this.engine.node();
 		this.electionTimerFix = new ElectionTimerFix(node, (int) this.options.heartbeatInterval().toMillis());
 		this.reads = new ReadRounds(node, this::canReadIndex, () -> !applier.isBroken(), member.clock(), timeoutNanos,
-				ELECTIONS * electionNanos, this.metrics.slowReads());
-		this.voters = new Voters(node, this.memberId, state, this.leadership, this.peers,
+				ELECTIONS * electionNanos, this.metrics);
+		this.voters = new Voters(this.engine, this.memberId, state, this.leadership, this.peers,
 				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
 		this.transfers = new Transfers(node, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(
@@ -307,7 +303,8 @@ final class RaftMember implements Consensus {
 
 	/** A new leader can only do so when it has applied the first entry of its term. */
 	private boolean canReadIndex() {
-		return this.engine.running() != null && (!this.engine.leads() || this.leadership.isLeading());
+		return this.engine.running() != null
+				&& (!this.engine.leads() || (this.leadership.isLeading() && this.engine.votes()));
 	}
 
 	@Override
@@ -411,7 +408,8 @@ final class RaftMember implements Consensus {
 	public void close() {
 		this.voters.awaitRemoval();
 		if (this.leadership.isLeading()) {
-			handOver();
+			new HandOver(this.engine, this.peers, this.memberId, this.options.electionTimeout())
+				.run(this.leadership.term());
 		}
 		stop();
 		this.receivers.accept(null);
@@ -419,33 +417,6 @@ final class RaftMember implements Consensus {
 		this.log.shutdown();
 		this.loop.close();
 		this.peers.close();
-	}
-
-	/**
-	 * Transfers the leadership to the member with most of the log, so that the others
-	 * need not wait for an election. Waits until the new leader has committed an entry,
-	 * which is faster while this member confirms entries, too.
-	 */
-	private void handOver() {
-		long term = this.leadership.term();
-		long next = this.engine.node()
-			.getCurrentConf()
-			.listPeers()
-			.stream()
-			.map(MemberNames::id)
-			.filter((id) -> id != this.memberId && this.peers.isActive(id))
-			.max(Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)))
-			.orElse(Leadership.NO_LEADER);
-		if (next == Leadership.NO_LEADER || !this.engine.node().transferLeadershipTo(MemberNames.of(next)).isOk()) {
-			return;
-		}
-		// Gives up after an election timeout.
-		long looks = this.options.electionTimeout().toMillis() / LOOK_MILLIS;
-		while (this.engine.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
-				&& !Thread.currentThread().isInterrupted()) {
-			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
-			looks--;
-		}
 	}
 
 	/** Runs an agent only while the engine is running. */
@@ -471,6 +442,11 @@ final class RaftMember implements Consensus {
 		public void log(ByteBuffer entry, Runnable notTaken) {
 			LoggedRequest.requireReadable(entry);
 			RaftMember.this.engine.logInAnyTerm(entry, RaftMember.this.peers.expectsSingleEntry(), notTaken);
+		}
+
+		@Override
+		public boolean mayConfirmReads() {
+			return RaftMember.this.engine.votes();
 		}
 
 		@Override

@@ -13,7 +13,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.log.ReadBarrier.Reader;
 import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.metrics.Counter;
+import dev.kvserver.server.metrics.ClusterMetrics;
 import dev.kvserver.server.metrics.FailureLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,10 @@ final class ReadRounds implements Agent {
 
 	private final long roundNanos;
 
-	private final Counter slow;
+	private final ClusterMetrics metrics;
+
+	/** Repetitions of a failed round are not counted. */
+	private volatile boolean failing;
 
 	/** The reads of the next round; guarded by this. */
 	private List<Waiting> next = new ArrayList<>();
@@ -65,17 +68,17 @@ final class ReadRounds implements Agent {
 	 * @param clock the clock
 	 * @param timeoutNanos the timeout of a read
 	 * @param roundNanos the timeout of a round, which is then repeated
-	 * @param slow counts rounds without a response in time, and timeouts of reads
+	 * @param metrics counts slow and failed rounds
 	 */
 	ReadRounds(Node engine, BooleanSupplier available, BooleanSupplier complete, Clock clock, long timeoutNanos,
-			long roundNanos, Counter slow) {
+			long roundNanos, ClusterMetrics metrics) {
 		this.engine = engine;
 		this.available = available;
 		this.complete = complete;
 		this.clock = clock;
 		this.timeoutNanos = timeoutNanos;
 		this.roundNanos = roundNanos;
-		this.slow = slow;
+		this.metrics = metrics;
 	}
 
 	void add(Reader reader) {
@@ -147,7 +150,7 @@ final class ReadRounds implements Agent {
 			current = this.running;
 		}
 		if (current != null && now - current.startNanos >= this.roundNanos) {
-			this.slow.increment();
+			this.metrics.slowReads().increment();
 			end(current, false);
 		}
 		synchronized (this) {
@@ -157,7 +160,7 @@ final class ReadRounds implements Agent {
 			});
 		}
 		if (!late.isEmpty()) {
-			this.slow.increment();
+			this.metrics.slowReads().increment();
 		}
 		late.forEach((waiting) -> waiting.failed(EtcdError.TIMEOUT));
 		begin();
@@ -229,6 +232,10 @@ final class ReadRounds implements Agent {
 
 		@Override
 		public void run(Status status, long index, byte[] context) {
+			if (!status.isOk() && !ReadRounds.this.failing) {
+				ReadRounds.this.metrics.failedReads().increment();
+			}
+			ReadRounds.this.failing = !status.isOk();
 			end(this, status.isOk() && ReadRounds.this.complete.getAsBoolean());
 		}
 

@@ -50,6 +50,8 @@ final class Voters implements Agent {
 
 	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+	private final EngineNode node;
+
 	private final NodeImpl engine;
 
 	private final long memberId;
@@ -73,16 +75,17 @@ final class Voters implements Agent {
 
 	/**
 	 * Creates it.
-	 * @param engine the engine
+	 * @param node the engine
 	 * @param memberId the id of this member
 	 * @param state the state machine, which has the members
 	 * @param leadership the leadership
 	 * @param peers the connections to other members
 	 * @param keptEntries returns the number of entries after the first one in the log
 	 */
-	Voters(NodeImpl engine, long memberId, StateMachine state, Leadership leadership, Peers peers,
+	Voters(EngineNode node, long memberId, StateMachine state, Leadership leadership, Peers peers,
 			LongSupplier keptEntries) {
-		this.engine = engine;
+		this.node = node;
+		this.engine = node.node();
 		this.memberId = memberId;
 		this.state = state;
 		this.leadership = leadership;
@@ -118,6 +121,9 @@ final class Voters implements Agent {
 		// since it is opened again then.
 		long margin = Math.max(0, Math.min(this.keptEntries.getAsLong(), LAG_MAX));
 		this.engine.getOptions().setCatchupMargin((int) margin);
+		if (!this.leadership.hasLeader()) {
+			this.node.continueWithoutRemoved(this.state::isRemoved);
+		}
 		if (this.stepping.get()) {
 			appendEntry();
 			return 0;

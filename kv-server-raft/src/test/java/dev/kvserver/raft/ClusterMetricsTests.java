@@ -3,10 +3,17 @@ package dev.kvserver.raft;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import org.junit.jupiter.api.Test;
@@ -39,6 +46,7 @@ class ClusterMetricsTests {
 			cluster.get(follower).controls().isolate(true);
 			sender.await("etcd_network_disconnected_peers_total", "Local", from, "Remote", to);
 			sender.await("etcd_network_peer_sent_failures_total", "To", to);
+			sender.await("etcd_network_peer_received_failures_total", "From", to);
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", to)).isZero();
 			ByteString before = cluster.cut(leader);
 			while (cluster.cut(leader).equals(before)) {
@@ -56,6 +64,32 @@ class ClusterMetricsTests {
 			receiver.await("etcd_snap_db_fsync_duration_seconds");
 			sender.await("etcd_snap_fsync_duration_seconds");
 			assertThat(sender.value("etcd_network_snapshot_send_inflights_total", "To", to)).isZero();
+		}
+	}
+
+	@Test
+	void callsWithoutAMajorityAreCounted() {
+		AtomicLong ahead = new AtomicLong();
+		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
+			cluster.customize((options) -> options.clock(() -> System.nanoTime() + ahead.get()));
+			IntStream.range(0, 2).forEach((any) -> cluster.add());
+			IntStream.range(0, 2).forEach(cluster::start);
+			int leader = cluster.leader();
+			write(cluster, leader);
+			Member member = new Member(cluster, leader);
+			List<String> names = List.of("etcd_server_proposals_failed_total", "etcd_server_slow_read_indexes_total",
+					"etcd_server_read_indexes_failed_total");
+			Map<String, Double> before = names.stream().collect(Collectors.toMap((name) -> name, member::value));
+			cluster.get(cluster.follower()).controls().isolate(true);
+			KvStore store = cluster.get(leader).store();
+			ByteString key = ByteString.copyFromUtf8("key");
+			List<CompletableFuture<?>> calls = List.of(store.put(PutRequest.newBuilder().setKey(key).build()),
+					store.range(RangeRequest.newBuilder().setKey(key).build()));
+			Conditions.await("the failures", () -> {
+				ahead.addAndGet(TimeUnit.SECONDS.toNanos(10));
+				return calls.stream().allMatch(CompletableFuture::isCompletedExceptionally);
+			});
+			names.forEach((name) -> Conditions.await(name, () -> member.value(name) > before.get(name)));
 		}
 	}
 
@@ -125,7 +159,7 @@ class ClusterMetricsTests {
 	}
 
 	/** A member with its metrics. */
-	private record Member(ServerCluster cluster, int number) {
+	record Member(ServerCluster cluster, int number) {
 
 		/** Waits until a counter or the number of values of a histogram is above 0. */
 		void await(String name, String... labels) {

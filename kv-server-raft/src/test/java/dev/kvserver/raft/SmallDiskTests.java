@@ -87,6 +87,8 @@ class SmallDiskTests {
 		this.cluster.stop(RETURNING);
 		returnWithoutSpace();
 		assertThat(freeBytes()).isGreaterThanOrEqualTo(ALARM_BYTES);
+		new ClusterMetricsTests.Member(this.cluster, RETURNING).await("etcd_network_snapshot_receive_failures", "From",
+				Long.toHexString(this.cluster.get(LEADER).status().memberId()));
 		put(1);
 		returnWithSpace();
 		awaitSameState();

@@ -4,10 +4,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyCluster.Answer;
+import dev.kvserver.server.log.ReadBarrier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,61 @@ class VotersTests {
 		first.stop();
 		first.start((options) -> options.forceNewCluster(true));
 		this.cluster.proposeAll(this.cluster.leader(), 1);
+	}
+
+	/** The removal is committed, but the engines cannot change their voting members. */
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void oneOfTwoContinuesIfTheRemovedOneIsUnreachable(boolean leaderRemains) {
+		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
+			ToyMember remaining = leaderRemains ? two.leader() : two.follower();
+			ToyMember removed = leaderRemains ? two.follower() : two.leader();
+			two.proposeAll(remaining, 10);
+			removed.isolate(true);
+			two.agree(List.of(remaining.member(false)));
+			removed.stop();
+			assertThat(two.leader()).isSameAs(remaining);
+			two.proposeAll(remaining, 10);
+			assertThat(remaining.applied().count()).isEqualTo(20);
+		}
+	}
+
+	/** The other one may already lead alone, and have further writes. */
+	@Test
+	void leaderDoesNotConfirmReadsWhileItRemovesItself() {
+		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
+			ToyMember leader = two.leader();
+			ToyMember other = two.follower();
+			two.proposeAll(other, 1);
+			AtomicBoolean confirmed = new AtomicBoolean();
+			// The other one remains connected, but does not respond.
+			Lock engine = (Lock) EngineFields.get(((EngineNode) EngineFields.get(other.consensus(), "engine")).node(),
+					"writeLock");
+			engine.lock();
+			try {
+				two.agree(List.of(other.member(false)));
+				Conditions.await("the entry without the leader",
+						() -> leader.consensus().voters().size() == 1 || !leader.consensus().leadership().isLeading());
+				leader.consensus().readIndex(new ReadBarrier.Reader() {
+
+					@Override
+					public void ready() {
+						confirmed.set(true);
+					}
+
+					@Override
+					public void failed(Throwable failure) {
+						// As expected.
+					}
+
+				});
+				Conditions.await("the end of its term", () -> !leader.consensus().leadership().isLeading());
+				assertThat(confirmed).isFalse();
+			}
+			finally {
+				engine.unlock();
+			}
+		}
 	}
 
 	@Test

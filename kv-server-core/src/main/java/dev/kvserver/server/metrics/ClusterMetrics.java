@@ -28,6 +28,8 @@ public final class ClusterMetrics {
 
 	private final Counter slowReads = new Counter();
 
+	private final Counter failedReads = new Counter();
+
 	private final Histogram marks = Durations.ofDisk();
 
 	private final Histogram fileSyncs = Durations.ofDisk();
@@ -58,6 +60,11 @@ public final class ClusterMetrics {
 	/** The number of requests for the committed index that had no response in time. */
 	public Counter slowReads() {
 		return this.slowReads;
+	}
+
+	/** The number of those requests that have failed, as after a change of the leader. */
+	public Counter failedReads() {
+		return this.failedReads;
 	}
 
 	/** The time to store that the log is not needed up to an entry. */

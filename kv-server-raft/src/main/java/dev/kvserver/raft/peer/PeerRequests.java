@@ -119,8 +119,13 @@ public final class PeerRequests {
 			}
 			case COMMITTED -> running.handleAppendEntriesRequest(
 					PeerMessage.content(message, AppendEntriesRequest.parser()), new RpcRequestClosure(reply));
-			case READ_INDEX -> running.handleReadIndexRequest(PeerMessage.content(message, ReadIndexRequest.parser()),
-					new IndexReply(reply));
+			case READ_INDEX -> {
+				if (!this.leading.mayConfirmReads()) {
+					return error(new Status(RaftError.EPERM, "this member does not vote"));
+				}
+				running.handleReadIndexRequest(PeerMessage.content(message, ReadIndexRequest.parser()),
+						new IndexReply(reply));
+			}
 			case VOTE -> {
 				RequestVoteRequest request = PeerMessage.content(message, RequestVoteRequest.parser());
 				later(reply, () -> request.getPreVote() ? preVote(running, request)
@@ -227,6 +232,11 @@ public final class PeerRequests {
 		 * @param notTaken run if the entry was certainly not appended
 		 */
 		void log(ByteBuffer entry, Runnable notTaken);
+
+		/** Whether the engine may tell other members the index for their reads. */
+		default boolean mayConfirmReads() {
+			return true;
+		}
 
 		/**
 		 * Whether a candidate may lead, although the engine has refused it.

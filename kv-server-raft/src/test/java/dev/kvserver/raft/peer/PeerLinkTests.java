@@ -87,6 +87,22 @@ class PeerLinkTests {
 		}
 	}
 
+	/** Otherwise it is late because of an election, or because of the other member. */
+	@Test
+	void heartbeatIsOnlyLateInTheSameTermAndAfterAResponse() {
+		PeerLink link = new PeerLink(List::of, new Metadata(), new PeerCredentials(null), Runnable::run, 1, (id) -> {
+		}, (reason) -> {
+		}, new ClusterMetrics(2).peer(1));
+		link.isHeartbeatLate(1, -1);
+		link.responded();
+		assertThat(link.isHeartbeatLate(1, -1)).isTrue();
+		assertThat(link.isHeartbeatLate(1, -1)).isFalse();
+		link.responded();
+		assertThat(link.isHeartbeatLate(1, Long.MAX_VALUE)).isFalse();
+		link.responded();
+		assertThat(link.isHeartbeatLate(2, -1)).isFalse();
+	}
+
 	private static void answerWithoutTls(ServerSocket server) {
 		try (Socket socket = server.accept()) {
 			socket.getOutputStream().write("This is no TLS.\n".getBytes(StandardCharsets.US_ASCII));
