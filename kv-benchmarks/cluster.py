@@ -163,6 +163,19 @@ def catch_up(cluster, writes, own_processor):
     return seconds, 1 - meanwhile / max(before, after)
 
 
+def cost_of_third_member(cluster):
+    """By which fraction the rate of the clients is lower with a warm third member than while that is suspended."""
+    leader, _, third = cluster.leader_first()
+    with grpc('Put', PUT, *LOADS[64]).running(leader):
+        time.sleep(0.5)
+        _, with_three = rate_during(leader, lambda: time.sleep(2))
+        third.process.send_signal(signal.SIGSTOP)
+        _, with_two = rate_during(leader, lambda: time.sleep(2))
+    third.process.send_signal(signal.SIGCONT)
+    third.await_read()
+    return 1 - with_three / with_two
+
+
 def compare_calls(clusters, given):
     """The results of each cluster by the names of the calls: medians of several rounds, in which they take turns."""
     results = {cluster.name: {} for cluster in clusters}
@@ -188,7 +201,8 @@ def failures(cluster, given):
     cluster.start()
     for member in cluster.leader_first():
         grpc('Put', PUT, *LOADS[64]).run(member, given.warm_up / 10)
-    results = {}
+    cost = statistics.median(cost_of_third_member(cluster) for _ in range(given.rounds))
+    results = {'a third member that is up to date lowers the rate of puts by': f'{cost:.0%}'}
     for name in 'SIGKILL', 'SIGTERM':
         millis = statistics.median(interruption(cluster, getattr(signal, name)) for _ in range(given.rounds))
         results[f'no put is acknowledged after {name} of the leader for'] = f'{millis:,.0f} ms'
@@ -197,7 +211,8 @@ def failures(cluster, given):
         rounds = [catch_up(cluster, given.away_writes, own_processor) for _ in range(given.rounds)]
         seconds, slower = map(statistics.median, zip(*rounds))
         results[f'a member {place} is back after {given.away_writes:,} writes in'] = f'{seconds:.1f} s'
-        results[f'the rate of puts falls meanwhile, {place}, by'] = f'{slower:.0%}'
+        results[f'the rate of puts falls meanwhile, {place}, by'] = (
+            f'{slower:.0%} ({min(each for _, each in rounds):.0%} to {max(each for _, each in rounds):.0%})')
     return results
 
 
