@@ -2,6 +2,7 @@ package dev.kvserver.server;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
@@ -26,6 +27,8 @@ import dev.kvserver.server.report.WatchStats;
  * @param lags how many committed entries of the log each member is behind, by its id. The
  * leader knows this of all members that have responded to it, the others only of
  * themselves
+ * @param responding the ids of this member and of those that have responded to it within
+ * the election timeout, if it leads; otherwise empty
  * @param alarms the active alarms
  * @param space the size of the data
  * @param watches statistics about watches
@@ -34,8 +37,8 @@ import dev.kvserver.server.report.WatchStats;
  */
 public record KvServerStatus(String name, String version, long clusterId, long memberId, long leaderId, long revision,
 		long compactRevision, long term, long committedIndex, long appliedIndex, long keys, int leases,
-		List<Member> members, Map<Long, Long> lags, List<AlarmMember> alarms, Space space, WatchStats watches,
-		long pendingRevisions) {
+		List<Member> members, Map<Long, Long> lags, Set<Long> responding, List<AlarmMember> alarms, Space space,
+		WatchStats watches, long pendingRevisions) {
 
 	/**
 	 * Copies the collections.
@@ -43,6 +46,7 @@ public record KvServerStatus(String name, String version, long clusterId, long m
 	public KvServerStatus {
 		members = List.copyOf(members);
 		lags = Map.copyOf(lags);
+		responding = Set.copyOf(responding);
 		alarms = List.copyOf(alarms);
 	}
 

@@ -3,9 +3,12 @@ package dev.kvserver.server;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.consensus.Consensus;
 import dev.kvserver.server.mvcc.StoreView;
 import dev.kvserver.server.report.WatchStats;
 
@@ -28,8 +31,21 @@ final class StatusReader {
 				engine.isUp() ? engine.consensus().leadership().leaderId() : 0, view.revision(), view.compactRevision(),
 				engine.consensus().leadership().term(), engine.consensus().committedIndex(), applied, view.keyCount(),
 				engine.lessor().count(), engine.membership().members(clientUrls), lags(engine, applied),
-				engine.alarms().active(AlarmType.NONE), space(engine), engine.watches().stats(),
+				responding(engine), engine.alarms().active(AlarmType.NONE), space(engine), engine.watches().stats(),
 				pendingRevisions(engine));
+	}
+
+	private static Set<Long> responding(Engine engine) {
+		Consensus consensus = engine.consensus();
+		if (!consensus.leadership().isLeading()) {
+			return Set.of();
+		}
+		return engine.membership()
+			.members()
+			.stream()
+			.map(Member::getID)
+			.filter((id) -> id == engine.data().memberId() || consensus.peer(id).active())
+			.collect(Collectors.toSet());
 	}
 
 	private static Map<Long, Long> lags(Engine engine, long applied) {

@@ -43,7 +43,12 @@ class ClusterMetricsTests {
 			sender.await("etcd_network_active_peers", "Local", from, "Remote", to);
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", from)).isNegative();
 
+			long id = cluster.get(follower).status().memberId();
+			Conditions.await("a response", () -> cluster.get(leader).status().responding().contains(id));
+			assertThat(cluster.get(follower).status().responding()).isEmpty();
+
 			cluster.get(follower).controls().isolate(true);
+			Conditions.await("no response", () -> !cluster.get(leader).status().responding().contains(id));
 			sender.await("etcd_network_disconnected_peers_total", "Local", from, "Remote", to);
 			sender.await("etcd_network_peer_sent_failures_total", "To", to);
 			sender.await("etcd_network_peer_received_failures_total", "From", to);

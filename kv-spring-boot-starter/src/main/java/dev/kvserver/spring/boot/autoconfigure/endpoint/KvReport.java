@@ -91,14 +91,17 @@ public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarm
 	 * @param leader whether it is the leader
 	 * @param lag how many committed entries of the log it is behind, {@code null} if this
 	 * is not known: the leader reports it for all members, others only for themselves
+	 * @param responding whether it responds to the leader, {@code null} unless this
+	 * member is the leader
 	 */
 	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-			boolean leader, @Nullable Long lag) {
+			boolean leader, @Nullable Long lag, @Nullable Boolean responding) {
 
 		static MemberRow of(Member member, KvServerStatus status) {
 			return new MemberRow(Long.toHexString(member.getID()), member.getName(),
 					List.copyOf(member.getPeerURLsList()), List.copyOf(member.getClientURLsList()),
-					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()));
+					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()),
+					status.responding().isEmpty() ? null : status.responding().contains(member.getID()));
 		}
 
 	}

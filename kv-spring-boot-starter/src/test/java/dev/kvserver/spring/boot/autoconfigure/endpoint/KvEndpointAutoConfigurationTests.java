@@ -138,6 +138,7 @@ class KvEndpointAutoConfigurationTests {
 				assertThat(report.members()).singleElement().satisfies((member) -> {
 					assertThat(member.name()).isEqualTo("m1");
 					assertThat(member.leader()).isTrue();
+					assertThat(member.responding()).isTrue();
 					assertThat(member.lag()).isZero();
 				});
 				assertThat(report.alarms()).isEmpty();
