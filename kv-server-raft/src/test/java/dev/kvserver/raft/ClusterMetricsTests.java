@@ -94,7 +94,7 @@ class ClusterMetricsTests {
 				ahead.addAndGet(TimeUnit.SECONDS.toNanos(10));
 				return calls.stream().allMatch(CompletableFuture::isCompletedExceptionally);
 			});
-			names.forEach((name) -> Conditions.await(name, () -> member.value(name) > before.get(name)));
+			before.forEach((name, value) -> Conditions.await(name, () -> member.value(name) > value));
 		}
 	}
 
