@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import dev.kvserver.server.ClusterOptions;
-import dev.kvserver.spring.boot.autoconfigure.StoreProperties.StoreType;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
@@ -60,7 +59,7 @@ record Pod(boolean kubernetes, boolean clusters, Supplier<String> host, Path vol
 	/** Sets the properties that have no value. May block. */
 	void complete(KvServerProperties server, KvClusterProperties cluster) {
 		StoreProperties store = server.getStore();
-		if (this.kubernetes && store.getType() != StoreType.MEMORY) {
+		if (this.kubernetes && !store.excludesDataDir()) {
 			// Also for a single server, which would otherwise ignore existing data.
 			if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
 				// The root of a volume has other files, and may belong to another user.

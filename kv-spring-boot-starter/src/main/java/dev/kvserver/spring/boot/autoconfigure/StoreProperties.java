@@ -23,9 +23,12 @@ public class StoreProperties {
 	/**
 	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
 	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
-	 * volume is mounted there.
+	 * volume is mounted there. An empty value keeps the data in memory, also there.
 	 */
 	private @Nullable String dataDir;
+
+	/** Whether the data directory was set to an empty value. */
+	private boolean dataDirEmpty;
 
 	/**
 	 * Directory of the write-ahead log (etcd: --wal-dir). Defaults to a directory inside
@@ -102,6 +105,12 @@ public class StoreProperties {
 
 	public void setDataDir(@Nullable String dataDir) {
 		this.dataDir = StringUtils.hasText(dataDir) ? dataDir : null;
+		this.dataDirEmpty = dataDir != null && this.dataDir == null;
+	}
+
+	/** Whether a property says that there is no data directory. */
+	boolean excludesDataDir() {
+		return this.type == StoreType.MEMORY || this.dataDirEmpty;
 	}
 
 	public @Nullable String getWalDir() {

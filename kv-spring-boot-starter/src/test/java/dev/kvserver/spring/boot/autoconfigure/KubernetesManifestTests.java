@@ -106,9 +106,12 @@ class KubernetesManifestTests {
 		assertThat(options.port().places()).noneMatch((place) -> place.serves() == Serves.METRICS);
 	}
 
-	@Test
-	void serverInMemoryIsNotAMember() {
-		assertThat(options(POD, Map.of("kv.server.store.type", "memory")).cluster().peers()).isNull();
+	@ParameterizedTest
+	@CsvSource({ "kv.server.store.type, memory", "kv.server.store.data-dir, ''" })
+	void serverInMemoryIsNotAMemberAndIgnoresTheVolume(String property, String value) {
+		KvServerOptions options = options(POD, Map.of(property, value));
+		assertThat(options.cluster().peers()).isNull();
+		assertThat(options.store().dataDirectory()).isNull();
 	}
 
 	@Test
