@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -18,14 +20,18 @@ import org.springframework.test.context.MergedContextConfiguration;
  * Replaces the data directory, the port and the servers in the application's
  * configuration files for tests without {@link AutoConfigureTestKv @AutoConfigureTestKv},
  * since contexts of other tests or the application itself may be using them. Properties
- * of the test, system properties and environment variables take precedence.
+ * of the test and system properties take precedence. So do environment variables, except
+ * for the directories and the cluster: in a pod, they are those of the application.
  */
 final class SafeDefaults implements ContextCustomizerFactory {
 
-	/** In memory, and on a free port of the loopback interface. */
-	private static final Map<String, Object> SERVER = Map.of("kv.server.store.type", "auto", "kv.server.store.data-dir",
-			"", "kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.server.listen.addresses",
-			"127.0.0.1:0", "kv.server.listen.http-addresses", "", "kv.server.listen.metrics-addresses", "",
+	/** The data is in memory. */
+	private static final Map<String, Object> STORE = Map.of("kv.server.store.type", "auto", "kv.server.store.data-dir",
+			"", "kv.server.store.wal-dir", "", "kv.server.store.restore-from", "");
+
+	/** The server listens on a free port of the loopback interface. */
+	private static final Map<String, Object> SERVER = Map.of("kv.server.listen.addresses", "127.0.0.1:0",
+			"kv.server.listen.http-addresses", "", "kv.server.listen.metrics-addresses", "",
 			"kv.server.listen.advertise", "", "kv.server.enabled", "true", "kv.server.mode", "standalone");
 
 	/** The server is not a member of the application's cluster. */
@@ -41,8 +47,11 @@ final class SafeDefaults implements ContextCustomizerFactory {
 
 	private static final String NAME = "kvTestDefaults";
 
+	private static final String ISOLATION = "kvTestIsolation";
+
 	private static Map<String, Object> properties() {
 		Map<String, Object> properties = new HashMap<>(SERVER);
+		properties.putAll(STORE);
 		properties.putAll(CLUSTER);
 		properties.putAll(CLIENT);
 		return Map.copyOf(properties);
@@ -55,8 +64,7 @@ final class SafeDefaults implements ContextCustomizerFactory {
 	}
 
 	/**
-	 * Adds the defaults, with a lower precedence than test properties and the
-	 * environment.
+	 * Adds the defaults, with a lower precedence than test properties.
 	 * @param sources the sources of the environment
 	 */
 	static void add(MutablePropertySources sources) {
@@ -68,11 +76,28 @@ final class SafeDefaults implements ContextCustomizerFactory {
 		properties.put("kv.server.in-process.name", "kv-" + UUID.randomUUID());
 		sources.addAfter(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				new MapPropertySource(NAME, properties));
+		Map<String, Object> isolation = new HashMap<>(STORE);
+		isolation.putAll(CLUSTER);
+		sources.addBefore(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+				new MapPropertySource(ISOLATION, isolation));
+	}
+
+	/**
+	 * Turns off the volume and the cluster that a pod has by default. This has the lowest
+	 * precedence, and remains if the other defaults are removed.
+	 * @param environment the environment
+	 */
+	static void ignorePod(ConfigurableEnvironment environment) {
+		Map<String, Object> properties = new HashMap<>(
+				Map.of("kv.server.store.data-dir", "", "kv.cluster.service", ""));
+		properties.keySet().removeIf(environment::containsProperty);
+		DefaultPropertiesPropertySource.addOrMerge(properties, environment.getPropertySources());
 	}
 
 	/** Removes the defaults, so that the application's configuration files apply. */
 	static void remove(MutablePropertySources sources) {
 		sources.remove(NAME);
+		sources.remove(ISOLATION);
 	}
 
 	/** Equal for all tests, so that they can share contexts. */

@@ -18,7 +18,11 @@ final class SafeImports implements EnvironmentPostProcessor, Ordered {
 	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
 		boolean test = environment.getPropertySources()
 			.contains(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME);
-		if (test && !"none".equalsIgnoreCase(environment.getProperty(TestKvProperties.REPLACE))) {
+		if (!test) {
+			return;
+		}
+		SafeDefaults.ignorePod(environment);
+		if (!"none".equalsIgnoreCase(environment.getProperty(TestKvProperties.REPLACE))) {
 			SafeDefaults.add(environment.getPropertySources());
 		}
 	}
