@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,11 +20,12 @@ import org.springframework.util.StringUtils;
  * The defaults of a server that runs in a pod of Kubernetes.
  *
  * @param kubernetes whether this process runs in a pod
- * @param clusters whether the server can be a member of a cluster
+ * @param clusters returns whether the server can be a member of a cluster; searches the
+ * class path
  * @param host returns the host name, fully qualified if possible; may block
  * @param volume where a volume for the data is mounted, if there is one
  */
-record Pod(boolean kubernetes, boolean clusters, Supplier<String> host, Path volume) {
+record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, Path volume) {
 
 	static final Path VOLUME = Path.of("/var/lib/kv");
 
@@ -41,7 +43,7 @@ record Pod(boolean kubernetes, boolean clusters, Supplier<String> host, Path vol
 
 	/** Returns the pod of this process, which may be an ordinary machine. */
 	static Pod current() {
-		return new Pod(System.getenv("KUBERNETES_SERVICE_HOST") != null, ClusterOptions.isSupported(), Pod::hostName,
+		return new Pod(System.getenv("KUBERNETES_SERVICE_HOST") != null, ClusterOptions::isSupported, Pod::hostName,
 				VOLUME);
 	}
 
@@ -65,7 +67,7 @@ record Pod(boolean kubernetes, boolean clusters, Supplier<String> host, Path vol
 				// The root of a volume has other files, and may belong to another user.
 				store.setDataDir(this.volume.resolve("data").toString());
 			}
-			if (this.clusters && !cluster.hasAddresses() && !isOfSingleServer(store)) {
+			if (!cluster.hasAddresses() && !isOfSingleServer(store) && this.clusters.getAsBoolean()) {
 				findService(cluster);
 			}
 		}

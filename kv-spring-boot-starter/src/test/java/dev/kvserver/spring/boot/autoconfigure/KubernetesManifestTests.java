@@ -13,6 +13,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.fail;
 
 /** The pods of the manifest in the documentation must find each other. */
 class KubernetesManifestTests {
@@ -122,6 +124,16 @@ class KubernetesManifestTests {
 		assertThat(options.cluster().port().addresses()).isEmpty();
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "false,", "true, ''" })
+	void classPathAndHostAreOnlyLookedUpIfTheyMatter(boolean kubernetes, @Nullable String service) {
+		KvClusterProperties cluster = new KvClusterProperties();
+		cluster.setService(service);
+		new Pod(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
+			.complete(new KvServerProperties(), cluster);
+		assertThat(cluster.getService()).isEqualTo(service);
+	}
+
 	/** The files of the container would be lost with it. */
 	@Test
 	void podWithoutAVolumeDoesNotStart() throws IOException {
@@ -145,7 +157,7 @@ class KubernetesManifestTests {
 		Binder binder = new Binder(new MapConfigurationPropertySource(properties));
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new Pod(true, true, () -> host, this.volume).complete(server, cluster);
+		new Pod(true, () -> true, () -> host, this.volume).complete(server, cluster);
 		return PropertiesOptions.builder(server, cluster, "default", null, null).build();
 	}
 
