@@ -48,7 +48,8 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 			return;
 		}
 		Binder binder = Binder.get(environment);
-		String url = find(binder);
+		Pod pod = Pod.current();
+		String url = find(binder, pod);
 		if (url != null) {
 			logger.info("Using the existing KV server at " + url);
 			environment.getPropertySources()
@@ -56,7 +57,7 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 						Map.of("kv.server.mode", "external", "kv.client.endpoints", url, JOINED, url)));
 			return;
 		}
-		String own = address(binder);
+		String own = address(binder, pod);
 		if (own != null && context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
 			beans.registerDisposableBean("kvPortLock", () -> PortLock.release(own));
 		}
@@ -66,17 +67,18 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 	 * Returns the URL of an existing server, or {@code null} if this application has to
 	 * start one.
 	 */
-	static @Nullable String find(Binder binder) {
-		String url = address(binder);
+	static @Nullable String find(Binder binder, Pod pod) {
+		String url = address(binder, pod);
 		return (url != null && exists(url)) ? url : null;
 	}
 
 	/** Returns the URL that instances share, or {@code null} if there is none. */
-	private static @Nullable String address(Binder binder) {
+	private static @Nullable String address(Binder binder, Pod pod) {
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
+		pod.locate(properties.getStore(), cluster);
 		// Each member of a cluster has its own server.
-		return (cluster.getMembers().size() > 1) ? null : url(properties);
+		return new InitialMembers(cluster).hasOthers() ? null : url(properties);
 	}
 
 	/** Whether there is a server. Waits for one that another instance is starting. */

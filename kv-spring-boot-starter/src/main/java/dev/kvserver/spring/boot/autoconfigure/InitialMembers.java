@@ -47,6 +47,12 @@ final class InitialMembers {
 				: (this.domain != null) ? this.domain : this.properties.getMembers();
 	}
 
+	/** Whether there are other members. DNS records are assumed to have some. */
+	boolean hasOthers() {
+		return this.domain != null
+				|| ((this.service != null) ? this.properties.getSize() : this.properties.getMembers().size()) > 1;
+	}
+
 	/**
 	 * Returns the members.
 	 * @param name the name of this member

@@ -60,16 +60,8 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 
 	/** Sets the properties that have no value. May block. */
 	void complete(KvServerProperties server, KvClusterProperties cluster) {
-		StoreProperties store = server.getStore();
-		if (this.kubernetes && !store.excludesDataDir()) {
-			// Also for a single server, which would otherwise ignore existing data.
-			if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
-				// The root of a volume has other files, and may belong to another user.
-				store.setDataDir(this.volume.resolve("data").toString());
-			}
-			if (!cluster.hasAddresses() && !isOfSingleServer(store) && this.clusters.getAsBoolean()) {
-				findService(cluster);
-			}
+		if (locate(server.getStore(), cluster)) {
+			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
 		}
 		if (StringUtils.hasText(cluster.getService())) {
 			if (cluster.getName() == null && server.getName() == null) {
@@ -81,18 +73,34 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		}
 	}
 
+	/**
+	 * Sets the data directory and the Service if they have no value. May block.
+	 * @return whether the Service was set
+	 */
+	boolean locate(StoreProperties store, KvClusterProperties cluster) {
+		if (!this.kubernetes || store.excludesDataDir()) {
+			return false;
+		}
+		// Also for a single server, which would otherwise ignore existing data.
+		if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
+			// The root of a volume has other files, and may belong to another user.
+			store.setDataDir(this.volume.resolve("data").toString());
+		}
+		if (cluster.hasAddresses() || isOfSingleServer(store) || !this.clusters.getAsBoolean()) {
+			return false;
+		}
+		Matcher name = HOST.matcher(this.host.get());
+		if (!name.matches()) {
+			return false;
+		}
+		cluster.setService(name.group("service"));
+		return true;
+	}
+
 	private static boolean isOfSingleServer(StoreProperties store) {
 		String data = store.getDataDir();
 		String wal = store.getWalDir();
 		return data != null && ClusterOptions.isOfSingleServer(Path.of(data), (wal != null) ? Path.of(wal) : null);
-	}
-
-	private void findService(KvClusterProperties cluster) {
-		Matcher name = HOST.matcher(this.host.get());
-		if (name.matches()) {
-			cluster.setService(name.group("service"));
-			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
-		}
 	}
 
 }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -14,12 +16,17 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -62,6 +69,27 @@ class AutoModeTests {
 			}
 			assertThat(LAST_WRITES).hasValue(2);
 		}
+	}
+
+	@Test
+	void memberOfAClusterDoesNotUseAnExistingServer(@TempDir Path volume) {
+		Pod machine = new Pod(false, () -> true, () -> "machine", volume);
+		Pod pod = new Pod(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
+		try (RemoteServer server = new RemoteServer(null)) {
+			assertThat(find(server, machine, Map.of())).isNotNull();
+			assertThat(find(server, machine, Map.of("kv.cluster.members", "a=http://a:1,b=http://b:1"))).isNull();
+			assertThat(find(server, machine, Map.of("kv.cluster.service", "app"))).isNull();
+			assertThat(find(server, machine, Map.of("kv.cluster.discovery-srv", "example.test"))).isNull();
+			assertThat(find(server, pod, Map.of())).isNull();
+			assertThat(find(server, pod, Map.of("kv.cluster.service", ""))).isNotNull();
+			assertThat(find(server, pod, Map.of("kv.cluster.size", "1"))).isNotNull();
+		}
+	}
+
+	private static @Nullable String find(RemoteServer server, Pod pod, Map<String, String> properties) {
+		MapConfigurationPropertySource source = new MapConfigurationPropertySource(properties);
+		source.put("kv.server.listen.addresses", "127.0.0.1:" + server.server().port());
+		return AutoMode.find(new Binder(source), pod);
 	}
 
 	@Test
