@@ -20,6 +20,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * leader, and is interrupted after that. If the method returns a publisher, the
  * leadership is checked at each subscription, and a subscription is not interrupted.
  * <p>
+ * If this interruption ends a {@code @Scheduled} method, or an {@code @Async} method
+ * without a result, one line is logged at the level INFO instead of an error. Other
+ * methods throw the exception to their caller.
+ * <p>
  * The annotation can also be used on methods of interfaces, and as a meta-annotation. The
  * method must not be private, static or final, since it is called through a proxy;
  * otherwise, the application does not start.

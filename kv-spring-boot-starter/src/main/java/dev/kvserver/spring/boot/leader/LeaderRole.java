@@ -65,6 +65,14 @@ final class LeaderRole implements KvElectionListener {
 		return joined;
 	}
 
+	String name() {
+		return this.name;
+	}
+
+	LeaderWork work() {
+		return this.work;
+	}
+
 	@Nullable KvElection election() {
 		return this.election;
 	}

@@ -2,7 +2,9 @@ package dev.kvserver.spring.boot.leader;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -14,6 +16,9 @@ final class LeaderWork {
 
 	/** With the leadership under which each has started; guarded by this. */
 	private final Map<Thread, KvHold> threads = new HashMap<>();
+
+	/** Those of the threads that this has interrupted; guarded by this. */
+	private final Set<Thread> interrupted = new HashSet<>();
 
 	/**
 	 * Runs work on the calling thread if this instance is the leader. While it hands over
@@ -48,11 +53,23 @@ final class LeaderWork {
 	/** Removes the calling thread, which is no longer waited for or interrupted. */
 	synchronized void excludeCurrentThread() {
 		this.threads.remove(Thread.currentThread());
+		this.interrupted.remove(Thread.currentThread());
 		notifyAll();
+	}
+
+	/** Whether the calling thread runs work. */
+	synchronized boolean isRunningHere() {
+		return this.threads.containsKey(Thread.currentThread());
+	}
+
+	/** Whether {@link #interrupt} has interrupted the work of the calling thread. */
+	synchronized boolean wasInterruptedHere() {
+		return this.interrupted.contains(Thread.currentThread());
 	}
 
 	/** Interrupts all active work. */
 	synchronized void interrupt() {
+		this.interrupted.addAll(this.threads.keySet());
 		this.threads.keySet().forEach(Thread::interrupt);
 	}
 
