@@ -94,6 +94,10 @@ kv:
     lifecycle:
       shutdown-grace: 5s              # maximum time to wait for active calls at shutdown
 
+  leader:
+    # The name of this instance on the page. Unlike the default with the process ID, it is the same after a restart.
+    identity: ${spring.application.name}@${kv.cluster.name:${HOSTNAME:localhost}}:${server.port}
+
   registration:
     enabled: ${sample.coordination.enabled}   # registers the web and the gRPC server in the store
 

@@ -24,6 +24,9 @@ class InstanceController {
 
 	private volatile String clusterLeader = "";
 
+	/** Without a majority, the last known leader may not lead any more. */
+	private volatile boolean majority = true;
+
 	InstanceController(KvLeadership leadership, GrpcChannelFactory channels) {
 		this.leadership = leadership;
 		this.anyInstance = IdentityGrpc.newBlockingStub(channels.createChannel("etcd:///sample-app"));
@@ -31,13 +34,16 @@ class InstanceController {
 
 	@GetMapping
 	Instances instances() {
-		return new Instances(this.leadership.identity(), this.leadership.leader(RetiredFlags.ROLE),
-				this.leadership.candidates(RetiredFlags.ROLE), this.clusterLeader);
+		String leader = this.majority ? this.leadership.leader(RetiredFlags.ROLE) : null;
+		// After a crash, the old candidacy remains until its lease expires.
+		List<String> all = this.leadership.candidates(RetiredFlags.ROLE).stream().distinct().toList();
+		return new Instances(this.leadership.identity(), leader, all, this.clusterLeader);
 	}
 
 	@EventListener
 	void clusterLeaderChanged(KvClusterLeaderEvent event) {
 		this.clusterLeader = event.leaderName();
+		this.majority = event.leaderId() != 0;
 	}
 
 	/** Calls the instances in turn, and returns the name of the one that was called. */
@@ -50,7 +56,8 @@ class InstanceController {
 	 * The instances of the application.
 	 *
 	 * @param self the instance that sends the response
-	 * @param leader the leader, {@code null} if there is none
+	 * @param leader the leader, {@code null} if there is none or the cluster has no
+	 * majority
 	 * @param all instances
 	 * @param clusterLeader the member that leads the cluster of servers, empty if there
 	 * is none

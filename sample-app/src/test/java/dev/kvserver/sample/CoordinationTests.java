@@ -3,12 +3,14 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.web.server.ResponseStatusException;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -45,6 +47,25 @@ class CoordinationTests {
 		InstanceController.Instances alone = new InstanceController.Instances("blue", "blue", List.of("blue"),
 				"sample-app");
 		await().atMost(30, SECONDS).until(this.instances::instances, alone::equals);
+	}
+
+	@Test
+	void instanceWithAnOldCandidacyIsListedOnce() {
+		await().atMost(30, SECONDS).until(() -> "blue".equals(this.instances.instances().leader()));
+		this.kv.put("leaders/retired-flags/1", "blue");
+		this.kv.put("leaders/retired-flags/2", "green");
+		await().atMost(30, SECONDS).until(() -> this.instances.instances().all().contains("green"));
+		assertThat(this.instances.instances().all()).containsExactly("blue", "green");
+	}
+
+	@Test
+	void noLeaderIsShownWithoutAMajority(@Autowired ApplicationEventPublisher events) {
+		instancesAndLeaderAreListed();
+		events.publishEvent(new KvClusterLeaderEvent(0, "", false));
+		InstanceController.Instances shown = this.instances.instances();
+		events.publishEvent(new KvClusterLeaderEvent(1, "sample-app", true));
+		assertThat(shown).isEqualTo(new InstanceController.Instances("blue", null, List.of("blue"), ""));
+		instancesAndLeaderAreListed();
 	}
 
 	@Test

@@ -150,6 +150,12 @@ class FlagControllerTests {
 	}
 
 	@Test
+	void nameOfTheInstanceEndsWithItsConfiguredPort() {
+		assertThat(this.web.get().uri("/api/instances").retrieve().body(String.class))
+			.containsPattern("\"self\":\"sample-app@[^\"]*:0\"");
+	}
+
+	@Test
 	void actuatorShowsTheServer() {
 		String health = this.web.get().uri("/actuator/health/kv").retrieve().body(String.class);
 		assertThat(health).isEqualTo("{\"status\":\"UP\"}");
