@@ -34,7 +34,7 @@ management:
         include: [health, info, kv]   # /actuator/kv shows the state of the server
   endpoint:
     health:
-      show-components: always         # /actuator/health/kv
+      show-details: always            # /actuator/health/kv, with the reason if it is down
       probes:
         enabled: true                 # the readiness state changes at the start of a shutdown
 

@@ -158,7 +158,7 @@ class FlagControllerTests {
 	@Test
 	void actuatorShowsTheServer() {
 		String health = this.web.get().uri("/actuator/health/kv").retrieve().body(String.class);
-		assertThat(health).isEqualTo("{\"status\":\"UP\"}");
+		assertThat(health).contains("\"status\":\"UP\"", "\"leader\":", "\"revision\":");
 		assertThat(this.web.get().uri("/actuator/health/readiness").retrieve().body(String.class))
 			.contains("\"status\":\"UP\"");
 	}
