@@ -11,7 +11,10 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kvserver.server.consensus.LeaderCall;
 import dev.kvserver.server.log.Completion;
@@ -35,7 +38,7 @@ class PeerRequestsTests {
 				new Class<?>[] { RaftServerService.class }, (proxy, method, arguments) -> {
 					throw new IllegalStateException("stopping");
 				});
-		PeerRequests requests = new PeerRequests(() -> stopping, () -> 0, new Unused(),
+		PeerRequests requests = new PeerRequests(() -> stopping, () -> 0, new Removed(),
 				// As in a pool of threads, exceptions do not reach the caller.
 				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join(), Runnable::run);
 		PeerInbox inbox = new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1));
@@ -59,10 +62,25 @@ class PeerRequestsTests {
 		assertThat(isWrittenByCaller(0, 5)).isFalse();
 	}
 
+	/** The engine would count such a leader for the majority. */
+	@Test
+	void leaderThatDoesNotVoteRefusesTheReadsOfOtherMembers() throws InvalidProtocolBufferException {
+		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("group").setServerId("1:1").build();
+		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run, Runnable::run).handle(
+				PeerMessage.encode(MessageKind.READ_INDEX, 7, request),
+				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
+		assertThat(this.call.sent).hasSize(1);
+		assertThat(PeerMessage.content(this.call.sent.get(0), ErrorResponse.parser()).getErrorMsg())
+			.isEqualTo("this member does not vote");
+	}
+
+	private static RaftServerService accepting() {
+		return (RaftServerService) Proxy.newProxyInstance(PeerRequestsTests.class.getClassLoader(),
+				new Class<?>[] { RaftServerService.class }, (proxy, method, arguments) -> null);
+	}
+
 	/** The entries follow entry 5. */
 	private boolean isWrittenByCaller(int entries, long committedIndex) {
-		RaftServerService accepting = (RaftServerService) Proxy.newProxyInstance(getClass().getClassLoader(),
-				new Class<?>[] { RaftServerService.class }, (proxy, method, arguments) -> null);
 		List<Runnable> written = new ArrayList<>();
 		AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
 			.setGroupId("group")
@@ -75,13 +93,19 @@ class PeerRequestsTests {
 			.addAllEntries(Collections.nCopies(entries,
 					EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA).build()))
 			.build();
-		new PeerRequests(() -> accepting, () -> 1, new Unused(), Runnable::run, written::add).handle(
+		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run, written::add).handle(
 				PeerMessage.encode(MessageKind.APPEND, 7, request),
 				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
 		return !written.isEmpty();
 	}
 
-	private static final class Unused implements PeerRequests.Leading {
+	/** A leader that removes itself. */
+	private static final class Removed implements PeerRequests.Leading {
+
+		@Override
+		public boolean mayConfirmReads() {
+			return false;
+		}
 
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
