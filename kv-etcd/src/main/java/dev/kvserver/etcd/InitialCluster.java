@@ -119,6 +119,7 @@ final class InitialCluster {
 			return null;
 		}
 		return options(values, members.isEmpty() ? self(values) : members).existing(existing)
+			.startWithMajority(true)
 			.forceNewCluster(alone)
 			.build();
 	}

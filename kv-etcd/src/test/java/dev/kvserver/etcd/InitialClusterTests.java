@@ -47,6 +47,7 @@ class InitialClusterTests {
 		assertThat(peers.electionTimeout()).isEqualTo(Duration.ofMillis(500));
 		assertThat(peers.heartbeatInterval()).isEqualTo(Duration.ofMillis(50));
 		assertThat(peers.strictReconfigCheck()).isFalse();
+		assertThat(peers.startWithMajority()).isTrue();
 	}
 
 	@Test

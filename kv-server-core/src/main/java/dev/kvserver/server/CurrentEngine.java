@@ -38,6 +38,8 @@ final class CurrentEngine implements AutoCloseable {
 
 	private final Supplier<KvServerOptions> options;
 
+	private final MissingLeader missingLeader;
+
 	private final Dependents dependents;
 
 	private final Object lock;
@@ -84,6 +86,7 @@ final class CurrentEngine implements AutoCloseable {
 		this.dependents = dependents;
 		this.lock = lock;
 		KvServerOptions first = options.get();
+		this.missingLeader = new MissingLeader(() -> this.engine, first.cluster().peers());
 		ConsensusProvider consensus = first.cluster().consensus();
 		this.home = new DataHome((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk, consensus);
 		this.peers = openPeerPort(first);
@@ -99,8 +102,8 @@ final class CurrentEngine implements AutoCloseable {
 			}
 		});
 		this.supervisor = new Supervisor(new SupervisedEngine(), policy.action(), this.liveness, Clock.system());
-		this.supervision = new LoopThread("kv-supervisor",
-				new TurnAgent(this.supervisor, new MissingLeader(() -> this.engine)), (failure) -> {
+		this.supervision = new LoopThread("kv-supervisor", new TurnAgent(this.supervisor, this.missingLeader),
+				(failure) -> {
 				});
 		try {
 			this.engine = open();
@@ -255,7 +258,7 @@ final class CurrentEngine implements AutoCloseable {
 			return new KvServerHealth(false, false, this.liveness.isLive(), this.supervisor.reason());
 		}
 		if (current.isUp()) {
-			return new KvServerHealth(true, true, true, MissingLeader.reason(current));
+			return new KvServerHealth(true, true, true, this.missingLeader.reason(current));
 		}
 		EngineFailure failure = current.failure();
 		return new KvServerHealth(false, !failure.isBroken(), this.liveness.isLive(), failure.toString());

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.consensus.Consensus;
 import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,8 @@ final class MissingLeader implements Agent {
 
 	private final Supplier<@Nullable Engine> engine;
 
+	private final String newCluster;
+
 	private boolean missing;
 
 	private long intervalNanos;
@@ -34,9 +37,13 @@ final class MissingLeader implements Agent {
 	/**
 	 * Creates the agent, which has to be woken up when the leader changes.
 	 * @param engine returns the current engine, {@code null} if there is none
+	 * @param peers the options of the cluster, {@code null} for a single server
 	 */
-	MissingLeader(Supplier<@Nullable Engine> engine) {
+	MissingLeader(Supplier<@Nullable Engine> engine, @Nullable PeerOptions peers) {
 		this.engine = engine;
+		this.newCluster = (peers != null && peers.startWithMajority())
+				? "A new cluster forms when a majority of its initial members is running"
+				: "A new cluster forms when all of its initial members are running";
 	}
 
 	/**
@@ -44,7 +51,7 @@ final class MissingLeader implements Agent {
 	 * @return the members that are not connected, with the reasons; empty if there is a
 	 * leader
 	 */
-	static String reason(Engine engine) {
+	String reason(Engine engine) {
 		Consensus consensus = engine.consensus();
 		if (consensus.leadership().hasLeader()) {
 			return "";
@@ -57,9 +64,7 @@ final class MissingLeader implements Agent {
 			.map((member) -> describe(member, consensus.failure(member.getID())))
 			.collect(Collectors.joining(", "));
 		boolean first = consensus.leadership().term() == 0;
-		return "The cluster has no leader. "
-				+ (first ? "A new cluster forms when all of its initial members are running"
-						: "A majority of the members must be running")
+		return "The cluster has no leader. " + (first ? this.newCluster : "A majority of the members must be running")
 				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
 	}
 

@@ -1,20 +1,21 @@
 package dev.kvserver.raft;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.consensus.LeaderCall;
 import dev.kvserver.server.log.Completion;
 import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.options.PeerOptions;
 
 /**
  * Decides when an initial member without a log may start its engine. It may have lost its
@@ -23,7 +24,8 @@ import dev.kvserver.server.loop.Agent;
  *
  * <ul>
  * <li>No other initial member has a log either, so the cluster is new. All of them have
- * to respond, since one of them may have been a single server with data.
+ * to respond, since one of them may have been a single server with data. With
+ * {@link PeerOptions#startWithMajority()}, a minority may be unreachable.
  * <li>The leader confirms that this member has never run.
  * </ul>
  */
@@ -39,36 +41,52 @@ final class FirstStart implements Agent {
 
 	private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	private final Member self;
+	/** The number of election timeouts for which a majority waits for the others. */
+	private static final int ELECTIONS = 2;
 
-	private final List<Member> others;
+	private final List<Long> others;
 
-	private final Peers peers;
+	private final PeerOptions options;
+
+	private final LongSupplier nanos;
+
+	private final BiConsumer<Long, Completion> requests;
 
 	private final Consumer<Boolean> outcome;
 
-	/** The other members that have no log. */
-	private final Set<Long> withoutLog = ConcurrentHashMap.newKeySet();
+	/** The other members that have no log; guarded by this. */
+	private final Set<Long> withoutLog = new HashSet<>();
+
+	/** When the last of them has responded for the first time; guarded by this. */
+	private long foundNanos;
+
+	/** Whether another member has a log, so that the cluster is not new. */
+	private volatile boolean logExists;
 
 	private volatile boolean decided;
 
-	private final long beginNanos = System.nanoTime();
+	private final long beginNanos;
 
-	private long requestedNanos = this.beginNanos - REQUEST_NANOS;
+	private long requestedNanos;
 
 	/**
 	 * Creates the agent.
-	 * @param memberId the id of this member
-	 * @param others the other initial members
-	 * @param peers the connections to them
+	 * @param others the ids of the other initial members
+	 * @param options the options of the cluster
+	 * @param nanos returns the current time
+	 * @param requests sends {@link LeaderCall#MAY_START} to a member
 	 * @param outcome receives whether this member may start, {@code false} if it has lost
 	 * its log. Called once, by any thread; must not block
 	 */
-	FirstStart(long memberId, List<Member> others, Peers peers, Consumer<Boolean> outcome) {
-		this.self = Member.newBuilder().setID(memberId).build();
+	FirstStart(List<Long> others, PeerOptions options, LongSupplier nanos, BiConsumer<Long, Completion> requests,
+			Consumer<Boolean> outcome) {
 		this.others = others;
-		this.peers = peers;
+		this.options = options;
+		this.nanos = nanos;
+		this.requests = requests;
 		this.outcome = outcome;
+		this.beginNanos = nanos.getAsLong();
+		this.requestedNanos = this.beginNanos - REQUEST_NANOS;
 	}
 
 	/** Sends no further requests to other members. */
@@ -78,16 +96,26 @@ final class FirstStart implements Agent {
 
 	@Override
 	public int doWork() {
-		long now = System.nanoTime();
+		long now = this.nanos.getAsLong();
 		long interval = (now - this.beginNanos < LATE_NANOS) ? REQUEST_NANOS : LATE_REQUEST_NANOS;
 		if (this.decided || now - this.requestedNanos < interval) {
 			return 0;
 		}
 		this.requestedNanos = now;
-		this.others.stream()
-			.map(Member::getID)
-			.forEach((id) -> this.peers.call(id, LeaderCall.MAY_START, this.self, new Response(id)));
+		this.others.forEach((id) -> this.requests.accept(id, new Response(id)));
 		return 0;
+	}
+
+	/** Called when a member has no log. */
+	private synchronized boolean isClusterNew(long memberId) {
+		long now = this.nanos.getAsLong();
+		if (this.withoutLog.add(memberId)) {
+			this.foundNanos = now;
+		}
+		int found = this.withoutLog.size();
+		int missing = this.others.size() - found;
+		boolean waited = now - this.foundNanos >= ELECTIONS * this.options.electionTimeout().toNanos();
+		return missing == 0 || (this.options.startWithMajority() && 1 + found > missing && waited && !this.logExists);
 	}
 
 	private synchronized void decide(boolean mayStart) {
@@ -109,16 +137,19 @@ final class FirstStart implements Agent {
 		@Override
 		public void done(Message response) {
 			boolean ofLeader = !((BoolValue) response).getValue();
-			FirstStart.this.withoutLog.add(this.memberId);
-			if (ofLeader || FirstStart.this.withoutLog.size() == FirstStart.this.others.size()) {
+			if (ofLeader || isClusterNew(this.memberId)) {
 				decide(true);
 			}
 		}
 
 		@Override
 		public void failed(Throwable failure) {
-			if (failure instanceof EtcdException known && known.error() == EtcdError.MEMBER_EXIST) {
+			EtcdError error = (failure instanceof EtcdException known) ? known.error() : null;
+			if (error == EtcdError.MEMBER_EXIST) {
 				decide(false);
+			}
+			else if (error != EtcdError.TIMEOUT && error != EtcdError.TIMEOUT_CONNECTION_LOST) {
+				FirstStart.this.logExists = true;
 			}
 		}
 

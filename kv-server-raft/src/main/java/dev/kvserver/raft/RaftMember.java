@@ -158,8 +158,7 @@ final class RaftMember implements Consensus {
 		this.receivers = receivers;
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(node, this.memberId, state, this.snapshots,
 				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
-		this.firstStart = new FirstStart(this.memberId, MemberFiles.others(this.state, this.memberId), this.peers,
-				(mayStart) -> blocking.execute(() -> firstStart(mayStart)));
+		this.firstStart = newFirstStart();
 		this.identityCheck = new IdentityCheck(this.memberId, this.life, state, this.leadership, this.peers,
 				electionNanos, this::leave);
 		this.loop = new LoopThread("kv-raft",
@@ -173,6 +172,14 @@ final class RaftMember implements Consensus {
 			this.voters.changed();
 			this.loop.wakeUp();
 		});
+	}
+
+	private FirstStart newFirstStart() {
+		Member self = Member.newBuilder().setID(this.memberId).build();
+		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
+				this.options, System::nanoTime,
+				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response),
+				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
 	private static Agent agents(Agent first, Agent... others) {

@@ -117,6 +117,19 @@ class ClusterSafetyTests {
 		startAll();
 	}
 
+	@Test
+	void majorityFormsANewClusterIfThatIsAllowed() {
+		this.cluster.start(0, (peers) -> peers.startWithMajority(true));
+		assertThat(this.cluster.get(0).health().reason()).contains("when a majority of its initial members");
+		assertThat(this.cluster.get(0).hasJoined()).isFalse();
+		this.cluster.start(1, (peers) -> peers.startWithMajority(true));
+		put(0);
+		this.cluster.start(2, (peers) -> peers.startWithMajority(true));
+		Conditions.await("the name of the last member", this.cluster.get(2)::hasJoined);
+		this.cluster.stop(0);
+		assertThat(count(2)).isEqualTo(1);
+	}
+
 	private Path files(int member) {
 		return this.cluster.directory(member).resolve("log").resolve("raft");
 	}

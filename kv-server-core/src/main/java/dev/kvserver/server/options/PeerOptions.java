@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * one
  * @param existing whether this member joins an existing cluster, to which it was added;
  * only used at the first start
+ * @param startWithMajority whether a majority of the initial members forms a new cluster
+ * if the others do not respond for two election timeouts. Otherwise, all of them must
+ * respond. This is safer, since a missing one may have data that the others do not know
  * @param electionTimeout how long a member waits for a heartbeat before it starts an
  * election
  * @param heartbeatInterval how often the leader sends heartbeats
@@ -28,9 +31,9 @@ import java.util.regex.Pattern;
  * @param catchUpEntries how many log entries the leader keeps for a member that is
  * behind. One that needs older entries receives the whole state, which takes longer
  */
-public record PeerOptions(Map<String, List<String>> initialMembers, boolean existing, Duration electionTimeout,
-		Duration heartbeatInterval, boolean forceNewCluster, boolean strictReconfigCheck, Duration corruptCheckInterval,
-		boolean initialCorruptCheck, int snapshotEntries, int catchUpEntries) {
+public record PeerOptions(Map<String, List<String>> initialMembers, boolean existing, boolean startWithMajority,
+		Duration electionTimeout, Duration heartbeatInterval, boolean forceNewCluster, boolean strictReconfigCheck,
+		Duration corruptCheckInterval, boolean initialCorruptCheck, int snapshotEntries, int catchUpEntries) {
 
 	private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(50);
 
@@ -69,13 +72,14 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 	 * @return the options
 	 */
 	public PeerOptions withForceNewCluster(boolean value) {
-		return new PeerOptions(this.initialMembers, this.existing, this.electionTimeout, this.heartbeatInterval, value,
-				this.strictReconfigCheck, this.corruptCheckInterval, this.initialCorruptCheck, this.snapshotEntries,
-				this.catchUpEntries);
+		return new PeerOptions(this.initialMembers, this.existing, this.startWithMajority, this.electionTimeout,
+				this.heartbeatInterval, value, this.strictReconfigCheck, this.corruptCheckInterval,
+				this.initialCorruptCheck, this.snapshotEntries, this.catchUpEntries);
 	}
 
 	/**
-	 * Creates a builder with etcd's defaults.
+	 * Creates a builder with etcd's defaults, except that a new cluster needs all of its
+	 * members.
 	 * @param initialMembers the names and peer URLs of the initial members, including
 	 * this one
 	 * @return a new builder
@@ -90,6 +94,8 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		private final Map<String, List<String>> initialMembers;
 
 		private boolean existing;
+
+		private boolean startWithMajority;
 
 		private Duration electionTimeout = Duration.ofSeconds(1);
 
@@ -114,6 +120,12 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		/** See {@link PeerOptions#existing()}. */
 		public Builder existing(boolean value) {
 			this.existing = value;
+			return this;
+		}
+
+		/** See {@link PeerOptions#startWithMajority()}. */
+		public Builder startWithMajority(boolean value) {
+			this.startWithMajority = value;
 			return this;
 		}
 
@@ -171,9 +183,9 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		 * @throws IllegalArgumentException naming the option and the value
 		 */
 		public PeerOptions build() {
-			return new PeerOptions(this.initialMembers, this.existing, this.electionTimeout, this.heartbeatInterval,
-					this.forceNewCluster, this.strictReconfigCheck, this.corruptCheckInterval, this.initialCorruptCheck,
-					this.snapshotEntries, this.catchUpEntries);
+			return new PeerOptions(this.initialMembers, this.existing, this.startWithMajority, this.electionTimeout,
+					this.heartbeatInterval, this.forceNewCluster, this.strictReconfigCheck, this.corruptCheckInterval,
+					this.initialCorruptCheck, this.snapshotEntries, this.catchUpEntries);
 		}
 
 	}

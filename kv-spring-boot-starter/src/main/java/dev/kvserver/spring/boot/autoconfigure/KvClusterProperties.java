@@ -84,6 +84,12 @@ public class KvClusterProperties {
 	private Duration heartbeatInterval = Duration.ofMillis(100);
 
 	/**
+	 * Whether a majority of the initial members is enough to form a new cluster, as in
+	 * etcd. By default, all of them must run, since a missing one may have data.
+	 */
+	private boolean startWithMajority;
+
+	/**
 	 * Whether to reject membership changes that would cause a loss of quorum (etcd:
 	 * --strict-reconfig-check).
 	 */
@@ -222,6 +228,14 @@ public class KvClusterProperties {
 
 	public void setHeartbeatInterval(Duration heartbeatInterval) {
 		this.heartbeatInterval = heartbeatInterval;
+	}
+
+	public boolean isStartWithMajority() {
+		return this.startWithMajority;
+	}
+
+	public void setStartWithMajority(boolean startWithMajority) {
+		this.startWithMajority = startWithMajority;
 	}
 
 	public boolean isStrictReconfigCheck() {

@@ -111,6 +111,7 @@ final class PropertiesCluster {
 	private PeerOptions.Builder peers(Map<String, List<String>> members) {
 		PeerOptions.Builder options = PeerOptions.builder(members)
 			.existing(this.properties.getState() == ClusterState.EXISTING)
+			.startWithMajority(this.properties.isStartWithMajority())
 			.forceNewCluster(this.properties.isForceNewCluster())
 			.electionTimeout(this.properties.getElectionTimeout())
 			.heartbeatInterval(this.properties.getHeartbeatInterval())

@@ -84,6 +84,7 @@ class PropertiesOptionsTests {
 						others),
 				new Case("cluster.heartbeat-interval", "50", Duration.ofMillis(50),
 						peers(PeerOptions::heartbeatInterval), others),
+				new Case("cluster.start-with-majority", "true", true, peers(PeerOptions::startWithMajority), others),
 				new Case("cluster.strict-reconfig-check", "false", false, peers(PeerOptions::strictReconfigCheck),
 						others),
 				new Case("cluster.corrupt-check-interval", "1m", Duration.ofMinutes(1),
