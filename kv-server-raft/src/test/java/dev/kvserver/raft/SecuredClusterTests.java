@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
@@ -66,6 +67,23 @@ class SecuredClusterTests {
 			ahead.addAndGet(TimeUnit.MINUTES.toNanos(2));
 			Conditions.await("another thread", () -> !threads.isEmpty());
 			assertThat(threads).containsOnly("kv-raft-blocking");
+		}
+	}
+
+	@Test
+	void memberWithACertificateThatIsNotAllowedReportsThat(@TempDir Path directory) throws Exception {
+		PeerTls authority = new PeerTls();
+		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
+			cluster.secure((member) -> TlsOptions.builder(authority.options(List.of(cluster.host(member))).source())
+				.clientAuth(ClientAuthentication.REQUIRE)
+				.allowedHostnames(List.of(cluster.host(0)))
+				.build());
+			cluster.add();
+			cluster.add();
+			cluster.start(0);
+			cluster.start(1);
+			Conditions.await("the reason",
+					() -> cluster.get(1).health().reason().contains("remote error: tls: bad certificate"));
 		}
 	}
 

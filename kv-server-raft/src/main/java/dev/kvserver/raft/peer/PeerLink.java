@@ -110,7 +110,8 @@ final class PeerLink implements PeerConnection.Listener {
 	void call(Lane lane, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
 		PeerConnection current = connection();
 		if (current == null) {
-			callback.failed(PeerException.unreachable("its address is not known"));
+			callback.failed(
+					PeerException.unreachable(this.urls.get().isEmpty() ? "its address is not known" : this.failure));
 			return;
 		}
 		current.call(lane, kind, request, timeoutNanos, callback);

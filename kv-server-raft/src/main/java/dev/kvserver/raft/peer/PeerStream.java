@@ -4,12 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLException;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
 
 /** The messages of one lane of a connection. */
 final class PeerStream implements PeerSocket.Listener {
+
+	private static final Pattern REJECTED = Pattern
+		.compile("Received fatal alert: (bad_certificate|certificate_unknown)");
 
 	private final PeerConnection connection;
 
@@ -133,8 +139,16 @@ final class PeerStream implements PeerSocket.Listener {
 			this.connection.failed(cause);
 			root = cause;
 		}
-		this.connection.end((root != null) ? root.toString()
+		this.connection.end((root != null) ? describe(root)
 				: (status.getDescription() != null) ? reason : status.getCode().toString());
+	}
+
+	/** Uses etcd's text if the other member has rejected the certificate of this one. */
+	private static String describe(Throwable failure) {
+		boolean rejected = failure instanceof SSLException
+				&& REJECTED.matcher(String.valueOf(failure.getMessage())).find();
+		return rejected ? "remote error: tls: bad certificate; the log of that member has the reason"
+				: failure.toString();
 	}
 
 }
