@@ -84,6 +84,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 	private static boolean isInterruption(Throwable failure) {
 		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 		for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+			if (cause.getSuppressed().length > 0) {
+				// Something else has failed as well, such as a rollback.
+				return false;
+			}
 			// Subclasses of InterruptedIOException are timeouts.
 			if (cause instanceof InterruptedException || cause instanceof CancellationException
 					|| cause instanceof ClosedByInterruptException

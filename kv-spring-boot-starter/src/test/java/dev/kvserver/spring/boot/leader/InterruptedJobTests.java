@@ -61,6 +61,15 @@ class InterruptedJobTests {
 	}
 
 	@Test
+	void suppressedFailureOfAnInterruptedJobIsAnError(CapturedOutput output) {
+		loseLeadership((ex) -> {
+			ex.addSuppressed(new IllegalStateException("not closed"));
+			return new IllegalStateException(ex);
+		});
+		assertThat(output).contains(FAILED, "not closed").doesNotContain(INTERRUPTED);
+	}
+
+	@Test
 	void otherInterruptionIsAnError(CapturedOutput output) {
 		schedule(() -> {
 			throw new IllegalStateException(new InterruptedException());
