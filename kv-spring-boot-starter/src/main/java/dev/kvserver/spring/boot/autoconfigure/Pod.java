@@ -60,6 +60,10 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 
 	/** Sets the properties that have no value. May block. */
 	void complete(KvServerProperties server, KvClusterProperties cluster) {
+		if (this.kubernetes && server.getStore().excludesDataDir() && Files.isDirectory(data())) {
+			logger.warn("The data in " + data() + " is not used, since 'kv.server.store.data-dir' is empty or "
+					+ "'kv.server.store.type' is 'memory'");
+		}
 		if (locate(server.getStore(), cluster)) {
 			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
 		}
@@ -83,8 +87,7 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		}
 		// Also for a single server, which would otherwise ignore existing data.
 		if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
-			// The root of a volume has other files, and may belong to another user.
-			store.setDataDir(this.volume.resolve("data").toString());
+			store.setDataDir(data().toString());
 		}
 		if (cluster.hasAddresses() || isOfSingleServer(store) || !this.clusters.getAsBoolean()) {
 			return false;
@@ -95,6 +98,11 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		}
 		cluster.setService(name.group("service"));
 		return true;
+	}
+
+	/** The root of a volume has other files, and may belong to another user. */
+	private Path data() {
+		return this.volume.resolve("data");
 	}
 
 	private static boolean isOfSingleServer(StoreProperties store) {

@@ -15,6 +15,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,8 +113,12 @@ class KubernetesManifestTests {
 
 	@ParameterizedTest
 	@CsvSource({ "kv.server.store.type, memory", "kv.server.store.data-dir, ''" })
-	void serverInMemoryIsNotAMemberAndIgnoresTheVolume(String property, String value) {
+	@ExtendWith(OutputCaptureExtension.class)
+	void serverInMemoryIsNotAMemberAndIgnoresTheVolume(String property, String value, CapturedOutput output)
+			throws IOException {
+		Files.createDirectory(this.volume.resolve("data"));
 		KvServerOptions options = options(POD, Map.of(property, value));
+		assertThat(output).contains("data is not used");
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.store().dataDirectory()).isNull();
 	}
