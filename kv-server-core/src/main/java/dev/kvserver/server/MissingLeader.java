@@ -42,7 +42,8 @@ final class MissingLeader implements Agent {
 	MissingLeader(Supplier<@Nullable Engine> engine, @Nullable PeerOptions peers) {
 		this.engine = engine;
 		this.newCluster = (peers != null && peers.startWithMajority())
-				? "A new cluster forms when a majority of its initial members is running"
+				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
+						+ "this member, its first start needs a leader"
 				: "A new cluster forms when all of its initial members are running";
 	}
 
@@ -69,7 +70,8 @@ final class MissingLeader implements Agent {
 	}
 
 	private static String describe(Member member, String failure) {
-		return "%s at %s (%s)".formatted(member.getName(), String.join(", ", member.getPeerURLsList()), failure);
+		String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+		return "%s at %s (%s)".formatted(name, String.join(", ", member.getPeerURLsList()), failure);
 	}
 
 	@Override

@@ -3,9 +3,11 @@ package dev.kvserver.raft;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.BoolValue;
@@ -16,6 +18,7 @@ import dev.kvserver.server.consensus.LeaderCall;
 import dev.kvserver.server.log.Completion;
 import dev.kvserver.server.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when an initial member without a log may start its engine. It may have lost its
@@ -25,7 +28,8 @@ import dev.kvserver.server.options.PeerOptions;
  * <ul>
  * <li>No other initial member has a log either, so the cluster is new. All of them have
  * to respond, since one of them may have been a single server with data. With
- * {@link PeerOptions#startWithMajority()}, a minority may be unreachable.
+ * {@link PeerOptions#startWithMajority()}, a minority may be missing, unless one of them
+ * is known to have a log or to belong to another cluster.
  * <li>The leader confirms that this member has never run.
  * </ul>
  */
@@ -52,6 +56,8 @@ final class FirstStart implements Agent {
 
 	private final BiConsumer<Long, Completion> requests;
 
+	private final LongPredicate foreign;
+
 	private final Consumer<Boolean> outcome;
 
 	/** The other members that have no log; guarded by this. */
@@ -60,8 +66,8 @@ final class FirstStart implements Agent {
 	/** When the last of them has responded for the first time; guarded by this. */
 	private long foundNanos;
 
-	/** Whether another member has a log, so that the cluster is not new. */
-	private volatile boolean logExists;
+	/** The other members that had a log at their last response. */
+	private final Set<Long> withLog = ConcurrentHashMap.newKeySet();
 
 	private volatile boolean decided;
 
@@ -75,18 +81,33 @@ final class FirstStart implements Agent {
 	 * @param options the options of the cluster
 	 * @param nanos returns the current time
 	 * @param requests sends {@link LeaderCall#MAY_START} to a member
+	 * @param foreign whether a member is running, and belongs to another cluster
 	 * @param outcome receives whether this member may start, {@code false} if it has lost
 	 * its log. Called once, by any thread; must not block
 	 */
 	FirstStart(List<Long> others, PeerOptions options, LongSupplier nanos, BiConsumer<Long, Completion> requests,
-			Consumer<Boolean> outcome) {
+			LongPredicate foreign, Consumer<Boolean> outcome) {
 		this.others = others;
 		this.options = options;
 		this.nanos = nanos;
 		this.requests = requests;
+		this.foreign = foreign;
 		this.outcome = outcome;
 		this.beginNanos = nanos.getAsLong();
 		this.requestedNanos = this.beginNanos - REQUEST_NANOS;
+	}
+
+	/**
+	 * Wraps the response to a request that a member with a log passes on to the leader.
+	 * If the leader is unreachable, the caller must not conclude that this member is.
+	 */
+	static Completion forwarded(Completion response) {
+		return Completion.of(response::done, (failure) -> response
+			.failed((error(failure) == EtcdError.MEMBER_EXIST) ? failure : EtcdError.NO_LEADER.exception()));
+	}
+
+	private static @Nullable EtcdError error(Throwable failure) {
+		return (failure instanceof EtcdException known) ? known.error() : null;
 	}
 
 	/** Sends no further requests to other members. */
@@ -109,13 +130,15 @@ final class FirstStart implements Agent {
 	/** Called when a member has no log. */
 	private synchronized boolean isClusterNew(long memberId) {
 		long now = this.nanos.getAsLong();
+		this.withLog.remove(memberId);
 		if (this.withoutLog.add(memberId)) {
 			this.foundNanos = now;
 		}
 		int found = this.withoutLog.size();
 		int missing = this.others.size() - found;
 		boolean waited = now - this.foundNanos >= ELECTIONS * this.options.electionTimeout().toNanos();
-		return missing == 0 || (this.options.startWithMajority() && 1 + found > missing && waited && !this.logExists);
+		return missing == 0 || (this.options.startWithMajority() && 1 + found > missing && waited
+				&& this.withLog.isEmpty() && this.others.stream().noneMatch(this.foreign::test));
 	}
 
 	private synchronized void decide(boolean mayStart) {
@@ -144,12 +167,12 @@ final class FirstStart implements Agent {
 
 		@Override
 		public void failed(Throwable failure) {
-			EtcdError error = (failure instanceof EtcdException known) ? known.error() : null;
+			EtcdError error = error(failure);
 			if (error == EtcdError.MEMBER_EXIST) {
 				decide(false);
 			}
 			else if (error != EtcdError.TIMEOUT && error != EtcdError.TIMEOUT_CONNECTION_LOST) {
-				FirstStart.this.logExists = true;
+				FirstStart.this.withLog.add(this.memberId);
 			}
 		}
 

@@ -21,6 +21,7 @@ import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
+import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.server.consensus.ClusterMember;
@@ -179,6 +180,7 @@ final class RaftMember implements Consensus {
 		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
 				this.options, System::nanoTime,
 				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response),
+				(id) -> this.peers.failure(id).startsWith(PeerService.OTHER_CLUSTER),
 				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
@@ -466,11 +468,16 @@ final class RaftMember implements Consensus {
 			if (RaftMember.this.leadership.isLeading()) {
 				RaftMember.this.state.handle(call, request, response);
 			}
-			else if (call == LeaderCall.MAY_START && !hasLog()) {
-				response.done(BoolValue.of(true));
+			else if (call != LeaderCall.MAY_START) {
+				response.failed(EtcdError.NO_LEADER.exception());
+			}
+			else if (hasLog()) {
+				// The caller only knows the initial members, and the leader may be
+				// another one.
+				callLeader(call, request, FirstStart.forwarded(response));
 			}
 			else {
-				response.failed(EtcdError.NO_LEADER.exception());
+				response.done(BoolValue.of(true));
 			}
 		}
 

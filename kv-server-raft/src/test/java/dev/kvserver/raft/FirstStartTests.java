@@ -3,8 +3,10 @@ package dev.kvserver.raft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -23,18 +25,24 @@ class FirstStartTests {
 
 	private static final Duration LONG = Duration.ofMinutes(1);
 
-	private static final Consumer<Completion> NO_LOG = (response) -> response.done(BoolValue.of(true));
+	private static final Consumer<Completion> NO_LOG = responding(true);
 
-	private static final Consumer<Completion> NEVER_RUN = (response) -> response.done(BoolValue.of(false));
+	private static final Consumer<Completion> NEVER_RUN = responding(false);
 
 	private static final Consumer<Completion> DOWN = failing(EtcdError.TIMEOUT_CONNECTION_LOST);
 
 	/** The responses of the other members by their ids, which start at 1. */
 	private final Map<Long, Consumer<Completion>> others = new HashMap<>();
 
+	private final Set<Long> foreign = new HashSet<>();
+
 	private final List<Boolean> outcomes = new ArrayList<>();
 
 	private long nanos;
+
+	private static Consumer<Completion> responding(boolean withoutLog) {
+		return (response) -> response.done(BoolValue.of(withoutLog));
+	}
 
 	private static Consumer<Completion> failing(EtcdError error) {
 		return (response) -> response.failed(error.exception());
@@ -44,7 +52,7 @@ class FirstStartTests {
 		return new FirstStart(LongStream.range(1, size).boxed().toList(),
 				PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).startWithMajority(withMajority).build(),
 				() -> this.nanos, (id, response) -> this.others.getOrDefault(id, DOWN).accept(response),
-				this.outcomes::add);
+				this.foreign::contains, this.outcomes::add);
 	}
 
 	private void askAfter(Duration time, FirstStart start) {
@@ -96,6 +104,41 @@ class FirstStartTests {
 		askAfter(LONG, start);
 		this.others.put(1L, NO_LOG);
 		this.others.put(2L, failing(EtcdError.NO_LEADER));
+		askAfter(LONG, start);
+		askAfter(LONG, start);
+		assertThat(this.outcomes).isEmpty();
+	}
+
+	@Test
+	void majorityStartsWhenTheLogOfTheOthersWasDeleted() {
+		this.others.put(1L, failing(EtcdError.NO_LEADER));
+		FirstStart start = create(3, true);
+		askAfter(LONG, start);
+		this.others.put(1L, NO_LOG);
+		askAfter(LONG, start);
+		askAfter(LONG, start);
+		assertThat(this.outcomes).containsExactly(true);
+	}
+
+	/** It may be a single server whose data was meant for this cluster. */
+	@Test
+	void majorityWaitsWhileAMemberRunsInAnotherCluster() {
+		this.others.put(1L, NO_LOG);
+		this.foreign.add(2L);
+		FirstStart start = create(3, true);
+		askAfter(LONG, start);
+		askAfter(LONG, start);
+		assertThat(this.outcomes).isEmpty();
+		this.foreign.clear();
+		askAfter(LONG, start);
+		assertThat(this.outcomes).containsExactly(true);
+	}
+
+	@Test
+	void memberThatCannotReachTheLeaderStillHasALog() {
+		this.others.put(1L, NO_LOG);
+		this.others.put(2L, (response) -> DOWN.accept(FirstStart.forwarded(response)));
+		FirstStart start = create(3, true);
 		askAfter(LONG, start);
 		askAfter(LONG, start);
 		assertThat(this.outcomes).isEmpty();

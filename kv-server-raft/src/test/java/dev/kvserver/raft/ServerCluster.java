@@ -129,7 +129,8 @@ final class ServerCluster implements AutoCloseable {
 		start(member, (PeerOptions) null);
 	}
 
-	private void start(int member, @Nullable PeerOptions peers) {
+	/** Starts a member with exactly these options. */
+	void start(int member, @Nullable PeerOptions peers) {
 		KvServerOptions.Builder builder = KvServerOptions.builder()
 			.name(name(member))
 			.dataDirectory(this.directory.resolve(name(member)))

@@ -26,6 +26,9 @@ public final class PeerService {
 	/** The reason for rejecting a removed member. */
 	public static final String REMOVED = "the member has been permanently removed from the cluster";
 
+	/** The start of the reason for rejecting a member of another cluster. */
+	public static final String OTHER_CLUSTER = "cluster ID mismatch";
+
 	private static final Logger logger = LoggerFactory.getLogger(PeerService.class);
 
 	/** Members that are rejected connect again twice a second. */
@@ -103,7 +106,7 @@ public final class PeerService {
 		MemberIdentity self = receiver.self();
 		if (!Long.toHexString(self.clusterId()).equals(headers.get(PeerMethods.CLUSTER))) {
 			// The ids of members depend on the token, but not on the list.
-			return "cluster ID mismatch: set the same "
+			return OTHER_CLUSTER + ": set the same "
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"
 							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
