@@ -52,12 +52,14 @@ record DataStore(Storage storage, @Nullable Log log, MemberIdentity identity, @N
 	 */
 	Membership members(KvServerOptions options) {
 		PeerOptions peers = options.cluster().peers();
+		// A single server that becomes a member may have its own member only in its log.
+		Membership members = (this.log != null)
+				? Membership.load(this.storage, memberId(), List.of(MemberIdentity.PEER_URL_DEFAULT), options.version())
+				: Membership.loadOfCluster(this.storage, memberId(), options.cluster().firstMembers(),
+						options.version());
 		if (peers == null) {
-			return Membership.load(this.storage, memberId(), List.of(MemberIdentity.PEER_URL_DEFAULT),
-					options.version());
+			return members;
 		}
-		Membership members = Membership.loadOfCluster(this.storage, memberId(), options.cluster().firstMembers(),
-				options.version());
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
 		ForcedCluster forced = new ForcedCluster(requireNonNull(this.snapshotDirectory).resolveSibling("forced"));

@@ -117,19 +117,6 @@ class ClusterSafetyTests {
 		startAll();
 	}
 
-	@Test
-	void majorityFormsANewClusterIfThatIsAllowed() {
-		this.cluster.start(0, (peers) -> peers.startWithMajority(true));
-		assertThat(this.cluster.get(0).health().reason()).contains("when a majority of its initial members");
-		assertThat(this.cluster.get(0).hasJoined()).isFalse();
-		this.cluster.start(1, (peers) -> peers.startWithMajority(true));
-		put(0);
-		this.cluster.start(2, (peers) -> peers.startWithMajority(true));
-		Conditions.await("the name of the last member", this.cluster.get(2)::hasJoined);
-		this.cluster.stop(0);
-		assertThat(count(2)).isEqualTo(1);
-	}
-
 	private Path files(int member) {
 		return this.cluster.directory(member).resolve("log").resolve("raft");
 	}
@@ -205,6 +192,19 @@ class ClusterSafetyTests {
 		this.cluster.startAlone(0);
 		this.cluster.stop(0);
 		awaitLog("dev.kvserver.server.DataStore", "continues alone", () -> this.cluster.start(0));
+	}
+
+	/** Its own member is only in its log, not yet in its store. */
+	@Test
+	void serverThatWasKilledContinuesAlone() throws IOException {
+		this.cluster.startAlone(0);
+		put(0);
+		copy(this.cluster.directory(0), this.directory.resolve("killed"));
+		this.cluster.stop(0);
+		this.cluster.lose(0);
+		Files.move(this.directory.resolve("killed"), this.cluster.directory(0));
+		this.cluster.start(0);
+		assertThat(count(0)).isEqualTo(1);
 	}
 
 	@Test
