@@ -185,7 +185,8 @@ class KvServicesTests {
 		this.timer.advance(Duration.ofMinutes(4));
 		assertThat(watchers()).isEqualTo(1);
 		this.timer.advance(Duration.ofMinutes(7));
-		assertThat(watchers()).isZero();
+		// If the stream is still being opened, that thread closes it.
+		EventLog.await(() -> watchers() == 0);
 	}
 
 	private int watchers() {
