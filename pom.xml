@@ -21,20 +21,20 @@
 	</licenses>
 
 	<modules>
-		<module>kv-bom</module>
+		<module>modules/kv-bom</module>
 		<module>proto</module>
-		<module>kv-api</module>
+		<module>modules/kv-api</module>
 		<module>kv-server-core</module>
-		<module>kv-client</module>
-		<module>kv-server-raft</module>
-		<module>kv-etcd</module>
+		<module>modules/kv-client</module>
+		<module>modules/kv-server-raft</module>
+		<module>modules/kv-etcd</module>
 		<module>kv-spring-boot-starter</module>
-		<module>kv-spring-boot-starter-test</module>
-		<module>kv-spring-cloud</module>
-		<module>kv-coexistence</module>
+		<module>modules/kv-spring-boot-starter-test</module>
+		<module>modules/kv-spring-cloud</module>
+		<module>tests/kv-coexistence</module>
 		<module>sample-app</module>
-		<module>kv-conformance</module>
-		<module>kv-benchmarks</module>
+		<module>tests/kv-conformance</module>
+		<module>tests/kv-benchmarks</module>
 	</modules>
 
 	<properties>
@@ -309,8 +309,8 @@
 			<!-- Also runs the tests of the starter with the oldest supported Spring Boot. -->
 			<id>oldest-boot</id>
 			<modules>
-				<module>kv-oldest-boot</module>
-				<module>kv-oldest-cloud</module>
+				<module>tests/kv-oldest-boot</module>
+				<module>tests/kv-oldest-cloud</module>
 			</modules>
 		</profile>
 		<profile>

@@ -130,7 +130,7 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 
 	/** The load driver is a command line program: what it prints is its result. */
 	private boolean mayPrint() {
-		return this.file.path().startsWith("kv-benchmarks/src/main/");
+		return this.file.path().startsWith("tests/kv-benchmarks/src/main/");
 	}
 
 	private void complain(Tree tree, String what) {

@@ -89,7 +89,7 @@ class TidyTests {
 	@Test
 	void onlyTheLoadDriverMayPrint() throws IOException {
 		String text = method("System.out.println();").text();
-		assertThat(complaintsAbout(new SourceFile("kv-benchmarks/src/main/java/a/Driver.java", text))).isEmpty();
+		assertThat(complaintsAbout(new SourceFile("tests/kv-benchmarks/src/main/java/a/Driver.java", text))).isEmpty();
 	}
 
 	@ParameterizedTest
@@ -125,7 +125,7 @@ class TidyTests {
 	@Test
 	void packagesOfTheServerAreDeclaredPublicOrInternal() throws IOException {
 		assertThat(SourceFile.ofRepository())
-			.filteredOn((file) -> file.path().matches("kv-server-(core|raft)/src/main/.*/package-info\\.java"))
+			.filteredOn((file) -> file.path().matches("(kv-server-core|modules/kv-server-raft)/src/main/.*/package-info\\.java"))
 			.isNotEmpty()
 			.allMatch((file) -> file.text().contains("\n * Public: ") || file.text().contains("\n * Internal: "));
 	}

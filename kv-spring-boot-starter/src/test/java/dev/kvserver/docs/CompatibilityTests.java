@@ -200,7 +200,7 @@ class CompatibilityTests {
 
 	private static Map<String, String> testSources() throws IOException {
 		Map<String, String> sources = new TreeMap<>();
-		for (Path module : children(ROOT)) {
+		for (Path module : directories(ROOT)) {
 			Path tests = module.resolve("src/test/java");
 			if (Files.isDirectory(tests)) {
 				try (Stream<Path> files = Files.walk(tests)) {
@@ -214,9 +214,10 @@ class CompatibilityTests {
 		return sources;
 	}
 
-	private static List<Path> children(Path directory) throws IOException {
-		try (Stream<Path> children = Files.list(directory)) {
-			return children.toList();
+	/** Modules are at the top level, or in a folder there. */
+	private static List<Path> directories(Path root) throws IOException {
+		try (Stream<Path> paths = Files.walk(root, 2)) {
+			return paths.filter(Files::isDirectory).toList();
 		}
 	}
 

@@ -1,0 +1,117 @@
+"""Common functions of the benchmark scripts: building and starting servers, requests, and the load generator h2load."""
+import json
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import urllib.request
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+GO = ROOT / 'tests' / 'kv-conformance' / 'etcd'
+ETCD = GO / 'bin' / 'etcd'
+COMMAND = ROOT / 'modules' / 'kv-etcd' / 'target' / 'etcd' / 'bin' / 'etcd'
+TARGET = ROOT / 'tests' / 'kv-benchmarks' / 'target'
+
+
+def build_etcd():
+    """Builds etcd, and its benchmark."""
+    subprocess.run(['go', 'build', '-o', 'bin/', './...', 'tool'], cwd=GO, check=True)
+    TARGET.mkdir(exist_ok=True)
+
+
+def build_command():
+    """Builds the command of this server unless it exists."""
+    if not COMMAND.exists():
+        package('modules/kv-etcd')
+    subprocess.run([COMMAND, '--version'], check=True, stdout=subprocess.DEVNULL)  # creates the class archive
+
+
+def package(module):
+    subprocess.run(['./mvnw', '-q', '-ntp', '-Dmaven.test.skip=true', '-pl', module, '-am', 'package'], cwd=ROOT,
+                   check=True)
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(('127.0.0.1', 0))
+        return probe.getsockname()[1]
+
+
+def cpu_seconds(process):
+    fields = Path(f'/proc/{process.pid}/stat').read_text().rpartition(')')[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
+
+
+def pin(process, processors):
+    """Restricts all threads of a process, and those that they start, to some processors."""
+    for thread in os.listdir(f'/proc/{process.pid}/task'):
+        with suppress(ProcessLookupError):
+            os.sched_setaffinity(int(thread), processors)
+
+
+def output(command):
+    done = subprocess.run([str(word) for word in command], capture_output=True, text=True)
+    if done.returncode:
+        sys.exit(f'{command}: {done.stdout}{done.stderr}')
+    return done.stdout
+
+
+def post(address, path, body, timeout=30):
+    """Sends a request to the JSON gateway. Raises an OSError if it fails."""
+    with urllib.request.urlopen(f'http://{address}{path}', json.dumps(body).encode(), timeout) as response:
+        return json.load(response)
+
+
+class H2load:
+    """A run of h2load, which repeats one request for some seconds."""
+
+    def __init__(self, path, body, *arguments):
+        self.path, self.body, self.arguments = path, body, arguments
+
+    def run(self, server, scale):
+        """Returns how many requests were sent, requests a second, and their 99th percentile in ms."""
+        with self.command(server, max(1, round(10 * scale))) as command, tempfile.NamedTemporaryFile('r') as log:
+            report = output([*command, f'--log-file={log.name}'])
+            times = sorted(int(line.split()[2]) for line in log)  # in microseconds
+        if int(re.search(r'(\d+) failed', report).group(1)) or not times:
+            sys.exit(f'{server.name}: {report}')
+        rate = float(re.search(r'([\d.]+) req/s', report).group(1))
+        return len(times), rate, times[len(times) * 99 // 100] / 1000
+
+    @contextmanager
+    def running(self, server):
+        """Provides a process that sends requests until the end of the block, but for 10 minutes at most."""
+        with self.command(server, 600) as command, subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    @contextmanager
+    def command(self, server, seconds):
+        with tempfile.NamedTemporaryFile(buffering=0) as body:
+            body.write(self.body)
+            yield ['h2load', f'--duration={seconds}', f'--data={body.name}', *self.arguments,
+                   f'http://{server.address}{self.path}']
+
+
+def grpc(method, message, streams=32, connections=8):
+    return H2load(f'/etcdserverpb.KV/{method}', b'\0' + len(message).to_bytes(4, 'big') + message,
+                  '--no-tls-proto=h2c', f'--max-concurrent-streams={streams}', f'--clients={connections}',
+                  '--header=content-type: application/grpc', '--header=te: trailers')
+
+
+def field(number, content):
+    """A field of a message: bytes, or another message."""
+    length = len(content)
+    size = bytes([length]) if length < 128 else bytes([length & 127 | 128, length >> 7])
+    return bytes([number << 3 | 2]) + size + content
+
+
+KEY = b'\x02' + 63 * b'\0'  # one of those that the benchmark writes
+ONE_KEY = field(1, KEY)
+PUT = ONE_KEY + field(2, 256 * b'v')
