@@ -6,7 +6,7 @@
 		</encoder>
 	</appender>
 	<!-- It reports each torn write it repairs; simulations have thousands. -->
-	<logger name="dev.kvserver.server.log.LogRecovery" level="ERROR"/>
+	<logger name="dev.kvserver.server.internal.replication.log.LogRecovery" level="ERROR"/>
 	<root level="WARN">
 		<appender-ref ref="console"/>
 	</root>

@@ -3,16 +3,16 @@ package dev.kvserver.server;
 import java.security.SecureRandom;
 import java.time.Clock;
 
-import dev.kvserver.server.auth.AuthStore;
-import dev.kvserver.server.auth.Passwords;
-import dev.kvserver.server.auth.TokenProvider;
+import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
+import dev.kvserver.server.internal.service.rpc.AuthService;
+import dev.kvserver.server.internal.service.rpc.Logins;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Passwords;
+import dev.kvserver.server.internal.store.auth.TokenProvider;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.AuthOptions;
-import dev.kvserver.server.port.KvPort;
-import dev.kvserver.server.rpc.Access;
-import dev.kvserver.server.rpc.AuthInterceptor;
-import dev.kvserver.server.rpc.AuthService;
-import dev.kvserver.server.rpc.Logins;
-import dev.kvserver.server.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of an engine that authenticate users and check their permissions. */

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Timestamp;
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.loop.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -23,9 +23,9 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.flags.HostNames;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.transport.peer.PeerMember;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.peer.PeerMember;
-import dev.kvserver.server.storage.MemberIdentity;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 

@@ -10,14 +10,14 @@ import java.util.ServiceLoader;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.consensus.ConsensusProvider;
 import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.service.rpc.PeerUrls;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.rpc.PeerUrls;
-import dev.kvserver.server.snapshot.DatabaseImport;
-import dev.kvserver.server.storage.DataDirectory;
-import dev.kvserver.server.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**

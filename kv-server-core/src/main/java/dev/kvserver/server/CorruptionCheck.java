@@ -4,11 +4,11 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.mvcc.KvHash;
-import dev.kvserver.server.mvcc.MvccStore;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.store.mvcc.KvHash;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 
 /**

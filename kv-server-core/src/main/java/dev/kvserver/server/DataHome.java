@@ -1,8 +1,8 @@
 package dev.kvserver.server;
 
-import dev.kvserver.server.consensus.ConsensusProvider;
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.MemoryStorage;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.kvserver.server;
 
-import dev.kvserver.server.apply.SpaceQuota;
-import dev.kvserver.server.storage.DiskRoom;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.store.storage.DiskRoom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

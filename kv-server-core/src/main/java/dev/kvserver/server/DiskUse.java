@@ -1,9 +1,9 @@
 package dev.kvserver.server;
 
-import dev.kvserver.server.log.SegmentLog;
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.FileDisk;
-import dev.kvserver.server.storage.UnsyncedDisk;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
 
 /**
  * The disk for the log and the data directory. The database accesses its files directly.

@@ -19,7 +19,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.server.rpc.KvRequests;
+import dev.kvserver.server.internal.service.rpc.KvRequests;
 
 /** The store for applications in the same JVM. */
 final class EmbeddedKvStore implements KvStore {

@@ -10,16 +10,16 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.server.apply.SpaceQuota;
-import dev.kvserver.server.auth.Credentials;
-import dev.kvserver.server.lease.Lessor;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.Proposer;
-import dev.kvserver.server.log.ReadBarrier;
-import dev.kvserver.server.rpc.Access;
-import dev.kvserver.server.rpc.LeaseService;
-import dev.kvserver.server.rpc.LeaseTimes;
-import dev.kvserver.server.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.LeaseService;
+import dev.kvserver.server.internal.service.rpc.LeaseTimes;
+import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.lease.Lessor;
 
 /** The lease calls of the embedded store. */
 final class EmbeddedLeases {

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.consensus.Leadership;
-import dev.kvserver.server.http.DebugVarsRoute;
-import dev.kvserver.server.http.HealthRoute;
-import dev.kvserver.server.http.HttpRoute;
-import dev.kvserver.server.http.LogLevelRoute;
-import dev.kvserver.server.http.MetricsRoute;
-import dev.kvserver.server.http.ProbeRoutes;
-import dev.kvserver.server.http.ProfileRoutes;
-import dev.kvserver.server.http.VersionRoute;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.transport.http.DebugVarsRoute;
+import dev.kvserver.server.internal.transport.http.HealthRoute;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.LogLevelRoute;
+import dev.kvserver.server.internal.transport.http.MetricsRoute;
+import dev.kvserver.server.internal.transport.http.ProbeRoutes;
+import dev.kvserver.server.internal.transport.http.ProfileRoutes;
+import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.LogLevels;
 

@@ -11,9 +11,9 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.server.auth.Credentials;
-import dev.kvserver.server.http.HealthCheck;
-import dev.kvserver.server.log.Completion;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.transport.http.HealthCheck;
 
 /** The health of an engine for the health endpoints. */
 final class EngineHealth implements HealthCheck {

@@ -8,15 +8,15 @@ import java.util.function.Consumer;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.apply.ApplyLoop;
-import dev.kvserver.server.apply.ServerState;
-import dev.kvserver.server.consensus.LeaderCallHandler;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.LogEntry;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.storage.Storage;
+import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.ServerState;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
  * The state of a member of a cluster. Entries are applied on the thread of the consensus.

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import dev.kvserver.server.http.HttpReply;
-import dev.kvserver.server.http.HttpRoute;
-import dev.kvserver.server.http.HttpTree;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.HttpTree;
 
 /** Routes to the application's own handlers. */
 final class ExtensionRoutes {

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import dev.kvserver.server.apply.Membership;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.FileDisk;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

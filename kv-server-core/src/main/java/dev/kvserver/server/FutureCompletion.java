@@ -3,7 +3,7 @@ package dev.kvserver.server;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.Message;
-import dev.kvserver.server.log.Completion;
+import dev.kvserver.server.internal.replication.log.Completion;
 
 /**
  * Completes a future.

@@ -2,7 +2,7 @@ package dev.kvserver.server;
 
 import java.util.Set;
 
-import dev.kvserver.server.http.HttpHandler;
+import dev.kvserver.server.internal.transport.http.HttpHandler;
 
 /**
  * An HTTP handler of the application on the client port, like etcd's user handlers.

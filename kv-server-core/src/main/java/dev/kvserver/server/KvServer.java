@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.SlowWatcher;
-import dev.kvserver.server.snapshot.SnapshotMember;
-import dev.kvserver.server.storage.RocksStorage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,8 +16,8 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
-import dev.kvserver.server.lease.Lease;
-import dev.kvserver.server.loop.LoopThread;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.support.loop.LoopThread;
 
 /**
  * Controls a server in tests, beyond what clients can do. Does not check permissions.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.auth.TokenProvider;
+import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.FailurePolicy;

@@ -2,9 +2,9 @@ package dev.kvserver.server;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.Proposer;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
 
 /**
  * The term in which this member is the leader, as of the last call of

@@ -2,15 +2,15 @@ package dev.kvserver.server;
 
 import java.util.List;
 
-import dev.kvserver.server.apply.ServerState;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.lease.LeaseCheckpoints;
-import dev.kvserver.server.lease.LeaseExpiry;
-import dev.kvserver.server.log.ProposingLeaseCheckpointer;
-import dev.kvserver.server.log.ProposingLeaseRevoker;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.loop.TurnAgent;
-import dev.kvserver.server.rpc.LeaderGate;
+import dev.kvserver.server.internal.replication.apply.ServerState;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.ProposingLeaseCheckpointer;
+import dev.kvserver.server.internal.replication.log.ProposingLeaseRevoker;
+import dev.kvserver.server.internal.service.rpc.LeaderGate;
+import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
+import dev.kvserver.server.internal.store.lease.LeaseExpiry;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.TurnAgent;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,10 +10,10 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.membershippb.Attributes;
 import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
-import dev.kvserver.server.apply.Membership;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.Proposer;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.loop.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,8 +7,8 @@ import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmResponse;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.apply.AlarmStore;
-import dev.kvserver.server.log.Proposer;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
+import dev.kvserver.server.internal.replication.log.Proposer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
-import dev.kvserver.server.snapshot.DatabaseImport;
-import dev.kvserver.server.snapshot.SnapshotFile;
-import dev.kvserver.server.snapshot.SnapshotMember;
-import dev.kvserver.server.storage.FileDisk;
-import dev.kvserver.server.storage.Storage;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.snapshot.SnapshotFile;
+import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.Storage;
 
 import static java.util.Objects.requireNonNull;
 

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.mvcc.StoreView;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.report.WatchStats;
 
 /** Reads the status of an engine. */

@@ -3,9 +3,9 @@ package dev.kvserver.server;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.consensus.NewerSnapshotException;
-import dev.kvserver.server.loop.Agent;
 import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.FailurePolicy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,8 +3,8 @@ package dev.kvserver.server;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.auth.AuthStore;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.support.loop.Agent;
 
 /** Expires unused tokens, in steps of a second, while auth is enabled. */
 final class TokenTicks implements Agent {

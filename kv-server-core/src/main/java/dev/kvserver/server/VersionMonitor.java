@@ -5,12 +5,12 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.apply.ClusterVersion;
-import dev.kvserver.server.apply.Membership;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.Proposer;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.apply.ClusterVersion;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -28,16 +28,18 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "gateway", "peer", "port", "http2", "http", "coordination",
-			"rpc", "watch", "snapshot", "compact", "consensus", "apply", "log", "auth", "mvcc", "lease", "storage",
-			"bolt", "options", "loop", "memory", "tls", "metrics", "report", "failure", "key", "flags", "pem");
+	private static final List<String> LAYERS = List.of("", "transport.gateway", "transport.peer", "transport.port",
+			"transport.http2", "transport.http", "service.coordination", "service.rpc", "service.watch",
+			"replication.compact", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
+			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "options", "tls",
+			"support.loop", "support.memory", "support.metrics", "support.pem", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a
 	 * replay.
 	 */
-	private static final String[] REPLICATED = { ROOT + ".mvcc..", ROOT + ".apply..", ROOT + ".lease..",
-			ROOT + ".auth.." };
+	private static final String[] REPLICATED = { "..store.mvcc..", "..replication.apply..", "..store.lease..",
+			"..store.auth.." };
 
 	private static final Set<String> CLOCK_METHODS = Set.of("now", "nanoTime", "currentTimeMillis", "systemUTC",
 			"systemDefaultZone", "system", "randomUUID", "random");
@@ -54,7 +56,9 @@ class ArchitectureTests {
 
 	@Test
 	void grpcStaysInTheServicesAndThePort() {
-		noClasses().that(resideOutside("", "gateway", "peer", "port", "http", "coordination", "rpc", "consensus"))
+		noClasses()
+			.that(resideOutside("", "transport.gateway", "transport.peer", "transport.port", "transport.http",
+					"service.coordination", "service.rpc", "replication.consensus"))
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")
@@ -65,7 +69,7 @@ class ArchitectureTests {
 	@Test
 	void rocksDbStaysInStorage() {
 		noClasses().that()
-			.resideOutsideOfPackage(ROOT + ".storage..")
+			.resideOutsideOfPackage("..store.storage..")
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("org.rocksdb..")
@@ -100,7 +104,7 @@ class ArchitectureTests {
 			@Override
 			public void check(JavaClass type, ConditionEvents events) {
 				int own = LAYERS.indexOf(layer(type));
-				if (own < 0) {
+				if (own < 0 && !type.getSimpleName().equals("package-info")) {
 					events.add(SimpleConditionEvent.violated(type, type.getName() + " is in no known package"));
 				}
 				for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
@@ -147,7 +151,7 @@ class ArchitectureTests {
 	/** The package below the root, or the empty name for the root itself. */
 	private static String layer(JavaClass type) {
 		String name = type.getPackageName();
-		return name.equals(ROOT) ? "" : name.substring(ROOT.length() + 1);
+		return name.equals(ROOT) ? "" : name.substring(ROOT.length() + 1).replace("internal.", "");
 	}
 
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static dev.kvserver.server.port.Eventually.assertEventually;
+import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

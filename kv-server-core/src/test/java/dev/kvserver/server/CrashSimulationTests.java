@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
@@ -15,9 +15,9 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.storage.SimulatedCrash;
-import dev.kvserver.server.storage.SimulatedDisk;
-import dev.kvserver.server.storage.SimulatedStorage;
+import dev.kvserver.server.internal.store.storage.SimulatedCrash;
+import dev.kvserver.server.internal.store.storage.SimulatedDisk;
+import dev.kvserver.server.internal.store.storage.SimulatedStorage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -11,7 +11,7 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
-import dev.kvserver.server.loop.ManualClock;
+import dev.kvserver.server.internal.support.loop.ManualClock;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -7,7 +7,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.server.loop.ManualClock;
+import dev.kvserver.server.internal.support.loop.ManualClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -12,9 +12,9 @@ import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.storage.SimulatedDisk;
-import dev.kvserver.server.storage.SimulatedStorage;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.store.storage.SimulatedDisk;
+import dev.kvserver.server.internal.store.storage.SimulatedStorage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

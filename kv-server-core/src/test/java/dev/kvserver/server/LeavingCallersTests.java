@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static dev.kvserver.server.port.Eventually.assertEventually;
+import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

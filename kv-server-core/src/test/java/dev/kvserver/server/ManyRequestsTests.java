@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.server.log.Completion;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;

@@ -25,7 +25,7 @@ import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
-import dev.kvserver.server.snapshot.DatabaseContent;
+import dev.kvserver.server.internal.store.snapshot.DatabaseContent;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -28,14 +28,14 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.internal.service.rpc.CallAudit;
+import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.OptionalServices;
 import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.rpc.CallAudit;
-import dev.kvserver.server.storage.FaultyDisk;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -106,7 +106,7 @@ class OperationOptionsTests {
 
 	@Test
 	void slowRequestsAreCountedAndLogged() {
-		try (Logged logged = new Logged("dev.kvserver.server.metrics");
+		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
 				AuthServer server = AuthServer.open(options()
 					.requestLog(
 							new RequestLogOptions(Duration.ofNanos(1), RequestLogOptions.DEFAULTS.slowCall(), false))
@@ -121,7 +121,7 @@ class OperationOptionsTests {
 
 	@Test
 	void slowCallsAreLoggedWithTheirRequest() {
-		try (Logged logged = new Logged("dev.kvserver.server.metrics");
+		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
 				AuthServer server = AuthServer.open(options()
 					.requestLog(
 							new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1), false))

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.kvserver.server.internal.transport.peer.PeerPort;
+import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.peer.PeerPort;
-import dev.kvserver.server.port.GrpcHealth;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;

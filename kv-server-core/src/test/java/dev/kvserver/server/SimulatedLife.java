@@ -20,12 +20,12 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.loop.ManualClock;
-import dev.kvserver.server.storage.SimulatedCrash;
-import dev.kvserver.server.storage.SimulatedDisk;
-import dev.kvserver.server.storage.SimulatedStorage;
-import dev.kvserver.server.watch.WatchOptions;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.watch.WatchOptions;
+import dev.kvserver.server.internal.store.storage.SimulatedCrash;
+import dev.kvserver.server.internal.store.storage.SimulatedDisk;
+import dev.kvserver.server.internal.store.storage.SimulatedStorage;
+import dev.kvserver.server.internal.support.loop.ManualClock;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;

@@ -12,9 +12,9 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
-import dev.kvserver.server.watch.ResponseBatch;
-import dev.kvserver.server.watch.WatchSink;
-import dev.kvserver.server.watch.WatchStream;
+import dev.kvserver.server.internal.service.watch.ResponseBatch;
+import dev.kvserver.server.internal.service.watch.WatchSink;
+import dev.kvserver.server.internal.service.watch.WatchStream;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;

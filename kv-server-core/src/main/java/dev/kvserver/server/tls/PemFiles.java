@@ -17,7 +17,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-import dev.kvserver.server.pem.PemKeys;
+import dev.kvserver.server.internal.support.pem.PemKeys;
 import org.jspecify.annotations.Nullable;
 
 /**

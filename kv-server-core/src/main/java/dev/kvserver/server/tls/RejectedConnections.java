@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 import javax.net.ssl.SSLException;
 
-import dev.kvserver.server.metrics.LogLimit;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import org.jspecify.annotations.Nullable;

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.kvserver.server.pem.Der;
-import dev.kvserver.server.pem.PemKeys;
+import dev.kvserver.server.internal.support.pem.Der;
+import dev.kvserver.server.internal.support.pem.PemKeys;
 import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import javax.net.ssl.SSLHandshakeException;
 
-import dev.kvserver.server.metrics.LogLimit;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.util.NetUtil;

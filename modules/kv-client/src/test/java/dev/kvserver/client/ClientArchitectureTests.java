@@ -22,12 +22,7 @@ class ClientArchitectureTests {
 		assertThat(CLASSES).hasSizeGreaterThan(20);
 		noClasses().should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("dev.kvserver.server.apply..", "dev.kvserver.server.auth..",
-					"dev.kvserver.server.coordination..", "dev.kvserver.server.gateway..", "dev.kvserver.server.http..",
-					"dev.kvserver.server.key..", "dev.kvserver.server.lease..", "dev.kvserver.server.log..",
-					"dev.kvserver.server.mvcc..", "dev.kvserver.server.port..", "dev.kvserver.server.rpc..",
-					"dev.kvserver.server.storage..", "dev.kvserver.server.watch..", "dev.kvserver.spring..",
-					"org.springframework..")
+			.resideInAnyPackage("dev.kvserver.server.internal..", "dev.kvserver.spring..", "org.springframework..")
 			.check(CLASSES);
 	}
 

@@ -18,12 +18,12 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.consensus.Leadership;
-import dev.kvserver.server.consensus.NewerSnapshotException;
-import dev.kvserver.server.consensus.StateMachine;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.log.LogEntry;
-import dev.kvserver.server.log.PendingProposals;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.PendingProposals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

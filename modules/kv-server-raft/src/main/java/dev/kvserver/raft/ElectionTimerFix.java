@@ -5,7 +5,7 @@ import java.lang.reflect.Field;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
  * Works around cases in which the engine detects the loss of its leader late or never.

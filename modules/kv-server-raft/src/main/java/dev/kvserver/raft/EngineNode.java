@@ -24,7 +24,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -14,8 +14,8 @@ import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.Sequence;
 import com.lmax.disruptor.SequenceBarrier;
 import com.lmax.disruptor.WaitStrategy;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.LoopThread;
 import org.jspecify.annotations.Nullable;
 
 /**

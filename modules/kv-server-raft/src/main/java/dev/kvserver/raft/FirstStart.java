@@ -14,9 +14,9 @@ import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 

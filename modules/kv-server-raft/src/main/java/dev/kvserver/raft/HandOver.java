@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
  * Transfers the leadership of a member that stops to the one with most of the log, so

@@ -5,10 +5,10 @@ import java.util.function.Consumer;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.consensus.Leadership;
-import dev.kvserver.server.consensus.StateMachine;
 import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.support.loop.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.log.Nesting;
+import dev.kvserver.server.internal.replication.log.Nesting;
 
 /**
  * The format of an entry: a random number that the proposing member has chosen at its

@@ -14,10 +14,10 @@ import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.raft.snapshot.ReceivedSnapshot;
 import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.raft.snapshot.SnapshotUpload;
-import dev.kvserver.server.consensus.ClusterMember;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.FileDisk;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 
 /**
  * The open files of a member apart from the store:

@@ -9,11 +9,11 @@ import java.util.concurrent.Executors;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.snapshot.ReceivedSnapshot;
-import dev.kvserver.server.consensus.ClusterMember;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.consensus.ConsensusProvider;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 

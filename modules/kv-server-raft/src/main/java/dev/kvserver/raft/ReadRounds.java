@@ -11,10 +11,10 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.log.ReadBarrier.Reader;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.metrics.ClusterMetrics;
-import dev.kvserver.server.metrics.FailureLog;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 package dev.kvserver.raft;
 
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.metrics.FailureLog;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -7,8 +7,8 @@ import com.alipay.sofa.jraft.Node;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.raft.snapshot.SnapshotUpload;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 
 /**

@@ -5,7 +5,7 @@ import java.util.function.LongFunction;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
 
 /**
  * Chooses the error for a proposal that has timed out. As in etcd, it contains a possible

@@ -9,9 +9,9 @@ import com.google.protobuf.Empty;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.raft.peer.MemberNames;
-import dev.kvserver.server.consensus.Leadership;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.loop.Agent;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.loop.Agent;
 
 /** Transfers of the leadership that are in progress. Thread-safe. */
 final class Transfers implements Agent {

@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 
 import com.google.protobuf.BoolValue;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.log.Completion;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.PeerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -22,9 +22,9 @@ class RaftArchitectureTests {
 		assertThat(CLASSES).hasSizeGreaterThan(20);
 		noClasses().should()
 			.dependOnClassesThat()
-			.resideInAnyPackage("dev.kvserver.server", "dev.kvserver.server.apply..", "dev.kvserver.server.auth..",
-					"dev.kvserver.server.lease..", "dev.kvserver.server.mvcc..", "dev.kvserver.server.port..",
-					"dev.kvserver.server.rpc..", "dev.kvserver.server.watch..", "org.springframework..")
+			.resideInAnyPackage("dev.kvserver.server", "..internal.engine..", "..internal.transport..",
+					"..internal.service..", "..replication.apply..", "..store.auth..", "..store.lease..",
+					"..store.mvcc..", "org.springframework..")
 			.check(CLASSES);
 	}
 

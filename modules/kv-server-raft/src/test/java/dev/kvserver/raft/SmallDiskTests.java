@@ -15,7 +15,7 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServerStatus;
 import dev.kvserver.server.SmallDisk;
-import dev.kvserver.server.log.SegmentLog;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;

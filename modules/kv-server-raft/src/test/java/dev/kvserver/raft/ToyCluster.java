@@ -17,9 +17,9 @@ import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
 /** Members with simple states in one JVM, with real connections. */
 final class ToyCluster implements AutoCloseable {

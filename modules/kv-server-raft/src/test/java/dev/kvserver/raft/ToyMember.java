@@ -12,17 +12,17 @@ import java.util.function.UnaryOperator;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyState.Applied;
-import dev.kvserver.server.consensus.ClusterMember;
-import dev.kvserver.server.consensus.Consensus;
-import dev.kvserver.server.consensus.ConsensusProvider.Snapshot;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.http.HttpRoutes;
-import dev.kvserver.server.log.LogLimits;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.port.KvPort;
-import dev.kvserver.server.storage.FileDisk;
-import dev.kvserver.server.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;

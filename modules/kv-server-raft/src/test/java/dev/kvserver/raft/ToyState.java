@@ -15,10 +15,10 @@ import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.LogEntry;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyCluster.Answer;
-import dev.kvserver.server.log.ReadBarrier;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

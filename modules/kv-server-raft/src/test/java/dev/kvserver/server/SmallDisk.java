@@ -6,8 +6,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 
 import static java.util.Objects.requireNonNull;
 

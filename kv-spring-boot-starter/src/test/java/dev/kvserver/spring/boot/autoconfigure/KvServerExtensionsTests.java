@@ -16,14 +16,13 @@ import dev.kvserver.server.KvGrpcService;
 import dev.kvserver.server.KvHttpHandler;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.KvServerInterceptor;
-import dev.kvserver.server.http.HttpReply;
-import dev.kvserver.server.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;

@@ -27,7 +27,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class LogOutputsTests {
 
-	private static final org.slf4j.Logger logger = LoggerFactory.getLogger("dev.kvserver.server.port.KvPort");
+	private static final org.slf4j.Logger logger = LoggerFactory
+		.getLogger("dev.kvserver.server.internal.transport.port.KvPort");
 
 	@TempDir
 	private Path directory;

@@ -8,7 +8,7 @@ import com.google.protobuf.Int64Value;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.log.LogRecord;
+import dev.kvserver.server.internal.replication.log.LogRecord;
 
 /**
  * A change of the engine's log. The type URL contains its kind, and is empty for entries.

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import dev.kvserver.server.log.LogEntry;
-import dev.kvserver.server.log.PendingProposals;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.PendingProposals;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import io.netty.channel.EventLoopGroup;
 
 /**

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 

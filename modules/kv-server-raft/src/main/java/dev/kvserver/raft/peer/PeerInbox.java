@@ -3,7 +3,7 @@ package dev.kvserver.raft.peer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;

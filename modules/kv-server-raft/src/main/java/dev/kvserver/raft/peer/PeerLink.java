@@ -14,7 +14,7 @@ import javax.net.ssl.SSLException;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;

@@ -3,8 +3,8 @@ package dev.kvserver.raft.peer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-import dev.kvserver.server.metrics.ClusterMetrics;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 
 /**
  * The handlers for requests of other members.

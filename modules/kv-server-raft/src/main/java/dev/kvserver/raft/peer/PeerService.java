@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.metrics.LogLimit;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;

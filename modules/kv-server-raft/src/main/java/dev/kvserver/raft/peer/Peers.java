@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.consensus.ClusterMember;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.log.Completion;
-import dev.kvserver.server.log.LogEntry;
-import dev.kvserver.server.loop.Agent;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.storage.MemberIdentity;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -28,7 +28,6 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to all other members. Thread-safe except for the methods of the agent.

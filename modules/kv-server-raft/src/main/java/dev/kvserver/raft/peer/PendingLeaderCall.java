@@ -8,8 +8,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.consensus.LeaderCall;
-import dev.kvserver.server.log.Completion;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
 
 /**
  * A pending call to the leader. The kinds of requests and errors are sent by their names.

@@ -3,8 +3,8 @@ package dev.kvserver.raft.snapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import dev.kvserver.server.storage.Disk;
-import dev.kvserver.server.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 
 /** Directories without subdirectories. */
 final class Directories {

@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import dev.kvserver.server.consensus.ConsensusProvider.Snapshot;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -14,11 +14,10 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import dev.kvserver.raft.log.RaftLog;
-import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.metrics.ClusterMetrics;
-import dev.kvserver.server.metrics.Histogram;
-import dev.kvserver.server.storage.Disk;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.api.Clock;
 import dev.kvserver.raft.peer.SnapshotSink;
-import dev.kvserver.server.consensus.StateMachine;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,7 +18,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

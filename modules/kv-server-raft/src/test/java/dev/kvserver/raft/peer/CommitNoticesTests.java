@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
-import dev.kvserver.server.log.LogEntry;
-import dev.kvserver.server.metrics.ClusterMetrics;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.Empty;
-import dev.kvserver.server.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -20,7 +20,7 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateResponse;
 import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
-import dev.kvserver.server.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,0 @@
-/**
- * Applies committed requests to the state of the server.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.apply;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Users, roles, tokens and range permissions.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Reads and writes the file format of bbolt, independent of the content.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.bolt;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The active alarms (etcd-contract section 2.12). The apply thread changes them, any
+ * thread can read them.
+ */
+public final class AlarmStore {
+
+	private static final byte[] NO_VALUE = {};
+
+	private volatile List<AlarmMember> active = List.of();
+
+	/** Determines whether this member has an alarm that is not stored. */
+	private volatile Supplier<@Nullable AlarmMember> temporary = () -> null;
+
+	/** All alarms that were active since the start. */
+	private volatile List<AlarmMember> seen = List.of();
+
+	/**
+	 * Loads the stored alarms. Called before the apply thread starts. Blocks on the disk.
+	 */
+	public static AlarmStore load(Storage storage) {
+		AlarmStore alarms = new AlarmStore();
+		List<AlarmMember> stored = new ArrayList<>();
+		try (Storage.Scan scan = storage.scan(Bucket.ALARM, new byte[0], null)) {
+			while (scan.next()) {
+				stored.add(AlarmMember.parseFrom(scan.key()));
+			}
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException("a stored alarm cannot be read", ex);
+		}
+		alarms.active = List.copyOf(stored);
+		alarms.seen = alarms.active;
+		return alarms;
+	}
+
+	/**
+	 * Returns the active alarms of a type. Any thread.
+	 * @param type the type, {@code NONE} for all
+	 * @return the alarms, in the order they were raised, each once
+	 */
+	public List<AlarmMember> active(AlarmType type) {
+		AlarmMember own = temporary();
+		return Stream.concat(this.active.stream(), Stream.ofNullable(own))
+			.filter((alarm) -> type == AlarmType.NONE || alarm.getAlarm() == type)
+			.distinct()
+			.toList();
+	}
+
+	/**
+	 * Whether an alarm was raised by a log entry, on any member. Requests that are
+	 * applied can depend on such alarms, since a replay finds them again. Any thread.
+	 */
+	public boolean isStored(AlarmType type) {
+		List<AlarmMember> all = this.active;
+		for (int i = 0; i < all.size(); i++) {
+			if (all.get(i).getAlarm() == type) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/**
+	 * Sets a temporary alarm of this member. It is reported like others, but clients
+	 * cannot disarm it. Requests must be rejected because of it before they are logged.
+	 * Any thread.
+	 * @param alarm returns the alarm, {@code null} while there is none; called by any
+	 * thread, must not block
+	 */
+	public void setTemporary(Supplier<@Nullable AlarmMember> alarm) {
+		this.temporary = alarm;
+	}
+
+	private @Nullable AlarmMember temporary() {
+		AlarmMember alarm = this.temporary.get();
+		if (alarm != null) {
+			addSeen(alarm);
+		}
+		return alarm;
+	}
+
+	/**
+	 * Returns all alarms that were active since the start. Any thread.
+	 * @return the alarms, disarmed or not, each once
+	 */
+	public List<AlarmMember> seen() {
+		temporary();
+		return this.seen;
+	}
+
+	private synchronized void addSeen(AlarmMember alarm) {
+		if (!this.seen.contains(alarm)) {
+			List<AlarmMember> more = new ArrayList<>(this.seen);
+			more.add(alarm);
+			this.seen = List.copyOf(more);
+		}
+	}
+
+	/** Raises or disarms an alarm. Returns the alarms for the response. */
+	List<AlarmMember> apply(AlarmRequest request, WriteBatch batch) {
+		AlarmMember alarm = AlarmMember.newBuilder()
+			.setMemberID(request.getMemberID())
+			.setAlarm(request.getAlarm())
+			.build();
+		boolean raised = this.active.contains(alarm);
+		return switch (request.getAction()) {
+			case GET -> active(request.getAlarm());
+			case ACTIVATE -> {
+				if (alarm.getAlarm() == AlarmType.NONE) {
+					yield List.of();
+				}
+				if (!raised) {
+					batch.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
+					List<AlarmMember> more = new ArrayList<>(this.active);
+					more.add(alarm);
+					this.active = List.copyOf(more);
+					addSeen(alarm);
+				}
+				yield List.of(alarm);
+			}
+			case DEACTIVATE -> {
+				if (!raised) {
+					yield List.of();
+				}
+				batch.delete(Bucket.ALARM, alarm.toByteArray());
+				this.active = this.active.stream().filter((other) -> !other.equals(alarm)).toList();
+				yield List.of(alarm);
+			}
+			case UNRECOGNIZED -> List.of();
+		};
+	}
+
+}

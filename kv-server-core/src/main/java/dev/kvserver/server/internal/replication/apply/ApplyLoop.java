@@ -1,0 +1,266 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.replication.log.CommitSink;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.RequestKind;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The single writer. It applies committed entries in batches and in order. When a batch
+ * is applied, it publishes the new state and the events, and then sends the responses. So
+ * a client that has a response can read its write, and only durable writes can be read.
+ * <p>
+ * Between batches it removes compacted revisions, in small steps.
+ */
+public final class ApplyLoop implements Agent, CommitSink {
+
+	/** Limits the memory of changes that are not written to the storage yet. */
+	private static final int CHANGES_PER_WRITE = 2_000;
+
+	/** Entries that the log has committed in this turn of the thread. */
+	private final Queue<List<LogEntry>> committed = new ArrayDeque<>();
+
+	private final MvccStore store;
+
+	private final Lessor lessor;
+
+	private final AuthStore auth;
+
+	private final Applier applier;
+
+	private final ResponseHeaders headers;
+
+	private final ApplyMetrics metrics = ApplyMetrics.create(RequestKind.names());
+
+	private EventSink events = (view, batches) -> {
+	};
+
+	private CompactionPace pace = CompactionPace.UNPAUSED;
+
+	/** Callers of physical compactions that have not removed all revisions yet. */
+	private final Set<Completion> awaitingRemoval = new HashSet<>();
+
+	/** The index of the entry that is being applied. */
+	private long applyingIndex;
+
+	/**
+	 * Creates the loop.
+	 * @param state the state to change, owned by the thread that runs this loop
+	 * @param clusterId the cluster id in response headers
+	 * @param memberId the member id in response headers
+	 */
+	public ApplyLoop(ServerState state, long clusterId, long memberId) {
+		this.store = state.store();
+		this.lessor = state.lessor();
+		this.auth = state.auth();
+		AuthRequests authRequests = new AuthRequests(this.store, this.auth, () -> this.applyingIndex);
+		this.applier = new AlarmApplier(state.alarms(),
+				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
+		this.headers = new ResponseHeaders(clusterId, memberId);
+	}
+
+	/**
+	 * Sets the receiver of events. Called after the replay and before the first entry.
+	 */
+	public void publishTo(EventSink events) {
+		this.events = events;
+	}
+
+	/**
+	 * Sets how to wake up the thread that runs this loop when there are compacted
+	 * revisions to remove. Called before the first entry.
+	 */
+	public void onCompacting(Runnable wakeUp) {
+		this.store.onCompacting(wakeUp);
+	}
+
+	/** Sets how fast compacted revisions are removed. Called before the first entry. */
+	public void compactAt(CompactionPace pace) {
+		this.pace = pace;
+	}
+
+	@Override
+	public void committed(List<LogEntry> batch) {
+		this.committed.add(batch);
+	}
+
+	@Override
+	public int doWork() {
+		List<LogEntry> batch = this.committed.poll();
+		if (batch != null) {
+			apply(batch);
+		}
+		if (this.store.isCompacting() && this.pace.remainingNanos() == 0) {
+			compactSome();
+			this.pace.startPause();
+			return 1;
+		}
+		return (batch != null) ? batch.size() : 0;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.store.isCompacting() ? Math.max(1, this.pace.remainingNanos()) : Long.MAX_VALUE;
+	}
+
+	/**
+	 * Applies entries on the calling thread. Used for the replay at the start and for
+	 * members of a cluster.
+	 * @param batch at least one entry, in order
+	 */
+	public void apply(List<LogEntry> batch) {
+		Object[] outcomes = new Object[batch.size()];
+		try {
+			for (int i = 0; i < outcomes.length; i++) {
+				LogEntry entry = batch.get(i);
+				outcomes[i] = apply(entry);
+				if (i == outcomes.length - 1 || this.store.stagedChanges() >= CHANGES_PER_WRITE) {
+					publish(entry.index(), entry.term());
+				}
+			}
+		}
+		catch (Throwable ex) {
+			reject(batch);
+			throw ex;
+		}
+		int next = 0;
+		try {
+			while (next < outcomes.length) {
+				LogEntry entry = batch.get(next);
+				respond(entry, outcomes[next++]);
+			}
+		}
+		catch (Throwable ex) {
+			reject(batch.subList(next, outcomes.length));
+			throw ex;
+		}
+	}
+
+	/**
+	 * Returns the builder of the response, the failure, or null if the response is sent
+	 * later.
+	 */
+	private @Nullable Object apply(LogEntry entry) {
+		if (entry.index() <= this.store.view().appliedIndex()) {
+			return null;
+		}
+		this.applyingIndex = entry.index();
+		long begin = Histogram.begin();
+		try {
+			Reply reply = new Reply(entry.completion(), delayedResponse(entry));
+			Object response = this.applier.apply(entry.request(), reply);
+			count(entry, true, begin);
+			return (reply.failure() != null) ? reply.failure() : response;
+		}
+		catch (EtcdException ex) {
+			count(entry, ex.error() == EtcdError.COMPACTED, begin);
+			return ex;
+		}
+	}
+
+	private void count(LogEntry entry, boolean success, long begin) {
+		RequestKind kind = RequestKind.of(entry.request());
+		if (kind.isCounted()) {
+			this.metrics.applied(kind.number(), success, begin, RequestKind.count(entry.request()));
+		}
+	}
+
+	/** Returns the metrics of this loop. */
+	public ApplyMetrics metrics() {
+		return this.metrics;
+	}
+
+	private Reply.@Nullable PhysicalCompaction delayedResponse(LogEntry entry) {
+		Completion completion = entry.completion();
+		if (completion == null || !entry.request().hasCompaction()) {
+			return null;
+		}
+		return (response) -> {
+			this.awaitingRemoval.remove(completion);
+			complete(completion, response, entry.term());
+		};
+	}
+
+	private void publish(long index, long term) {
+		this.auth.announce();
+		StoreView view = this.store.commit(index, term);
+		this.lessor.publish();
+		this.auth.publish();
+		this.events.published(view, this.store.takeEvents());
+	}
+
+	private void respond(LogEntry entry, @Nullable Object outcome) {
+		Completion completion = entry.completion();
+		if (completion == null) {
+			return;
+		}
+		if (outcome == null) {
+			this.awaitingRemoval.add(completion);
+			return;
+		}
+		if (outcome instanceof Throwable failure) {
+			completion.failed(failure);
+		}
+		else {
+			complete(completion, (Message.Builder) outcome, entry.term());
+		}
+	}
+
+	/** A response that cannot be built must not fail the loop. */
+	private void complete(Completion completion, Message.Builder response, long term) {
+		Message complete;
+		try {
+			complete = this.headers.complete(response, term);
+		}
+		catch (Throwable ex) {
+			completion.failed(ex);
+			return;
+		}
+		completion.done(complete);
+	}
+
+	private void compactSome() {
+		StoreView view = this.store.view();
+		List<Runnable> finished = this.store.compactSome();
+		publish(view.appliedIndex(), view.appliedTerm());
+		for (int i = 0; i < finished.size(); i++) {
+			finished.get(i).run();
+		}
+	}
+
+	@Override
+	public void onClose() {
+		this.awaitingRemoval.forEach((completion) -> completion.failed(EtcdError.STOPPED.exception()));
+		this.awaitingRemoval.clear();
+		for (List<LogEntry> batch = this.committed.poll(); batch != null; batch = this.committed.poll()) {
+			reject(batch);
+		}
+	}
+
+	private static void reject(List<LogEntry> batch) {
+		for (int i = 0; i < batch.size(); i++) {
+			Completion completion = batch.get(i).completion();
+			if (completion != null) {
+				completion.failed(EtcdError.STOPPED.exception());
+			}
+		}
+	}
+
+}

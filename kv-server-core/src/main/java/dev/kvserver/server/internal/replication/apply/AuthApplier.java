@@ -1,0 +1,80 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.RequestHeader;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.AuthState;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the permissions of requests when they are applied, since users and roles can
+ * have changed after the request was proposed. Apply thread only. Corresponds to etcd's
+ * {@code apply/auth.go}.
+ */
+final class AuthApplier implements Applier {
+
+	private final AuthStore auth;
+
+	private final Lessor lessor;
+
+	private final Applier next;
+
+	AuthApplier(AuthStore auth, Lessor lessor, Applier next) {
+		this.auth = auth;
+		this.lessor = lessor;
+		this.next = next;
+	}
+
+	@Override
+	public Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply) {
+		AuthState state = this.auth.current();
+		if (state.enabled()) {
+			check(request, state, caller(request));
+		}
+		return this.next.apply(request, reply);
+	}
+
+	private static AuthInfo caller(InternalRaftRequest request) {
+		if (!request.hasHeader()) {
+			return AuthInfo.ANONYMOUS;
+		}
+		RequestHeader header = request.getHeader();
+		return new AuthInfo(header.getUsername(), header.getAuthRevision());
+	}
+
+	private void check(InternalRaftRequest request, AuthState state, AuthInfo caller) {
+		RequestPermissions permissions = new RequestPermissions(state, caller, this.lessor::attachedKeys);
+		if (request.hasPut()) {
+			permissions.check(request.getPut());
+		}
+		else if (request.hasTxn()) {
+			permissions.check(request.getTxn());
+		}
+		else if (request.hasDeleteRange()) {
+			permissions.check(request.getDeleteRange());
+		}
+		else if (request.hasLeaseRevoke()) {
+			permissions.checkLease(request.getLeaseRevoke().getID());
+		}
+		else if (!isOfServer(request) && !isCheckedBefore(request)) {
+			state.checkAdmin(caller);
+		}
+	}
+
+	/** Whether the server itself proposed the request, and no client can. */
+	private static boolean isOfServer(InternalRaftRequest request) {
+		return request.hasLeaseExpire() || request.hasLeaseCheckpoint() || request.hasAuthenticate()
+				|| request.hasClusterVersionSet() || request.hasClusterMemberAttrSet() || request.hasDowngradeInfoSet()
+				|| TermStart.isOfLeader(request);
+	}
+
+	/** Whether the service has checked all permissions before it proposed the request. */
+	private static boolean isCheckedBefore(InternalRaftRequest request) {
+		return request.hasLeaseGrant() || request.hasCompaction() || request.hasAlarm() || request.hasMemberAdd()
+				|| request.hasMemberRemove() || request.hasMemberUpdate();
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.List;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.AlarmResponse;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.CompactionResponse;
+import dev.kvserver.proto.etcdserverpb.EmptyResponse;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseCheckpoint;
+import dev.kvserver.proto.etcdserverpb.LeaseCheckpointRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseCheckpointResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseExpireRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies committed requests to the store, the leases and the other state. It uses
+ * neither a clock nor random numbers, so that a replay of the log produces the same
+ * state. Apply thread only.
+ */
+final class BackendApplier implements Applier {
+
+	private final MvccStore store;
+
+	private final Lessor lessor;
+
+	private final AlarmStore alarms;
+
+	private final Membership membership;
+
+	private final AuthRequests auth;
+
+	private final TxnApplier txns;
+
+	BackendApplier(ServerState state, AuthRequests auth) {
+		this.store = state.store();
+		this.lessor = state.lessor();
+		this.alarms = state.alarms();
+		this.membership = state.membership();
+		this.auth = auth;
+		this.txns = new TxnApplier(state.lessor());
+	}
+
+	@Override
+	public Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply) {
+		if (request.hasPut()) {
+			WriteTxn txn = this.store.begin();
+			Message.Builder response = this.txns.put(txn, request.getPut(), reply);
+			txn.end();
+			return response;
+		}
+		if (request.hasTxn()) {
+			WriteTxn txn = this.store.begin();
+			Message.Builder response = this.txns.apply(txn, request.getTxn(), reply);
+			txn.end();
+			return response;
+		}
+		if (request.hasDeleteRange()) {
+			WriteTxn txn = this.store.begin();
+			Message.Builder response = this.txns.deleteRange(txn, request.getDeleteRange(), reply);
+			txn.end();
+			return response;
+		}
+		if (request.hasLeaseGrant()) {
+			return grant(request.getLeaseGrant());
+		}
+		if (request.hasLeaseRevoke()) {
+			return revoke(request.getLeaseRevoke());
+		}
+		if (request.hasLeaseExpire()) {
+			return expire(request.getLeaseExpire());
+		}
+		if (request.hasLeaseCheckpoint()) {
+			return checkpoint(request.getLeaseCheckpoint());
+		}
+		if (request.hasAlarm()) {
+			return AlarmResponse.newBuilder()
+				.setHeader(header())
+				.addAllAlarms(this.alarms.apply(request.getAlarm(), this.store.batch()));
+		}
+		if (TermStart.isOfLeader(request) || this.membership.apply(request, this.store.batch())) {
+			return EmptyResponse.newBuilder();
+		}
+		if (request.hasCompaction()) {
+			return compact(request.getCompaction(), reply.compaction());
+		}
+		Message.Builder response = this.auth.apply(request);
+		if (response != null) {
+			return response;
+		}
+		throw new StorageException("The log has an entry of a later version of the server. Upgrade this member", null);
+	}
+
+	private LeaseGrantResponse.Builder grant(LeaseGrantRequest request) {
+		Lease lease = this.lessor.grant(request.getID(), request.getTTL(), this.store.batch());
+		return LeaseGrantResponse.newBuilder().setHeader(header()).setID(lease.id()).setTTL(lease.ttlSeconds());
+	}
+
+	private LeaseRevokeResponse.Builder revoke(LeaseRevokeRequest request) {
+		revoke(request.getID());
+		return LeaseRevokeResponse.newBuilder().setHeader(header());
+	}
+
+	/** Deletes the keys of a lease in one revision. */
+	private void revoke(long id) {
+		List<byte[]> keys = this.lessor.revoke(id, this.store.batch());
+		WriteTxn txn = this.store.begin();
+		for (int i = 0; i < keys.size(); i++) {
+			txn.noteDelete();
+			KeyIndex key = txn.find(keys.get(i));
+			if (key != null) {
+				txn.delete(key);
+			}
+		}
+		txn.end();
+	}
+
+	/** Revokes expired leases, except those that were revoked meanwhile. */
+	private LeaseRevokeResponse.Builder expire(LeaseExpireRequest request) {
+		for (int i = 0; i < request.getIDsCount(); i++) {
+			if (this.lessor.exists(request.getIDs(i))) {
+				revoke(request.getIDs(i));
+				this.lessor.metrics().expired().increment();
+			}
+		}
+		return LeaseRevokeResponse.newBuilder().setHeader(header());
+	}
+
+	private LeaseCheckpointResponse.Builder checkpoint(LeaseCheckpointRequest request) {
+		for (int i = 0; i < request.getCheckpointsCount(); i++) {
+			LeaseCheckpoint checkpoint = request.getCheckpoints(i);
+			this.lessor.checkpoint(checkpoint.getID(), checkpoint.getRemainingTTL(), this.store.batch());
+		}
+		return LeaseCheckpointResponse.newBuilder().setHeader(header());
+	}
+
+	private CompactionResponse.@Nullable Builder compact(CompactionRequest request,
+			Reply.@Nullable PhysicalCompaction waiting) throws EtcdException {
+		CompactionResponse.Builder response = CompactionResponse.newBuilder().setHeader(header());
+		if (!request.getPhysical() || waiting == null) {
+			this.store.compact(request.getRevision(), null);
+			return response;
+		}
+		this.store.compact(request.getRevision(), () -> waiting.finished(response));
+		return null;
+	}
+
+	private ResponseHeader.Builder header() {
+		return ResponseHeader.newBuilder().setRevision(this.store.revision());
+	}
+
+}

@@ -1,0 +1,21 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.List;
+
+import dev.kvserver.server.internal.store.mvcc.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+
+/**
+ * Receives the events of applied requests, for the watchers.
+ */
+public interface EventSink {
+
+	/**
+	 * Receives the events of a batch after it was published. Called on the apply thread
+	 * in order of revisions, without gaps. Must not block.
+	 * @param view the store after the batch
+	 * @param batches the events by revision; can be empty, for example after a compaction
+	 */
+	void published(StoreView view, List<EventBatch> batches);
+
+}

@@ -1,0 +1,108 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.options.StoreOptions;
+
+/**
+ * Limits the space that the store can use. Reading the size of the storage for each put
+ * would be slow, so the costs of admitted requests are added to the last known size, and
+ * the size is only read again when this estimate reaches the limit. Thread-safe.
+ */
+public final class SpaceQuota {
+
+	private final long bytesMax;
+
+	private final LongSupplier sizeBytes;
+
+	private final Runnable exceeded;
+
+	private final HeapQuota memory;
+
+	private final AtomicLong estimate;
+
+	private volatile boolean diskFull;
+
+	/**
+	 * Creates the quota.
+	 * @param bytesMax the limit; 0 for the default, negative for no limit
+	 * @param sizeBytes returns the size of the storage; called by any thread
+	 * @param exceeded called each time a request is rejected because of the limit, by any
+	 * thread; must not block
+	 * @param memory the limit of the heap, which applies in addition
+	 */
+	public SpaceQuota(long bytesMax, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
+		this.bytesMax = (bytesMax == 0) ? StoreOptions.QUOTA_BYTES_DEFAULT : (bytesMax < 0) ? Long.MAX_VALUE : bytesMax;
+		this.sizeBytes = sizeBytes;
+		this.exceeded = exceeded;
+		this.memory = memory;
+		this.estimate = new AtomicLong(sizeBytes.getAsLong());
+	}
+
+	/**
+	 * Returns the limit.
+	 * @return bytes; {@code Long.MAX_VALUE} for no limit
+	 */
+	public long bytesMax() {
+		return this.bytesMax;
+	}
+
+	/**
+	 * Returns the limit as etcd reports it.
+	 * @return bytes; the default if there is no limit
+	 */
+	public long reportedBytes() {
+		return (this.bytesMax == Long.MAX_VALUE) ? StoreOptions.QUOTA_BYTES_DEFAULT : this.bytesMax;
+	}
+
+	/**
+	 * Sets whether the disk is almost full. Requests that need space are rejected
+	 * meanwhile.
+	 */
+	public void setDiskFull(boolean full) {
+		this.diskFull = full;
+	}
+
+	/**
+	 * Whether the disk or the memory is almost full.
+	 * @return {@code true} while requests that need space are rejected for this reason
+	 */
+	public boolean isOutOfRoom() {
+		return this.diskFull || this.memory.isFull();
+	}
+
+	/**
+	 * Reads the size of the storage again. It also grows by the writes of other members
+	 * of a cluster, which are not admitted here.
+	 */
+	public void refresh() {
+		if (this.bytesMax != Long.MAX_VALUE) {
+			this.estimate.set(this.sizeBytes.getAsLong());
+		}
+	}
+
+	/**
+	 * Checks that there is space for a request.
+	 * @param cost the cost of the request, see {@link SpaceCost}; 0 is always admitted
+	 * @throws dev.kvserver.api.EtcdException {@code NO_SPACE} if there is not enough
+	 * space
+	 */
+	public void require(long cost) {
+		if (cost > 0 && isOutOfRoom()) {
+			throw EtcdError.NO_SPACE.exception();
+		}
+		if (cost == 0 || this.bytesMax == Long.MAX_VALUE || this.estimate.addAndGet(cost) < this.bytesMax) {
+			return;
+		}
+		long size = this.sizeBytes.getAsLong() + cost;
+		this.estimate.set(size);
+		if (size >= this.bytesMax) {
+			this.exceeded.run();
+			throw EtcdError.NO_SPACE.exception();
+		}
+	}
+
+}

@@ -1,0 +1,67 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
+import dev.kvserver.proto.membershippb.Attributes;
+import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
+import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+
+/**
+ * The entries at the beginning of a term, as in etcd's log: an empty entry of the new
+ * leader, and the name of the member. In the log of a new cluster, the peer URLs of the
+ * member come before them, and the version of the cluster after them.
+ */
+public final class TermStart {
+
+	private static final List<String> UNSET = List.of(MemberIdentity.PEER_URL_DEFAULT);
+
+	private TermStart() {
+	}
+
+	/**
+	 * Creates the entries, which have to be appended and applied before all others of the
+	 * term.
+	 * @param log the log, after its replay
+	 * @param membership the membership
+	 * @param name the member's name
+	 * @param peerUrls the member's peer URLs. They are kept from the first start, unless
+	 * these were the default ones, which other machines cannot use
+	 * @return the entries, in order
+	 */
+	public static List<LogEntry> entries(Log log, Membership membership, String name, List<String> peerUrls) {
+		long self = membership.memberId();
+		List<InternalRaftRequest.Builder> requests = new ArrayList<>();
+		requests.add(InternalRaftRequest.newBuilder());
+		requests.add(InternalRaftRequest.newBuilder()
+			.setClusterMemberAttrSet(ClusterMemberAttrSetRequest.newBuilder()
+				.setMemberID(self)
+				.setMemberAttributes(Attributes.newBuilder().setName(name))));
+		boolean fresh = log.lastIndex() < Log.FIRST_INDEX;
+		if (fresh || (membership.peerUrls().equals(UNSET) && !peerUrls.equals(UNSET))) {
+			requests.add(0, InternalRaftRequest.newBuilder()
+				.setMemberUpdate(MemberUpdateRequest.newBuilder().setID(self).addAllPeerURLs(peerUrls)));
+		}
+		if (fresh) {
+			requests.add(InternalRaftRequest.newBuilder()
+				.setClusterVersionSet(
+						ClusterVersionSetRequest.newBuilder().setVer(membership.version().now().toString())));
+		}
+		List<LogEntry> entries = new ArrayList<>();
+		for (InternalRaftRequest.Builder request : requests) {
+			entries.add(new LogEntry(log.lastIndex() + 1 + entries.size(), log.term(), request.build(), null));
+		}
+		return entries;
+	}
+
+	/** Whether a request is the empty entry of a new leader. */
+	static boolean isOfLeader(InternalRaftRequest request) {
+		return request.getSerializedSize() == 0;
+	}
+
+}

@@ -1,0 +1,192 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.KeyIndex;
+import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.store.mvcc.WriteTxn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies puts, deletes and transactions (etcd-contract sections 2.5 to 2.7).
+ * <p>
+ * A transaction cannot be rolled back, so it is applied in three passes. First all
+ * compares are evaluated, which determines the branches. Then everything that can fail in
+ * these branches is checked. Then the operations are applied in order and cannot fail.
+ * Corresponds to etcd's {@code txn/txn.go}.
+ */
+final class TxnApplier {
+
+	private final Lessor lessor;
+
+	TxnApplier(Lessor lessor) {
+		this.lessor = lessor;
+	}
+
+	/** Applies a transaction. */
+	TxnResponse.Builder apply(WriteTxn txn, TxnRequest request, Reply reply) {
+		Branch path = choose(txn, request);
+		check(txn, path);
+		// etcd counts the compares and checks as a transaction of their own.
+		txn.noteEnd();
+		TxnResponse.Builder response = execute(txn, path, reply);
+		return response.setHeader(header(txn.revision()));
+	}
+
+	/** The branch that is taken, and the branches of its nested transactions in order. */
+	private record Branch(boolean succeeded, List<RequestOp> ops, List<Branch> nested) {
+	}
+
+	private static Branch choose(TxnRead txn, TxnRequest request) {
+		boolean succeeded = TxnCompare.allHold(txn, request.getCompareList());
+		List<RequestOp> ops = succeeded ? request.getSuccessList() : request.getFailureList();
+		List<Branch> nested = List.of();
+		for (int i = 0; i < ops.size(); i++) {
+			RequestOp op = ops.get(i);
+			if (op.hasRequestTxn()) {
+				nested = nested.isEmpty() ? new ArrayList<>() : nested;
+				nested.add(choose(txn, op.getRequestTxn()));
+			}
+		}
+		return new Branch(succeeded, ops, nested);
+	}
+
+	private void check(WriteTxn txn, Branch branch) {
+		int nested = 0;
+		for (int i = 0; i < branch.ops.size(); i++) {
+			RequestOp op = branch.ops.get(i);
+			switch (op.getRequestCase()) {
+				case REQUEST_RANGE -> TxnReader.checkRange(txn, op.getRequestRange());
+				case REQUEST_PUT -> {
+					checkLease(op.getRequestPut());
+					noteRead(txn, op.getRequestPut());
+					checkKey(txn, op.getRequestPut());
+				}
+				case REQUEST_TXN -> check(txn, branch.nested.get(nested++));
+				case REQUEST_DELETE_RANGE, REQUEST_NOT_SET -> {
+				}
+			}
+		}
+	}
+
+	private void checkLease(PutRequest request) {
+		if (request.getLease() != 0 && !this.lessor.exists(request.getLease())) {
+			throw EtcdError.LEASE_NOT_FOUND.exception();
+		}
+	}
+
+	/** A put that reads the previous value also counts as a range. */
+	private static void noteRead(TxnRead txn, PutRequest request) {
+		if (request.getIgnoreValue() || request.getIgnoreLease() || request.getPrevKv()) {
+			txn.noteRange();
+		}
+	}
+
+	private static void checkKey(TxnRead txn, PutRequest request) {
+		if ((request.getIgnoreValue() || request.getIgnoreLease()) && txn.find(Bytes.of(request.getKey())) == null) {
+			throw EtcdError.KEY_NOT_FOUND.exception();
+		}
+	}
+
+	private TxnResponse.Builder execute(WriteTxn txn, Branch branch, Reply reply) {
+		TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branch.succeeded);
+		int nested = 0;
+		for (int i = 0; i < branch.ops.size(); i++) {
+			RequestOp op = branch.ops.get(i);
+			ResponseOp.Builder result = ResponseOp.newBuilder();
+			switch (op.getRequestCase()) {
+				case REQUEST_RANGE -> result.setResponseRange(reply.range(txn, op.getRequestRange()));
+				case REQUEST_PUT -> {
+					noteRead(txn, op.getRequestPut());
+					result.setResponsePut(executePut(txn, op.getRequestPut(), reply));
+				}
+				case REQUEST_DELETE_RANGE ->
+					result.setResponseDeleteRange(deleteRange(txn, op.getRequestDeleteRange(), reply));
+				case REQUEST_TXN -> result.setResponseTxn(execute(txn, branch.nested.get(nested++), reply)
+					.setHeader(ResponseHeader.getDefaultInstance()));
+				case REQUEST_NOT_SET -> {
+				}
+			}
+			response.addResponses(result);
+		}
+		return response;
+	}
+
+	/** Checks and applies a put. */
+	PutResponse.Builder put(WriteTxn txn, PutRequest request, Reply reply) {
+		checkLease(request);
+		noteRead(txn, request);
+		checkKey(txn, request);
+		return executePut(txn, request, reply);
+	}
+
+	private PutResponse.Builder executePut(WriteTxn txn, PutRequest request, Reply reply) {
+		byte[] key = Bytes.of(request.getKey());
+		byte[] value = Bytes.of(request.getValue());
+		long lease = request.getLease();
+		PutResponse.Builder response = PutResponse.newBuilder();
+		if (request.getIgnoreValue() || request.getIgnoreLease() || request.getPrevKv()) {
+			KeyIndex before = txn.find(key);
+			if (before != null) {
+				value = request.getIgnoreValue() ? Bytes.of(txn.keyValue(before).getValue()) : value;
+				lease = request.getIgnoreLease() ? before.lease() : lease;
+				if (request.getPrevKv()) {
+					reply.previous(txn, before, response);
+				}
+			}
+		}
+		KeyIndex replaced = txn.put(key, value, lease);
+		moveAttachment(key, replaced, lease);
+		return response.setHeader(header(txn.revision()));
+	}
+
+	private void moveAttachment(byte[] key, @Nullable KeyIndex replaced, long lease) {
+		long before = (replaced != null) ? replaced.lease() : 0;
+		if (before != lease) {
+			this.lessor.detach(before, key);
+		}
+		// Also if the lease is the same: with restored data, the lease can have been
+		// granted after the key was stored, or not exist.
+		if (lease != 0 && this.lessor.exists(lease)) {
+			this.lessor.attach(lease, key);
+		}
+	}
+
+	/** Applies a delete. */
+	DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, Reply reply) {
+		txn.noteDelete();
+		if (request.getPrevKv()) {
+			txn.noteRange();
+		}
+		List<KeyIndex> found = txn.findAll(KeyRange.of(request.getKey(), request.getRangeEnd()));
+		DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(found.size());
+		if (request.getPrevKv()) {
+			reply.previous(txn, found, response);
+		}
+		for (int i = 0; i < found.size(); i++) {
+			KeyIndex key = found.get(i);
+			this.lessor.detach(key.lease(), key.key());
+			txn.delete(key);
+		}
+		return response.setHeader(header(txn.revision()));
+	}
+
+	static ResponseHeader.Builder header(long revision) {
+		return ResponseHeader.newBuilder().setRevision(revision);
+	}
+
+}

@@ -1,0 +1,87 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.List;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+
+/**
+ * Executes transactions that only read, which do not need the log.
+ */
+public final class TxnReader {
+
+	private TxnReader() {
+	}
+
+	/**
+	 * Whether a transaction only reads.
+	 * @param request the transaction
+	 * @return {@code true} if all operations of both branches are ranges; {@code false}
+	 * if there are nested transactions
+	 */
+	public static boolean isReadOnly(TxnRequest request) {
+		return allRanges(request.getSuccessList(), false) && allRanges(request.getFailureList(), false);
+	}
+
+	/**
+	 * Whether a read-only transaction is serializable.
+	 * @param request the transaction, which must be read-only
+	 * @return {@code true} if all ranges are serializable, so that the local state can be
+	 * read without waiting
+	 */
+	public static boolean isSerializable(TxnRequest request) {
+		return allRanges(request.getSuccessList(), true) && allRanges(request.getFailureList(), true);
+	}
+
+	private static boolean allRanges(List<RequestOp> ops, boolean serializable) {
+		for (int i = 0; i < ops.size(); i++) {
+			RequestOp op = ops.get(i);
+			if (!op.hasRequestRange() || (serializable && !op.getRequestRange().getSerializable())) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
+	 * Executes a read-only transaction.
+	 * @param txn the state
+	 * @param request the transaction, which must be valid and read-only
+	 * @param memory counts the memory of the response
+	 * @return the response, with the revision in its header
+	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED}, {@code FUTURE_REV} or
+	 * {@code RESPONSE_TOO_LARGE}
+	 */
+	public static TxnResponse.Builder read(TxnRead txn, TxnRequest request, ResponseMemory memory) {
+		memory.restart();
+		boolean succeeded = TxnCompare.allHold(txn, request.getCompareList());
+		List<RequestOp> ops = succeeded ? request.getSuccessList() : request.getFailureList();
+		for (int i = 0; i < ops.size(); i++) {
+			checkRange(txn, ops.get(i).getRequestRange());
+		}
+		TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(succeeded);
+		for (int i = 0; i < ops.size(); i++) {
+			response.addResponses(
+					ResponseOp.newBuilder().setResponseRange(txn.range(ops.get(i).getRequestRange(), memory)));
+		}
+		return response.setHeader(ResponseHeader.newBuilder().setRevision(txn.revision()));
+	}
+
+	static void checkRange(TxnRead txn, RangeRequest request) {
+		long revision = request.getRevision();
+		if (revision > txn.revision()) {
+			throw EtcdError.FUTURE_REV.exception();
+		}
+		if (revision != 0 && revision < txn.compactRevision()) {
+			throw EtcdError.COMPACTED.exception();
+		}
+	}
+
+}

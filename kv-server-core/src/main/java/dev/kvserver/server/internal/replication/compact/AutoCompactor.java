@@ -1,0 +1,163 @@
+package dev.kvserver.server.internal.replication.compact;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.CompactionPolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes compactions according to a {@link CompactionPolicy}. Corresponds to etcd's
+ * {@code v3compactor}.
+ *
+ * <pre>
+ *   periodic    The interval is the retention period, but at most an hour. The revision is
+ *               recorded ten times per interval. Once per interval, the history before
+ *               the revision that was recorded a period ago is compacted.
+ *   revisions   Every five minutes, all but the configured number of revisions are
+ *               compacted.
+ * </pre>
+ *
+ * Failed compactions are retried at the next check. In a cluster, only the leader
+ * proposes compactions.
+ */
+public final class AutoCompactor implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(AutoCompactor.class);
+
+	private static final Duration INTERVAL_MAX = Duration.ofHours(1);
+
+	private static final Duration REVISIONS_INTERVAL = Duration.ofMinutes(5);
+
+	private static final int CHECKS_PER_INTERVAL = 10;
+
+	private final LongSupplier revision;
+
+	private final Proposer proposer;
+
+	private final BooleanSupplier leading;
+
+	private final Clock clock;
+
+	private final CompactionPolicy policy;
+
+	private final long checkNanos;
+
+	/** Periodic: the revisions recorded in the last period, oldest first. */
+	private final Deque<Long> recorded = new ArrayDeque<>();
+
+	private long nextCheckNanos;
+
+	/** Periodic: the earliest time of the next compaction. */
+	private long notBeforeNanos;
+
+	/* Written by the thread that completes proposals. */
+
+	private volatile long compacted;
+
+	private volatile boolean failed;
+
+	/**
+	 * Creates the agent.
+	 * @param policy which revisions to keep
+	 * @param revision returns the current revision
+	 * @param proposer proposes the compactions
+	 * @param leading whether this member is the leader
+	 * @param clock the source of time
+	 */
+	public AutoCompactor(CompactionPolicy policy, LongSupplier revision, Proposer proposer, BooleanSupplier leading,
+			Clock clock) {
+		this.policy = policy;
+		this.revision = revision;
+		this.proposer = proposer;
+		this.leading = leading;
+		this.clock = clock;
+		long now = clock.nanoTime();
+		if (policy instanceof CompactionPolicy.Periodic periodic) {
+			this.checkNanos = interval(periodic).toNanos() / CHECKS_PER_INTERVAL;
+			this.notBeforeNanos = now + periodic.retention().toNanos();
+			this.recorded.add(revision.getAsLong());
+		}
+		else {
+			this.checkNanos = REVISIONS_INTERVAL.toNanos();
+		}
+		this.nextCheckNanos = now + this.checkNanos;
+	}
+
+	private static Duration interval(CompactionPolicy.Periodic periodic) {
+		return (periodic.retention().compareTo(INTERVAL_MAX) < 0) ? periodic.retention() : INTERVAL_MAX;
+	}
+
+	@Override
+	public int doWork() {
+		long now = this.clock.nanoTime();
+		if (now - this.nextCheckNanos < 0) {
+			return 0;
+		}
+		this.nextCheckNanos = now + this.checkNanos;
+		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
+			check(periodic, now);
+		}
+		else if (this.policy instanceof CompactionPolicy.Revisions revisions && this.leading.getAsBoolean()) {
+			compact(this.revision.getAsLong() - revisions.retention());
+		}
+		return 1;
+	}
+
+	private void check(CompactionPolicy.Periodic periodic, long now) {
+		long oldest = this.recorded.getFirst();
+		if ((this.failed || now - this.notBeforeNanos >= 0) && oldest != this.compacted
+				&& this.leading.getAsBoolean()) {
+			this.notBeforeNanos = now + interval(periodic).toNanos();
+			compact(oldest);
+		}
+		this.recorded.add(this.revision.getAsLong());
+		if (this.recorded.size() > periodic.retention().toNanos() / this.checkNanos) {
+			this.recorded.remove();
+		}
+	}
+
+	private void compact(long at) {
+		if (at <= 0 || at == this.compacted) {
+			return;
+		}
+		this.failed = false;
+		CompactionRequest request = CompactionRequest.newBuilder().setRevision(at).build();
+		this.proposer.propose(InternalRaftRequest.newBuilder().setCompaction(request).build(),
+				Completion.of((response) -> compacted(at), (failure) -> refused(at, failure)));
+	}
+
+	@Override
+	public long idleNanos() {
+		return Math.max(1, this.nextCheckNanos - this.clock.nanoTime());
+	}
+
+	private void compacted(long at) {
+		this.compacted = at;
+		logger.info("Compacted at revision {}", at);
+	}
+
+	private void refused(long at, Throwable failure) {
+		if (failure instanceof EtcdException refusal && refusal.error() == EtcdError.COMPACTED) {
+			// It was compacted already, which counts as a success.
+			this.compacted = at;
+		}
+		else {
+			this.failed = true;
+			logger.warn("Compaction at revision {} failed and will be retried", at, failure);
+		}
+	}
+
+}

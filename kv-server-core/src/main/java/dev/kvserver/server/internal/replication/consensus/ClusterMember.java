@@ -1,0 +1,33 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import java.nio.file.Path;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a member of a cluster.
+ *
+ * @param identity the ids of cluster and member
+ * @param version the version of this member, as {@code major.minor.patch}
+ * @param peers the options of the cluster
+ * @param tls the TLS options of the peer port, also used for connections to other
+ * members; {@code null} for no TLS
+ * @param directory the directory for log and votes; absent or empty at the first start.
+ * If {@link StateMachine#appliedIndex()} is above 0 then, the data is from a single
+ * server or a restore, and the new cluster of {@link StateMachine#members()} starts with
+ * it
+ * @param snapshots the directory for snapshots, on the file system of the store; absent
+ * or empty at the first start
+ * @param disk reports the free space, as it does for the alarm of the server
+ * @param limits the limits for proposals
+ * @param clock the source of time
+ */
+public record ClusterMember(MemberIdentity identity, String version, PeerOptions peers, @Nullable TlsOptions tls,
+		Path directory, Path snapshots, Disk disk, LogLimits limits, Clock clock) {
+}

@@ -1,0 +1,162 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import java.util.Set;
+
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+
+/**
+ * Puts the requests of all members into one durable order and passes them to the
+ * {@link StateMachine} of each member. Thread-safe. Methods do not block unless
+ * documented otherwise.
+ */
+public interface Consensus extends AutoCloseable {
+
+	/**
+	 * Starts to apply entries and to take part in elections. Called once, when the state
+	 * machine is ready. May block on the disk, but does not wait for other members.
+	 */
+	void start();
+
+	/**
+	 * Returns the proposer for requests on any member.
+	 * @return the proposer; a proposal completes when its entry was applied on this
+	 * member
+	 */
+	Proposer proposer();
+
+	/**
+	 * Returns a proposer for decisions of the leader. A proposal is only accepted while
+	 * this member is still the leader in the given term. Otherwise it fails with
+	 * {@code LEADER_CHANGED}, and is not forwarded to another leader, which may have
+	 * decided differently.
+	 */
+	Proposer proposerOfLeader(long term);
+
+	/**
+	 * Calls the reader when this member has applied everything that any member had
+	 * acknowledged before this call.
+	 * @param reader called once, on this thread before the method returns, or on another
+	 * thread; must not block. Fails with {@code TIMEOUT} or {@code LEADER_CHANGED}
+	 */
+	void readIndex(ReadBarrier.Reader reader);
+
+	/**
+	 * Returns the current leader and term.
+	 * @return the leadership as known by this member
+	 */
+	Leadership leadership();
+
+	/**
+	 * Sends a call to the leader, which may be this member.
+	 * @param call the kind of call
+	 * @param request the request, of the type of the call
+	 * @param response receives the response, of the type of the call, or the failure:
+	 * {@code NO_LEADER}, {@code TIMEOUT} or the error of the leader
+	 */
+	void callLeader(LeaderCall call, Message request, Completion response);
+
+	/**
+	 * Transfers the leadership to another member. Only called while this member is the
+	 * leader.
+	 * @param memberId the id of a voting member
+	 * @param response completed with any message when the other member is the leader, or
+	 * with the failure
+	 */
+	void transferLeadership(long memberId, Completion response);
+
+	/**
+	 * Returns the state of another member as seen by the leader.
+	 * @param memberId the id of the member
+	 * @return the state; {@link Peer#UNCONNECTED} if this member is not the leader
+	 */
+	Peer peer(long memberId);
+
+	/**
+	 * Returns the members whose votes count now, as seen by the leader. A new member
+	 * first receives the log, and a removed one can still be needed for a majority.
+	 * @return their ids; empty for a single server
+	 */
+	Set<Long> voters();
+
+	/**
+	 * Returns why this member is not connected to another one.
+	 * @param memberId the id of the other member
+	 * @return the last failure; empty if they are connected
+	 */
+	String failure(long memberId);
+
+	/**
+	 * Notifies the consensus that {@link StateMachine#members()} has changed. The leader
+	 * then changes the voting members and learners step by step, so that there is always
+	 * a majority: a new voting member is a learner until it has caught up.
+	 */
+	void membersChanged();
+
+	/**
+	 * Disconnects this member from all others, to simulate a failure of the network in
+	 * tests, or connects it again.
+	 * @param isolated whether to disconnect it
+	 */
+	void isolate(boolean isolated);
+
+	/**
+	 * Returns the index of the last committed entry.
+	 * @return the index, 0 for none
+	 */
+	long committedIndex();
+
+	/**
+	 * Returns the index of the last applied entry, including entries that the consensus
+	 * applies itself, such as changes of the voting members.
+	 * @param stateIndex the index of the last entry that the state machine has applied
+	 * @return the index, 0 for none
+	 */
+	default long appliedIndex(long stateIndex) {
+		return stateIndex;
+	}
+
+	/** Returns the metrics about proposals. */
+	ProposalMetrics proposals();
+
+	/** Returns the metrics about the log on the disk. */
+	LogMetrics logMetrics();
+
+	/**
+	 * Returns the metrics about other members.
+	 * @return the metrics, which stay at 0 for a single server
+	 */
+	ClusterMetrics clusterMetrics();
+
+	/**
+	 * Rejects all waiting and later proposals with {@code STOPPED}.
+	 */
+	void stop();
+
+	/**
+	 * Transfers the leadership if this member is the leader, and stops all threads. No
+	 * entries are applied afterwards. Blocks. Closing again has no effect.
+	 */
+	@Override
+	void close();
+
+	/**
+	 * Another member as seen by the leader.
+	 *
+	 * @param active whether it has responded recently
+	 * @param matchIndex the last entry that it is known to have in its log, 0 if unknown
+	 * @param version its version, as {@code major.minor.patch}; empty if unknown
+	 */
+	record Peer(boolean active, long matchIndex, String version) {
+
+		/** A member without a connection. */
+		public static final Peer UNCONNECTED = new Peer(false, 0, "");
+
+	}
+
+}

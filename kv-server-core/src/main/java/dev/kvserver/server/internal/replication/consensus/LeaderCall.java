@@ -1,0 +1,80 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+import dev.kvserver.proto.etcdserverpb.EmptyResponse;
+import dev.kvserver.proto.etcdserverpb.HashKVResponse;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.proto.etcdserverpb.Member;
+
+/**
+ * The calls that only the leader can process, and that need no entry in the log. Other
+ * members forward them ({@link Consensus#callLeader}). The headers of responses are
+ * empty.
+ */
+public enum LeaderCall {
+
+	/** Renews a lease. */
+	RENEW(LeaseKeepAliveRequest.getDefaultInstance(), LeaseKeepAliveResponse.getDefaultInstance()),
+	/**
+	 * Returns the remaining time to live of a lease. The response has no keys, since all
+	 * members know them.
+	 */
+	TIME_TO_LIVE(LeaseTimeToLiveRequest.getDefaultInstance(), LeaseTimeToLiveResponse.getDefaultInstance()),
+	/**
+	 * Checks whether enough members are running for a change of members.
+	 */
+	MAY_CHANGE_MEMBERS(InternalRaftRequest.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
+	/**
+	 * Compares the hash of a member's data with that of the leader. The leader raises the
+	 * CORRUPT alarm if they differ. The header contains the id of the member.
+	 */
+	COMPARE_HASH(HashKVResponse.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
+	/**
+	 * Checks whether a member without a log may start. Fails with {@code MEMBER_EXIST} if
+	 * it has run before, and has thus lost its log. A member that is not the leader
+	 * returns {@code true} if it has no log either.
+	 */
+	MAY_START(Member.getDefaultInstance(), BoolValue.getDefaultInstance()),
+	/** Returns the time of day on the leader. */
+	TIME(Empty.getDefaultInstance(), Timestamp.getDefaultInstance());
+
+	@SuppressWarnings("ImmutableEnumChecker") // messages are immutable
+	private final Message request;
+
+	@SuppressWarnings("ImmutableEnumChecker") // messages are immutable
+	private final Message response;
+
+	LeaderCall(Message request, Message response) {
+		this.request = request;
+		this.response = response;
+	}
+
+	/**
+	 * Parses a request.
+	 * @param encoded the encoded message
+	 * @return the request
+	 * @throws InvalidProtocolBufferException if the message is invalid
+	 */
+	public Message request(byte[] encoded) throws InvalidProtocolBufferException {
+		return this.request.getParserForType().parseFrom(encoded);
+	}
+
+	/**
+	 * Parses a response.
+	 * @param encoded the encoded message
+	 * @return the response
+	 * @throws InvalidProtocolBufferException if the message is invalid
+	 */
+	public Message response(byte[] encoded) throws InvalidProtocolBufferException {
+		return this.response.getParserForType().parseFrom(encoded);
+	}
+
+}

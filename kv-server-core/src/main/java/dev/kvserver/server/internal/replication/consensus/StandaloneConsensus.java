@@ -1,0 +1,179 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import java.util.Set;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.replication.log.LogLoop;
+import dev.kvserver.server.internal.replication.log.LogSync;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import dev.kvserver.server.options.SyncPolicy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consensus of a single server: its own log determines the order, and it is the
+ * leader from the start.
+ * <p>
+ * One thread writes the log and applies the entries, which avoids switching threads for
+ * each batch.
+ */
+public final class StandaloneConsensus implements Consensus {
+
+	private final Log log;
+
+	private final ApplyLoop apply;
+
+	private final LogLoop loop;
+
+	private final Agent writer;
+
+	private final @Nullable Agent retention;
+
+	private final Leadership leadership;
+
+	private final ClusterMetrics clusterMetrics;
+
+	private final LeaderCallHandler leaderCalls;
+
+	private final LoopThreads threads;
+
+	/**
+	 * Creates the consensus.
+	 * @param log the log, after its replay; closed by the caller
+	 * @param apply applies entries
+	 * @param memberId the id of this member
+	 * @param limits the limits for proposals
+	 * @param syncPolicy when the log is synced
+	 * @param clock the source of time
+	 * @param retention deletes old log segments, {@code null} for a log in memory
+	 * @param leaderCalls processes calls for the leader
+	 * @param threads creates the threads
+	 */
+	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, SyncPolicy syncPolicy,
+			Clock clock, @Nullable Agent retention, LeaderCallHandler leaderCalls, LoopThreads threads) {
+		this.log = log;
+		this.apply = apply;
+		this.loop = new LogLoop(log, apply, limits);
+		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval)
+				? new TurnAgent(this.loop, new LogSync(log, interval, clock)) : this.loop;
+		this.retention = retention;
+		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
+		this.clusterMetrics = new ClusterMetrics(memberId);
+		this.leaderCalls = leaderCalls;
+		this.threads = threads;
+	}
+
+	@Override
+	public void start() {
+		LoopThread thread = this.threads.make("kv-apply", new TurnAgent(this.writer, this.apply));
+		this.loop.onProposed(thread::wakeUp);
+		this.apply.onCompacting(thread::wakeUp);
+		thread.start();
+		if (this.retention != null) {
+			this.threads.make("kv-retention", this.retention).start();
+		}
+	}
+
+	@Override
+	public Proposer proposer() {
+		return this.loop;
+	}
+
+	@Override
+	public Proposer proposerOfLeader(long term) {
+		return this.loop;
+	}
+
+	/**
+	 * Reads never wait, since a write is only acknowledged after its view was published.
+	 */
+	@Override
+	public void readIndex(ReadBarrier.Reader reader) {
+		reader.ready();
+	}
+
+	@Override
+	public Leadership leadership() {
+		return this.leadership;
+	}
+
+	@Override
+	public void callLeader(LeaderCall call, Message request, Completion response) {
+		this.leaderCalls.handle(call, request, response);
+	}
+
+	@Override
+	public void transferLeadership(long memberId, Completion response) {
+		response.failed(EtcdError.BAD_LEADER_TRANSFEREE.exception());
+	}
+
+	@Override
+	public Peer peer(long memberId) {
+		return Peer.UNCONNECTED;
+	}
+
+	@Override
+	public Set<Long> voters() {
+		return Set.of();
+	}
+
+	@Override
+	public String failure(long memberId) {
+		return "";
+	}
+
+	@Override
+	public void membersChanged() {
+		// Other members that clients have added are only listed.
+	}
+
+	@Override
+	public void isolate(boolean isolated) {
+		// There are no other members.
+	}
+
+	@Override
+	public long committedIndex() {
+		return this.loop.committedIndex();
+	}
+
+	@Override
+	public ProposalMetrics proposals() {
+		return this.loop.metrics();
+	}
+
+	@Override
+	public LogMetrics logMetrics() {
+		return this.log.metrics();
+	}
+
+	@Override
+	public ClusterMetrics clusterMetrics() {
+		return this.clusterMetrics;
+	}
+
+	@Override
+	public void stop() {
+		this.loop.stop();
+	}
+
+	/** The threads and the log are closed by the engine. */
+	@Override
+	public void close() {
+		stop();
+	}
+
+}

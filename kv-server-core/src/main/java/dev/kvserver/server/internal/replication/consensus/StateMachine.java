@@ -1,0 +1,75 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.replication.log.CommitSink;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+
+/**
+ * The replicated state of a member, which is changed by committed entries.
+ */
+public interface StateMachine extends CommitSink, LeaderCallHandler {
+
+	/**
+	 * Applies committed entries. Afterwards their changes can be read, and their
+	 * responses were sent. Entries that were already applied are skipped. Called by one
+	 * thread at a time.
+	 * @param batch at least one entry, in order, possibly with gaps; entries that this
+	 * member has proposed since its start have a completion
+	 */
+	@Override
+	void committed(List<LogEntry> batch);
+
+	/**
+	 * Returns the index of the last applied entry. Any thread.
+	 * @return the index, 0 for none
+	 */
+	long appliedIndex();
+
+	/**
+	 * Returns the term of the last applied entry. Any thread.
+	 * @return the term, 0 for none
+	 */
+	long appliedTerm();
+
+	/**
+	 * Saves the current state in a directory, while further entries can be applied. The
+	 * saved state contains at least all entries that were applied before the call.
+	 * Afterwards, both the saved and the current state are durable up to there. Any
+	 * thread; blocks on the disk.
+	 * @param directory the directory to create, on the same file system as the data,
+	 * since files are linked. It will contain only files of the state and no directories
+	 */
+	void save(Path directory);
+
+	/**
+	 * Makes all applied entries durable. Any thread; blocks on the disk.
+	 */
+	void flush();
+
+	/**
+	 * Returns the members according to the applied entries, or the initial members of a
+	 * new cluster. Any thread.
+	 * @return the members, with their peer URLs and whether they are learners
+	 */
+	Collection<Member> members();
+
+	/**
+	 * Whether a member was removed from the cluster, which is permanent. Any thread.
+	 * @param memberId the id of the member
+	 * @return {@code true} if its messages must be ignored
+	 */
+	boolean isRemoved(long memberId);
+
+	/**
+	 * Reports a permanent failure. Another thread then closes and reopens the engine. Any
+	 * thread; does not block.
+	 * @param cause a {@code StorageException} if the disk has failed, so that reads can
+	 * continue; {@link NewerSnapshotException} if the leader has sent a snapshot
+	 */
+	void failed(Throwable cause);
+
+}

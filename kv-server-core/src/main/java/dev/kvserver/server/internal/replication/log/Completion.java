@@ -1,0 +1,73 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.util.function.Consumer;
+
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+
+/**
+ * Receives the outcome of a proposal. Exactly one method is called, once, on the apply
+ * thread, or on the proposing thread if the proposal is rejected immediately. It must not
+ * block.
+ */
+public interface Completion {
+
+	/**
+	 * Creates a completion for a response that is always small.
+	 * @param done called by {@link #done(Message)}
+	 * @param failed called by {@link #failed}
+	 * @return the completion
+	 */
+	static Completion of(Consumer<Message> done, Consumer<Throwable> failed) {
+		return new Completion() {
+
+			@Override
+			public void done(Message response) {
+				done.accept(response);
+			}
+
+			@Override
+			public void failed(Throwable failure) {
+				failed.accept(failure);
+			}
+
+		};
+	}
+
+	/**
+	 * The request was applied, is durable, and can be read.
+	 * @param response the complete response, including its header
+	 */
+	void done(Message response);
+
+	/**
+	 * The request was rejected, or its outcome is unknown.
+	 * @param failure an {@code EtcdException} if the client gets etcd's error; anything
+	 * else is an internal failure
+	 */
+	void failed(Throwable failure);
+
+	/**
+	 * The request was applied, as in {@link #done(Message)}, and memory is reserved for
+	 * the response. It must be released when the response is no longer needed.
+	 * @param response the complete response, including its header
+	 * @param taken the reserved memory, which the receiver must release
+	 */
+	default void done(Message response, ResponseMemory taken) {
+		try {
+			done(response);
+		}
+		finally {
+			taken.release();
+		}
+	}
+
+	/**
+	 * The memory for the response, reserved while the response is built.
+	 * @return the memory; unlimited if the response is always small
+	 */
+	default ResponseMemory memory() {
+		return ResponseMemory.uncounted(Long.MAX_VALUE);
+	}
+
+}

@@ -1,0 +1,155 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+
+/**
+ * Encodes frames into a reused buffer. Messages are encoded into an array, since protobuf
+ * and the checksum are fastest with arrays, and then copied once into direct memory.
+ */
+final class FrameWriter {
+
+	private static final int PAGE = 4 << 10;
+
+	private static final byte[] ZEROS = new byte[PAGE];
+
+	private static final int CAPACITY_FIRST = 8 << 10;
+
+	/**
+	 * Buffers grown beyond this by one large batch are dropped with the next small one.
+	 */
+	private static final int CAPACITY_KEPT_MAX = 16 << 20;
+
+	private byte[] array = new byte[CAPACITY_FIRST];
+
+	private ByteBuffer heap = ByteBuffer.wrap(this.array);
+
+	private ByteBuffer direct = ByteBuffer.allocateDirect(CAPACITY_FIRST + PAGE);
+
+	private int unsynced;
+
+	/** Sets {@link Frame#unsynced()} of the next frames. */
+	void unsynced(int unsynced) {
+		this.unsynced = unsynced;
+	}
+
+	/** The length of a body of entries. */
+	static long bodyLength(List<? extends LogRecord> entries) {
+		long length = 0;
+		for (int i = 0; i < entries.size(); i++) {
+			int size = entries.get(i).content().getSerializedSize();
+			length += CodedOutputStream.computeUInt32SizeNoTag(size) + size;
+		}
+		return length;
+	}
+
+	/**
+	 * Encodes a frame of entries.
+	 * @param segment the number of the segment it goes to
+	 * @param position its position there
+	 * @param previousChain the chain of the frame before
+	 * @param entries the entries, all of one term
+	 * @param bodyLength the result of {@link #bodyLength} for them
+	 */
+	Frame entries(long segment, long position, int previousChain, List<? extends LogRecord> entries, int bodyLength) {
+		reserve(Frame.lengthWith(bodyLength));
+		putBody(entries, bodyLength);
+		LogRecord first = entries.get(0);
+		int blank = putEnd(bodyLength);
+		return complete(segment, previousChain, new Frame(position, 0, FrameKind.ENTRIES, bodyLength, entries.size(),
+				first.index(), first.term(), blank, this.unsynced));
+	}
+
+	/** Encodes a frame without entries. */
+	Frame mark(long segment, long position, int previousChain, FrameKind kind, long nextIndex, long term) {
+		reserve(Frame.lengthWith(0));
+		putEnd(0);
+		return complete(segment, previousChain, new Frame(position, 0, kind, 0, 0, nextIndex, term, 0, this.unsynced));
+	}
+
+	private void putBody(List<? extends LogRecord> entries, int bodyLength) {
+		CodedOutputStream out = CodedOutputStream.newInstance(this.array, Frame.HEAD, bodyLength);
+		try {
+			for (int i = 0; i < entries.size(); i++) {
+				MessageLite content = entries.get(i).content();
+				out.writeUInt32NoTag(content.getSerializedSize());
+				content.writeTo(out);
+			}
+			out.checkNoSpaceLeft();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("the size of an entry has changed", ex);
+		}
+	}
+
+	private int putEnd(int bodyLength) {
+		int bodyEnd = Frame.HEAD + bodyLength;
+		int length = (int) Frame.lengthWith(bodyLength);
+		this.heap.putInt(bodyEnd, Frame.END);
+		Arrays.fill(this.array, bodyEnd + Integer.BYTES, length, (byte) 0);
+		return blankSectors(this.heap, 0, length);
+	}
+
+	private Frame complete(long segment, int previousChain, Frame unchained) {
+		unchained.putHead(this.heap);
+		Frame frame = unchained.withChain(Frame.chain(previousChain, this.array, 0, unchained.bodyLength()));
+		this.heap.putInt(Frame.CHAIN_AT, frame.chain());
+		this.heap.putInt(Frame.CHECK_AT, Frame.check(this.heap, 0, segment, frame.position()));
+		return frame;
+	}
+
+	/** The number of sectors after the first one of a frame that only contain zeros. */
+	static int blankSectors(ByteBuffer buffer, int at, int length) {
+		int blank = 0;
+		for (int sector = at + Frame.SECTOR; sector < at + length; sector += Frame.SECTOR) {
+			if (buffer.getLong(sector) == 0 && isBlank(buffer, sector, Frame.SECTOR)) {
+				blank++;
+			}
+		}
+		return blank;
+	}
+
+	/** Whether there are only zeros; the length is a multiple of 8. */
+	static boolean isBlank(ByteBuffer buffer, int at, int length) {
+		for (int i = at; i < at + length; i += Long.BYTES) {
+			if (buffer.getLong(i) != 0) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
+	 * The bytes of the frame that was encoded last, in direct memory. If the frame begins
+	 * a page of the file, the zeros of the rest of that page follow. Otherwise the
+	 * operating system would first read the page from the disk, unless it is cached.
+	 * @param frame the frame
+	 * @param fileBytes the size of its file
+	 */
+	ByteBuffer bytes(Frame frame, long fileBytes) {
+		long lastPage = (frame.end() - 1) / PAGE * PAGE;
+		long end = (lastPage >= frame.position()) ? Math.min(lastPage + PAGE, fileBytes) : frame.end();
+		this.direct.clear();
+		this.direct.put(this.array, 0, (int) frame.length());
+		this.direct.put(ZEROS, 0, (int) (end - frame.end()));
+		return this.direct.flip();
+	}
+
+	private void reserve(long length) {
+		boolean tooSmall = length > this.array.length;
+		boolean tooLarge = this.array.length > CAPACITY_KEPT_MAX && length <= CAPACITY_KEPT_MAX;
+		if (tooSmall || tooLarge) {
+			int capacity = (int) Math.max(length, Math.min(2 * length, CAPACITY_KEPT_MAX));
+			this.array = new byte[capacity];
+			this.heap = ByteBuffer.wrap(this.array);
+			this.direct = ByteBuffer.allocateDirect(capacity + PAGE);
+		}
+	}
+
+}

@@ -1,0 +1,22 @@
+package dev.kvserver.server.internal.replication.log;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committed entry: durable, and at its final position.
+ *
+ * @param index position in the log, from 1, without gaps
+ * @param term the term it was proposed in
+ * @param request the request
+ * @param completion receives the outcome; {@code null} if the entry is replayed
+ */
+public record LogEntry(long index, long term, InternalRaftRequest request,
+		@Nullable Completion completion) implements LogRecord {
+
+	@Override
+	public InternalRaftRequest content() {
+		return this.request;
+	}
+
+}

@@ -1,0 +1,56 @@
+package dev.kvserver.server.internal.replication.log;
+
+/**
+ * Limits for requests that wait to be logged or applied.
+ *
+ * @param requestBytesMax the largest encoded request, in bytes
+ * @param applyGapMax how many committed entries may wait to be applied before a member of
+ * a cluster rejects proposals
+ * @param queueBytesMax the memory for proposals that are not in the log yet, in bytes
+ * @param batchBytesMax the encoded size at which a batch is complete; the last request
+ * may exceed it
+ */
+public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax, int batchBytesMax) {
+
+	/**
+	 * The limits of etcd where it has them. A batch exists several times in memory while
+	 * it is written and applied, so it is limited by the size of the heap.
+	 */
+	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20,
+			(int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 256));
+
+	/**
+	 * Validates the limits.
+	 */
+	public LogLimits {
+		requirePositive("requestBytesMax", requestBytesMax);
+		requirePositive("applyGapMax", applyGapMax);
+		requirePositive("queueBytesMax", queueBytesMax);
+		requirePositive("batchBytesMax", batchBytesMax);
+	}
+
+	/**
+	 * Returns the same limits with another request size.
+	 * @param requestBytesMax the largest encoded request, in bytes, above 0
+	 * @return the limits
+	 */
+	public LogLimits withRequestBytesMax(int requestBytesMax) {
+		return new LogLimits(requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax);
+	}
+
+	/**
+	 * Returns the same limits with another size of the queue.
+	 * @param queueBytesMax the memory for waiting proposals, in bytes, above 0
+	 * @return the limits
+	 */
+	public LogLimits withQueueBytesMax(long queueBytesMax) {
+		return new LogLimits(this.requestBytesMax, this.applyGapMax, queueBytesMax, this.batchBytesMax);
+	}
+
+	private static void requirePositive(String name, long value) {
+		if (value <= 0) {
+			throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
+		}
+	}
+
+}

@@ -1,0 +1,109 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.FlushPolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the size of the log, on a thread of its own. When enough was appended since the
+ * last flush, or the {@link FlushPolicy} requires it, it flushes the store and truncates
+ * the log. It also prepares the log's next segment.
+ * <p>
+ * If the store cannot be flushed, {@link #doWork()} throws, which ends the loop. If a
+ * segment cannot be prepared, this is retried, since the log may not need it.
+ */
+public final class LogRetention implements Agent {
+
+	/** The default number of bytes that are appended between two flushes. */
+	public static final long FLUSH_AFTER_BYTES_DEFAULT = 64L << 20;
+
+	private static final Logger logger = LoggerFactory.getLogger(LogRetention.class);
+
+	private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	/** Longer after a failure, since the disk is probably full. */
+	private static final long IDLE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private final Log log;
+
+	private final Storage storage;
+
+	private final LongSupplier storedIndex;
+
+	private final long flushAfterBytes;
+
+	private final FlushPolicy policy;
+
+	/** The size of the log at the last flush. */
+	private long flushedBytes;
+
+	/** The stored index at the last flush; 0 before the first one. */
+	private long flushedIndex;
+
+	private boolean unprepared;
+
+	/**
+	 * Creates the agent.
+	 * @param log the log
+	 * @param storage the store that the log's entries are applied to
+	 * @param storedIndex returns the index of the last entry that was written to the
+	 * store
+	 * @param flushAfterBytes how many bytes may be appended before the store is flushed
+	 * @param policy when the store is flushed earlier
+	 */
+	public LogRetention(Log log, Storage storage, LongSupplier storedIndex, long flushAfterBytes, FlushPolicy policy) {
+		this.log = log;
+		this.storage = storage;
+		this.storedIndex = storedIndex;
+		this.flushAfterBytes = flushAfterBytes;
+		this.policy = policy;
+	}
+
+	@Override
+	public int doWork() {
+		prepare();
+		// Both are read before the flush, so that the flush covers them.
+		long appendedBytes = this.log.appendedBytes();
+		long index = this.storedIndex.getAsLong();
+		if (appendedBytes - this.flushedBytes < this.flushAfterBytes && !isDue(index - this.flushedIndex)) {
+			return 0;
+		}
+		this.storage.flush();
+		this.log.truncateBefore(index + 1);
+		this.flushedBytes = appendedBytes;
+		this.flushedIndex = index;
+		return 1;
+	}
+
+	private boolean isDue(long entries) {
+		int entriesMax = this.policy.entriesMax();
+		int filesMax = this.policy.filesMax();
+		return (entriesMax > 0 && entries >= entriesMax)
+				|| (filesMax > 0 && entries > 0 && this.log.fileCount() > filesMax);
+	}
+
+	private void prepare() {
+		try {
+			this.log.prepare();
+			this.unprepared = false;
+		}
+		catch (StorageException ex) {
+			if (!this.unprepared) {
+				logger.warn("Failed to prepare the next segment of the log. This is retried", ex);
+			}
+			this.unprepared = true;
+		}
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.unprepared ? IDLE_AFTER_FAILURE_NANOS : IDLE_NANOS;
+	}
+
+}

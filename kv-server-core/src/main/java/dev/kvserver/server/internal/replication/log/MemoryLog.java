@@ -1,0 +1,101 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.util.List;
+
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+
+/**
+ * The log of a store in memory. It only counts entries, since none has to survive the
+ * process.
+ */
+public final class MemoryLog implements Log {
+
+	private final LogMetrics metrics = LogMetrics.create();
+
+	private final long term;
+
+	private volatile long lastIndex;
+
+	/**
+	 * Creates the log of a new store.
+	 */
+	public MemoryLog() {
+		this(FIRST_INDEX - 1, FIRST_TERM);
+	}
+
+	private MemoryLog(long lastIndex, long term) {
+		this.lastIndex = lastIndex;
+		this.term = term;
+	}
+
+	/**
+	 * Creates the log of a store that may have entries.
+	 * @param appliedIndex the index of the last entry that was applied, 0 for none
+	 * @param appliedTerm its term, 0 for none
+	 * @return the log, in a new term
+	 */
+	public static MemoryLog after(long appliedIndex, long appliedTerm) {
+		return (appliedIndex >= FIRST_INDEX) ? new MemoryLog(appliedIndex, appliedTerm + 1) : new MemoryLog();
+	}
+
+	@Override
+	public long term() {
+		return this.term;
+	}
+
+	@Override
+	public long lastIndex() {
+		return this.lastIndex;
+	}
+
+	@Override
+	public long syncedIndex() {
+		return this.lastIndex;
+	}
+
+	@Override
+	public void sync() {
+		// There are no entries.
+	}
+
+	@Override
+	public void append(List<LogEntry> batch) {
+		this.lastIndex = batch.get(batch.size() - 1).index();
+	}
+
+	@Override
+	public void replay(long afterIndex, CommitSink sink) {
+		// There are no entries.
+	}
+
+	@Override
+	public void truncateBefore(long index) {
+		// There are no entries.
+	}
+
+	@Override
+	public long appendedBytes() {
+		return 0;
+	}
+
+	@Override
+	public int fileCount() {
+		return 0;
+	}
+
+	@Override
+	public LogMetrics metrics() {
+		return this.metrics;
+	}
+
+	@Override
+	public void prepare() {
+		// There are no files.
+	}
+
+	@Override
+	public void close() {
+		// There are no resources.
+	}
+
+}

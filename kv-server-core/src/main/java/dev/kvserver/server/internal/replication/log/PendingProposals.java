@@ -1,0 +1,318 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pending proposals of a member of a cluster. The leader appends them to the log.
+ * When an entry is applied here, its proposal is found by the id in the entry's header. A
+ * proposal that no leader has accepted is sent again. One with an unknown outcome is not.
+ * The errors after a timeout are those of etcd.
+ * <p>
+ * The methods may be called by any thread, those of {@link Agent} by the agent's thread.
+ */
+public final class PendingProposals implements Agent, Proposer {
+
+	/** The term of proposals that any leader may accept. */
+	public static final long ANY_TERM = 0;
+
+	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	/** The time between two attempts to send proposals that no leader has accepted. */
+	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+	/** Etcd's ids have two bytes of the member, five of the time, and a counter. */
+	private static final int MEMBER_SHIFT = 48;
+
+	private static final int COUNTER_BITS = 8;
+
+	private final Sender sender;
+
+	private final LongSupplier committedIndex;
+
+	private final LongSupplier appliedIndex;
+
+	private final LogLimits limits;
+
+	private final Clock clock;
+
+	private final long timeoutNanos;
+
+	private final LongFunction<EtcdError> timeoutError;
+
+	private final ProposalMetrics metrics = ProposalMetrics.create(RequestKind.names());
+
+	private final Admission admission;
+
+	private final AtomicLong lastId;
+
+	private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+
+	/** Their memory. The clients that have sent them may have disconnected. */
+	private final AtomicLong pendingBytes = new AtomicLong();
+
+	private volatile boolean stopped;
+
+	/** Whether there are proposals to be sent again. */
+	private volatile boolean retrying;
+
+	/** Whether there may be a new leader that accepts them. */
+	private volatile boolean leaderChanged;
+
+	/** When proposals were sent again. Only used by the agent's thread. */
+	private long retriedNanos;
+
+	/**
+	 * Creates it without proposals.
+	 * @param memberId the id of this member
+	 * @param startMillis when this member was started, in milliseconds since 1970, so
+	 * that ids are never reused
+	 * @param sender sends proposals to the leader
+	 * @param committedIndex returns the index of the last committed entry; called by any
+	 * thread
+	 * @param appliedIndex returns the index of the last applied entry; called by any
+	 * thread
+	 * @param limits the limits
+	 * @param clock the time
+	 * @param timeoutNanos the time after which a proposal fails
+	 * @param timeoutError the error after that time if a leader may have accepted the
+	 * proposal, given the clock's time of the proposal
+	 */
+	public PendingProposals(long memberId, long startMillis, Sender sender, LongSupplier committedIndex,
+			LongSupplier appliedIndex, LogLimits limits, Clock clock, long timeoutNanos,
+			LongFunction<EtcdError> timeoutError) {
+		this.sender = sender;
+		this.committedIndex = committedIndex;
+		this.appliedIndex = appliedIndex;
+		this.limits = limits;
+		this.clock = clock;
+		this.timeoutNanos = timeoutNanos;
+		this.timeoutError = timeoutError;
+		this.admission = new Admission(limits, this.metrics);
+		long time = (startMillis << COUNTER_BITS) & ((1L << MEMBER_SHIFT) - 1);
+		this.retriedNanos = clock.nanoTime() - RETRY_NANOS;
+		this.lastId = new AtomicLong((memberId << MEMBER_SHIFT) | time);
+	}
+
+	@Override
+	public void propose(InternalRaftRequest request, Completion completion) {
+		propose(request, ANY_TERM, completion);
+	}
+
+	/**
+	 * Returns a proposer for decisions of this member as the leader.
+	 * @param term the term in which it leads
+	 * @return the proposer; its proposals are only accepted in that term
+	 */
+	public Proposer ofLeader(long term) {
+		return (request, completion) -> propose(request, term, completion);
+	}
+
+	private void propose(InternalRaftRequest request, long term, Completion completion) {
+		if (this.stopped) {
+			completion.failed(EtcdError.STOPPED.exception());
+			return;
+		}
+		if (this.committedIndex.getAsLong() - this.appliedIndex.getAsLong() > this.limits.applyGapMax()) {
+			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
+			return;
+		}
+		Proposal proposal = this.admission.admit(request, completion);
+		if (proposal == null) {
+			return;
+		}
+		if (this.pendingBytes.addAndGet(proposal.memoryBytes()) > this.limits.queueBytesMax()) {
+			this.pendingBytes.addAndGet(-proposal.memoryBytes());
+			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
+			return;
+		}
+		long id = this.lastId.incrementAndGet();
+		InternalRaftRequest named = request.toBuilder().setHeader(request.getHeader().toBuilder().setID(id)).build();
+		proposal.pending();
+		this.pending.put(id, new Pending(proposal, named, this.clock.nanoTime()));
+		this.sender.send(id, named, term);
+		if (this.stopped) {
+			refuse(id, EtcdError.STOPPED.exception());
+		}
+	}
+
+	/**
+	 * Removes a proposal that is committed and about to be applied. Called once for each
+	 * committed entry, in order.
+	 * @param id the id in the header of its request
+	 * @param index its index
+	 * @param term its term
+	 * @return the entry, which the caller must complete; {@code null} if the proposal is
+	 * not pending here
+	 */
+	public @Nullable LogEntry take(long id, long index, long term) {
+		Pending taken = remove(id);
+		return (taken != null) ? new LogEntry(index, term, taken.request, taken.proposal) : null;
+	}
+
+	/**
+	 * Reports that no leader has accepted a proposal or will accept it, so that it is
+	 * sent again. May be called during {@link Sender#send}, as {@link #refuse}.
+	 * @param id its id
+	 * @return whether the agent should be woken up
+	 */
+	public boolean notTaken(long id) {
+		Pending waiting = this.pending.get(id);
+		if (waiting == null) {
+			return false;
+		}
+		waiting.unsent = true;
+		boolean first = !this.retrying;
+		this.retrying = true;
+		return first;
+	}
+
+	/**
+	 * Makes the agent's next turn send proposals again that were not accepted, without
+	 * waiting for the time between two attempts.
+	 */
+	public void leaderChanged() {
+		this.leaderChanged = true;
+	}
+
+	/**
+	 * Fails a proposal that will certainly not be applied.
+	 * @param id its id; ignored if it is not pending
+	 * @param failure why
+	 */
+	public void refuse(long id, EtcdException failure) {
+		Pending refused = remove(id);
+		if (refused != null) {
+			refused.proposal.failed(failure);
+		}
+	}
+
+	/**
+	 * Whether there is only one proposal, so that the leader has received all others that
+	 * were sent to it. Any thread.
+	 */
+	public boolean isSingle() {
+		return this.pending.size() == 1;
+	}
+
+	/**
+	 * Whether a member has made a proposal, by its id. It is rarely {@code true} for
+	 * another member as well, since the id only contains a part of the member's.
+	 * @param id the id of the proposal
+	 * @param memberId the id of the member
+	 */
+	public static boolean isFrom(long id, long memberId) {
+		return (id ^ (memberId << MEMBER_SHIFT)) >>> MEMBER_SHIFT == 0;
+	}
+
+	private @Nullable Pending remove(long id) {
+		Pending removed = this.pending.remove(id);
+		if (removed != null) {
+			this.pendingBytes.addAndGet(-removed.proposal.memoryBytes());
+		}
+		return removed;
+	}
+
+	/** What is counted here. */
+	public ProposalMetrics metrics() {
+		return this.metrics;
+	}
+
+	/**
+	 * Sends proposals again that were not accepted, and fails those that have timed out.
+	 */
+	@Override
+	public int doWork() {
+		int work = 0;
+		long nowNanos = this.clock.nanoTime();
+		boolean changed = this.leaderChanged;
+		if (changed) {
+			this.leaderChanged = false;
+		}
+		boolean retry = this.retrying && (changed || nowNanos - this.retriedNanos >= RETRY_NANOS);
+		if (retry) {
+			this.retriedNanos = nowNanos;
+			this.retrying = false;
+		}
+		for (Map.Entry<Long, Pending> entry : this.pending.entrySet()) {
+			Pending waiting = entry.getValue();
+			if (nowNanos - waiting.sinceNanos >= this.timeoutNanos) {
+				this.metrics.failed().increment();
+				EtcdError error = waiting.unsent ? EtcdError.DEADLINE_EXCEEDED
+						: this.timeoutError.apply(waiting.sinceNanos);
+				refuse(entry.getKey(), error.exception());
+				work++;
+			}
+			else if (retry && waiting.unsent) {
+				waiting.unsent = false;
+				this.sender.send(entry.getKey(), waiting.request, ANY_TERM);
+			}
+		}
+		return work;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.retrying ? RETRY_NANOS : LOOK_NANOS;
+	}
+
+	/** Rejects all pending and later proposals. Any thread. */
+	public void stop() {
+		this.stopped = true;
+		this.pending.keySet().forEach((id) -> refuse(id, EtcdError.STOPPED.exception()));
+	}
+
+	@Override
+	public void onClose() {
+		stop();
+	}
+
+	/** Sends proposals to the leader. */
+	public interface Sender {
+
+		/**
+		 * Sends a proposal without waiting for the outcome. If there is no leader, or it
+		 * certainly does not receive the proposal, {@link #notTaken} is called; if the
+		 * leader rejects it, {@link #refuse}. Any thread.
+		 * @param id the id in its header
+		 * @param request the proposal
+		 * @param term the only term in which it may be accepted, and then by this member
+		 * only: it is rejected with {@code LEADER_CHANGED} if this member does not lead
+		 * in that term; {@link #ANY_TERM} for no such condition
+		 */
+		void send(long id, InternalRaftRequest request, long term);
+
+	}
+
+	/** A proposal with an unknown outcome. */
+	private static final class Pending {
+
+		private final Proposal proposal;
+
+		private final InternalRaftRequest request;
+
+		private final long sinceNanos;
+
+		private volatile boolean unsent;
+
+		Pending(Proposal proposal, InternalRaftRequest request, long sinceNanos) {
+			this.proposal = proposal;
+			this.request = request;
+			this.sinceNanos = sinceNanos;
+		}
+
+	}
+
+}

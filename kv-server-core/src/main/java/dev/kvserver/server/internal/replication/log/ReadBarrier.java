@@ -1,0 +1,77 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.util.function.Consumer;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.support.metrics.Counter;
+
+/**
+ * Makes reads linearizable: a reader sees all writes that any member has acknowledged
+ * before the call. After a failure that may have made the state invalid, all reads are
+ * rejected.
+ */
+public final class ReadBarrier {
+
+	private final Consumer<Reader> readIndex;
+
+	private final Counter failed = new Counter();
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates an open barrier.
+	 * @param readIndex calls a reader when the current view is recent enough; called by
+	 * any thread, must not block
+	 */
+	public ReadBarrier(Consumer<Reader> readIndex) {
+		this.readIndex = readIndex;
+	}
+
+	/**
+	 * Runs {@code reader} as soon as the current view contains every write that was
+	 * acknowledged before this call. Any thread; never blocks.
+	 * @param reader called once, by this thread before the method returns, or by another
+	 * one; must not block
+	 */
+	public void await(Reader reader) {
+		this.readIndex.accept(reader);
+	}
+
+	/**
+	 * Rejects a read after {@link #close()}. Any thread; never blocks.
+	 * @throws dev.kvserver.api.EtcdException {@code STOPPED} if it is closed
+	 */
+	public void requireOpen() {
+		if (this.closed) {
+			this.failed.increment();
+			throw EtcdError.STOPPED.exception();
+		}
+	}
+
+	/** The number of rejected reads. */
+	public Counter failed() {
+		return this.failed;
+	}
+
+	/** Rejects all further reads. Any thread. */
+	public void close() {
+		this.closed = true;
+	}
+
+	/** A read that waits for the barrier. Exactly one method is called, once. */
+	public interface Reader {
+
+		/**
+		 * Views that are taken from now on contain the writes.
+		 */
+		void ready();
+
+		/**
+		 * The barrier has failed.
+		 * @param failure an {@code EtcdException} if the client gets etcd's error
+		 */
+		void failed(Throwable failure);
+
+	}
+
+}

@@ -1,0 +1,182 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Reads single records of a {@link SegmentLog} while others are appended. Sequential
+ * reads are fast, also if several readers are at different positions. For other reads,
+ * the segment is read from its start. Thread-safe.
+ *
+ * @param <M> the type of the messages
+ */
+public final class RecordReader<M extends MessageLite> implements AutoCloseable {
+
+	private static final int PLACES = 8;
+
+	private final SegmentLog log;
+
+	private final Parser<M> parser;
+
+	/** The most recently used one is first; guarded by this. */
+	private final Deque<Place> places = new ArrayDeque<>();
+
+	RecordReader(SegmentLog log, Parser<M> parser) {
+		this.log = log;
+		this.parser = parser;
+	}
+
+	/**
+	 * Reads a record. Blocks on the disk.
+	 * @param index its index, which must exist
+	 * @return its message
+	 * @throws dev.kvserver.server.failure.StorageException if the disk fails or the
+	 * record is damaged; the message names file and offset
+	 */
+	public synchronized M read(long index) {
+		Path path = this.log.segmentOf(index);
+		Place place = take(path, index);
+		if (place == null) {
+			place = new Place(SegmentReader.open(this.log.disk(), path));
+		}
+		boolean read = false;
+		try {
+			M message = place.read(index);
+			read = true;
+			return message;
+		}
+		finally {
+			if (read) {
+				keep(place);
+			}
+			else {
+				place.close();
+			}
+		}
+	}
+
+	private void keep(Place place) {
+		this.places.addFirst(place);
+		if (this.places.size() > PLACES) {
+			this.places.removeLast().close();
+		}
+	}
+
+	/**
+	 * Removes the nearest place before a record in its segment; null if there is none.
+	 */
+	private @Nullable Place take(Path path, long index) {
+		Place nearest = null;
+		for (Place place : this.places) {
+			boolean usable = place.reader.path().equals(path) && place.firstIndex() <= index;
+			if (usable && (nearest == null || place.firstIndex() > nearest.firstIndex())) {
+				nearest = place;
+			}
+		}
+		if (nearest != null) {
+			this.places.remove(nearest);
+		}
+		return nearest;
+	}
+
+	/**
+	 * Closes the files of earlier records, before they are deleted.
+	 * @param index the first index to keep
+	 */
+	public synchronized void truncateBefore(long index) {
+		Iterator<Place> all = this.places.iterator();
+		while (all.hasNext()) {
+			Place place = all.next();
+			if (place.firstIndex() < index) {
+				place.close();
+				all.remove();
+			}
+		}
+	}
+
+	@Override
+	public synchronized void close() {
+		this.places.forEach(Place::close);
+		this.places.clear();
+	}
+
+	/** A position in a segment from which reading continues. */
+	private final class Place {
+
+		private final SegmentReader reader;
+
+		private int chain;
+
+		/** The frame with the current records; null before the first. */
+		private @Nullable Frame frame;
+
+		private @Nullable CodedInputStream body;
+
+		private long nextIndex;
+
+		Place(SegmentReader reader) {
+			this.reader = reader;
+			this.chain = reader.segment().previousChain();
+		}
+
+		/** The first record that can be read from here. */
+		long firstIndex() {
+			return (this.frame != null) ? this.frame.firstIndex() : this.reader.segment().firstIndex();
+		}
+
+		M read(long index) {
+			while (this.frame == null || this.frame.lastIndex() < index) {
+				next(index);
+			}
+			Frame current = requireNonNull(this.frame);
+			if (this.body == null || this.nextIndex > index) {
+				this.body = this.reader.body(current);
+				this.nextIndex = current.firstIndex();
+			}
+			CodedInputStream in = this.body;
+			try {
+				for (; this.nextIndex < index; this.nextIndex++) {
+					in.skipRawBytes(in.readUInt32());
+				}
+				this.nextIndex++;
+				return in.readMessage(RecordReader.this.parser, ExtensionRegistryLite.getEmptyRegistry());
+			}
+			catch (IOException ex) {
+				throw RecordReplay.unreadable(this.reader, current, ex);
+			}
+		}
+
+		private void next(long index) {
+			long position = (this.frame != null) ? this.frame.end() : Frame.SECTOR;
+			Frame next = this.reader.head(position);
+			if (next == null || !this.reader.isChained(next, this.chain)) {
+				// It may have been written after the window was read.
+				this.reader.forget();
+				next = this.reader.head(position);
+			}
+			if (next == null || !this.reader.isChained(next, this.chain)) {
+				throw LogRecovery.damaged(this.reader.path(), position, "entry %d is missing".formatted(index));
+			}
+			this.chain = next.chain();
+			this.frame = next;
+			this.body = null;
+		}
+
+		void close() {
+			this.reader.close();
+		}
+
+	}
+
+}

@@ -1,0 +1,76 @@
+package dev.kvserver.server.internal.replication.log;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+
+import dev.kvserver.server.internal.replication.log.LogRecovery.SealedSegment;
+import dev.kvserver.server.internal.store.storage.Disk;
+import org.jspecify.annotations.Nullable;
+
+/** The segments before the active one, oldest first. Any thread. */
+final class SealedSegments {
+
+	private final Disk disk;
+
+	private final Path directory;
+
+	/** Guarded by this. */
+	private final Deque<SealedSegment> segments = new ArrayDeque<>();
+
+	SealedSegments(Disk disk, Path directory, Collection<SealedSegment> found) {
+		this.disk = disk;
+		this.directory = directory;
+		this.segments.addAll(found);
+	}
+
+	synchronized void add(SealedSegment segment) {
+		this.segments.add(segment);
+	}
+
+	synchronized int count() {
+		return this.segments.size();
+	}
+
+	/** The segments with entries after an index. */
+	synchronized List<Path> after(long index) {
+		List<Path> found = new ArrayList<>();
+		for (SealedSegment segment : this.segments) {
+			if (segment.lastIndex() > index) {
+				found.add(segment.path());
+			}
+		}
+		return found;
+	}
+
+	/** The segment that contains an entry; null if none of these does. */
+	synchronized @Nullable Path holding(long index) {
+		for (SealedSegment segment : this.segments) {
+			if (segment.lastIndex() >= index) {
+				return segment.path();
+			}
+		}
+		return null;
+	}
+
+	/** Deletes segments that only contain entries before an index. */
+	void truncateBefore(long index) {
+		int deleted = 0;
+		synchronized (this) {
+			SealedSegment oldest = this.segments.peek();
+			while (oldest != null && oldest.lastIndex() < index) {
+				this.disk.delete(oldest.path());
+				this.segments.remove();
+				deleted++;
+				oldest = this.segments.peek();
+			}
+		}
+		if (deleted > 0) {
+			this.disk.syncDirectory(this.directory);
+		}
+	}
+
+}

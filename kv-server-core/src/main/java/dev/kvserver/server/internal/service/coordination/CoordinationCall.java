@@ -1,0 +1,122 @@
+package dev.kvserver.server.internal.service.coordination;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A unary call that may wait for other clients, and stops waiting when it is cancelled.
+ *
+ * @param <T> the response
+ */
+abstract class CoordinationCall<T> {
+
+	private static final long SESSION_TTL_SECONDS = 60;
+
+	private final KvStore store;
+
+	private final OpenCalls calls;
+
+	private volatile boolean cancelled;
+
+	private volatile @Nullable Turn turn;
+
+	CoordinationCall(KvStore store, OpenCalls calls) {
+		this.store = store;
+		this.calls = calls;
+	}
+
+	/**
+	 * Starts the call, which completes asynchronously. Called by the thread of the
+	 * handler.
+	 */
+	final void start(StreamObserver<T> observer) {
+		((ServerCallStreamObserver<T>) observer).setOnCancelHandler(this::cancel);
+		Futures.respond(run(), observer);
+	}
+
+	abstract CompletableFuture<T> run();
+
+	/**
+	 * Returns the given lease, or grants a new one. As in etcd, that is not renewed, so
+	 * clients that may have to wait for longer must use their own lease.
+	 */
+	static CompletableFuture<Long> session(KvStore store, long lease) {
+		if (lease != 0) {
+			return CompletableFuture.completedFuture(lease);
+		}
+		LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(SESSION_TTL_SECONDS).build();
+		return store.leaseGrant(grant).thenApply((granted) -> granted.getID());
+	}
+
+	/** Waits for the turn, until the call is cancelled or the server stops. */
+	final CompletableFuture<Void> await(Turn waiting) {
+		this.turn = waiting;
+		CompletableFuture<Void> outcome = waiting.await();
+		if (this.cancelled) {
+			giveUp(waiting);
+		}
+		Runnable stop = () -> waiting.giveUp(EtcdError.STOPPED.exception());
+		this.calls.add(stop);
+		return outcome.whenComplete((turn, failure) -> this.calls.remove(stop));
+	}
+
+	private void cancel() {
+		this.cancelled = true;
+		Turn waiting = this.turn;
+		if (waiting != null) {
+			giveUp(waiting);
+		}
+	}
+
+	private static void giveUp(Turn waiting) {
+		waiting.giveUp(new CancellationException("the call was cancelled"));
+	}
+
+	/**
+	 * Returns the outcome after a cleanup, if that is needed. Failures of the cleanup are
+	 * ignored.
+	 */
+	static <T> CompletableFuture<T> undoing(CompletableFuture<T> outcome, Predicate<@Nullable Throwable> needed,
+			Supplier<CompletableFuture<?>> undo) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		Futures.onDone(outcome, (value, failure) -> {
+			if (needed.test(failure)) {
+				Futures.onDone(undo.get(), (undone, ignored) -> complete(result, value, failure));
+			}
+			else {
+				complete(result, value, failure);
+			}
+		});
+		return result;
+	}
+
+	private static <T> void complete(CompletableFuture<T> result, @Nullable T value, @Nullable Throwable failure) {
+		if (failure != null) {
+			result.completeExceptionally(failure);
+		}
+		else {
+			result.complete(requireNonNull(value));
+		}
+	}
+
+	final boolean isCancelled() {
+		return this.cancelled;
+	}
+
+	final KvStore store() {
+		return this.store;
+	}
+
+}

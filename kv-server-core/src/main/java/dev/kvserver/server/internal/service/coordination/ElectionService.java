@@ -1,0 +1,93 @@
+package dev.kvserver.server.internal.service.coordination;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderKey;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
+import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import dev.kvserver.proto.v3electionpb.ProclaimRequest;
+import dev.kvserver.proto.v3electionpb.ProclaimResponse;
+import dev.kvserver.proto.v3electionpb.ResignRequest;
+import dev.kvserver.proto.v3electionpb.ResignResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+/** {@code v3electionpb.Election}. */
+public final class ElectionService extends ElectionGrpc.ElectionImplBase {
+
+	private final Supplier<KvStore> stores;
+
+	private final OpenCalls calls = new OpenCalls();
+
+	/**
+	 * Creates the service.
+	 * @param stores returns the store with the permissions of the current caller; called
+	 * at the start of each call
+	 */
+	public ElectionService(Supplier<KvStore> stores) {
+		this.stores = stores;
+	}
+
+	/**
+	 * Ends all waiting and observing calls with {@code STOPPED}, also later ones. Any
+	 * thread.
+	 */
+	public void drain() {
+		this.calls.drain();
+	}
+
+	@Override
+	public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> observer) {
+		new CampaignCall(this.stores.get(), this.calls, request).start(observer);
+	}
+
+	@Override
+	public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
+		KvStore store = this.stores.get();
+		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
+			.thenCompose((own) -> Candidacy.proclaim(store, own, request.getValue()))
+			.thenApply((header) -> ProclaimResponse.newBuilder().setHeader(header).build()), observer);
+	}
+
+	@Override
+	public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
+		RangeRequest oldest = QueueKeys.oldest(QueueKeys.prefix(request.getName()));
+		Futures.respond(this.stores.get().range(oldest).thenApply((found) -> {
+			if (found.getKvsCount() == 0) {
+				throw CoordinationException.noLeader();
+			}
+			return LeaderResponse.newBuilder().setHeader(found.getHeader()).setKv(found.getKvs(0)).build();
+		}), observer);
+	}
+
+	@Override
+	public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
+		new Observation(this.stores.get(), this.calls, request.getName(),
+				(ServerCallStreamObserver<LeaderResponse>) observer)
+			.start();
+	}
+
+	@Override
+	public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
+		KvStore store = this.stores.get();
+		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
+			.thenCompose((own) -> Candidacy.resign(store, own))
+			.thenApply((header) -> ResignResponse.newBuilder().setHeader(header).build()), observer);
+	}
+
+	/** Returns the key of a candidate with its lease, or with a new one. */
+	private static CompletableFuture<LeaderKey> candidate(KvStore store, boolean given, LeaderKey key) {
+		return given
+				? CoordinationCall.session(store, key.getLease())
+					.thenApply((lease) -> key.toBuilder().setLease(lease).build())
+				: CompletableFuture.failedFuture(CoordinationException.noLeaderKey());
+	}
+
+}

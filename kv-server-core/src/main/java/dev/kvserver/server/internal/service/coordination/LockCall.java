@@ -1,0 +1,83 @@
+package dev.kvserver.server.internal.service.coordination;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.proto.v3lockpb.LockResponse;
+
+/**
+ * Creates a key below the name of the lock, and waits until it is the oldest one, which
+ * holds the lock.
+ */
+final class LockCall extends CoordinationCall<LockResponse> {
+
+	private final long lease;
+
+	private final ByteString prefix;
+
+	LockCall(KvStore store, OpenCalls calls, LockRequest request) {
+		super(store, calls);
+		this.lease = request.getLease();
+		this.prefix = QueueKeys.prefix(request.getName());
+	}
+
+	@Override
+	CompletableFuture<LockResponse> run() {
+		return session(store(), this.lease).thenCompose((id) -> {
+			ByteString key = QueueKeys.key(this.prefix, id);
+			return store().txn(enter(key, id)).thenCompose((entered) -> entered(key, entered));
+		});
+	}
+
+	private TxnRequest enter(ByteString key, long id) {
+		return TxnRequest.newBuilder()
+			.addCompare(QueueKeys.createdAt(key, 0))
+			.addSuccess(QueueKeys.put(key, ByteString.EMPTY, id))
+			.addSuccess(QueueKeys.get(QueueKeys.oldest(this.prefix)))
+			.addFailure(QueueKeys.get(QueueKeys.one(key)))
+			.addFailure(QueueKeys.get(QueueKeys.oldest(this.prefix)))
+			.build();
+	}
+
+	private CompletableFuture<LockResponse> entered(ByteString key, TxnResponse entered) {
+		long own = entered.getSucceeded() ? entered.getHeader().getRevision()
+				: entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
+		List<KeyValue> oldest = entered.getResponses(1).getResponseRange().getKvsList();
+		if (oldest.isEmpty() || oldest.get(0).getCreateRevision() == own) {
+			return undoing(CompletableFuture.completedFuture(response(entered.getHeader(), key)),
+					(failure) -> isCancelled() && entered.getSucceeded(), () -> release(key));
+		}
+		return undoing(await(new Turn(store(), this.prefix, own)).thenCompose((turn) -> stillThere(key)),
+				(failure) -> failure != null || isCancelled(), () -> release(key));
+	}
+
+	/** The lease may have expired during the wait, which deletes the key. */
+	private CompletableFuture<LockResponse> stillThere(ByteString key) {
+		return store().range(QueueKeys.one(key)).thenApply((found) -> {
+			if (found.getKvsCount() == 0) {
+				throw CoordinationException.expired();
+			}
+			return response(found.getHeader(), key);
+		});
+	}
+
+	private CompletableFuture<DeleteRangeResponse> release(ByteString key) {
+		return store().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+	}
+
+	private static LockResponse response(ResponseHeader header, ByteString key) {
+		return LockResponse.newBuilder().setHeader(header).setKey(key).build();
+	}
+
+}

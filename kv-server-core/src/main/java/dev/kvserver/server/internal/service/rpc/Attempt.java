@@ -1,0 +1,78 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a step of a request. Whatever it throws is sent to the client, including an
+ * {@code OutOfMemoryError}, and does not end the thread.
+ */
+final class Attempt {
+
+	private Attempt() {
+	}
+
+	/** Runs the step on this thread. */
+	static void now(Completion completion, Runnable step) {
+		try {
+			step.run();
+		}
+		catch (Throwable ex) {
+			completion.failed(ex);
+		}
+	}
+
+	/**
+	 * Runs the step on another thread. Fails with {@code TOO_MANY_REQUESTS} if the
+	 * executor rejects it.
+	 */
+	static void on(Executor executor, Completion completion, Runnable step) {
+		try {
+			executor.execute(new FutureTask<@Nullable Void>(() -> now(completion, step), null) {
+				@Override
+				protected void done() {
+					if (isCancelled()) {
+						completion.failed(EtcdError.STOPPED.exception());
+					}
+				}
+			});
+		}
+		catch (RejectedExecutionException ex) {
+			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
+		}
+	}
+
+	/** Runs the step after the read barrier. */
+	static ReadBarrier.Reader afterBarrier(Completion completion, Runnable step) {
+		return new ReadBarrier.Reader() {
+
+			@Override
+			public void ready() {
+				now(completion, step);
+			}
+
+			@Override
+			public void failed(Throwable failure) {
+				completion.failed(failure);
+			}
+
+		};
+	}
+
+	/**
+	 * The same for reads that etcd writes to its log, so that they fail like writes if
+	 * there is no leader.
+	 */
+	static ReadBarrier.Reader afterLoggedRead(Completion completion, Runnable step) {
+		return afterBarrier(Completion.of(completion::done, (failure) -> completion
+			.failed((failure == EtcdError.TIMEOUT.exception()) ? EtcdError.DEADLINE_EXCEEDED.exception() : failure)),
+				step);
+	}
+
+}

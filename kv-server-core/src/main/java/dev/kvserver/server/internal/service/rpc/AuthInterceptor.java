@@ -1,0 +1,244 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.Iterator;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines the credentials of a call, passes them to the service, and rejects callers
+ * without permission for the method. While auth is disabled, this only takes one volatile
+ * read for a unary call.
+ */
+public final class AuthInterceptor implements ServerInterceptor {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(AuthInterceptor.class));
+
+	private static final Metadata.Key<String> TOKEN = key("token");
+
+	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+
+	/**
+	 * Set by the JSON gateway. The certificate is then that of the gateway, not of the
+	 * caller.
+	 */
+	private static final Metadata.Key<String> GATEWAY = key("grpcgateway-accept");
+
+	private static final String BEARER = "Bearer ";
+
+	private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("kv-credentials",
+			Credentials.NONE);
+
+	/**
+	 * Credentials that another interceptor has determined, so that this is only done once
+	 * per call.
+	 */
+	private static final Context.Key<@Nullable Credentials> KNOWN = Context.key("kv-credentials-read");
+
+	private final AuthStore auth;
+
+	private final Access access;
+
+	private final Function<ServerCall<?, ?>, @Nullable String> commonName;
+
+	private final BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user;
+
+	/**
+	 * Creates the interceptor.
+	 * @param auth users, roles and tokens
+	 * @param commonName returns the common name of the verified client certificate of a
+	 * call, or {@code null}; called on the network thread, must not block
+	 */
+	public AuthInterceptor(AuthStore auth, Function<ServerCall<?, ?>, @Nullable String> commonName) {
+		this(auth, commonName, (call, headers) -> null);
+	}
+
+	private AuthInterceptor(AuthStore auth, Function<ServerCall<?, ?>, @Nullable String> commonName,
+			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
+		this.auth = auth;
+		this.access = new Access(auth);
+		this.commonName = commonName;
+		this.user = user;
+	}
+
+	/**
+	 * Returns an interceptor that calls a function to identify callers before it uses
+	 * tokens and certificates.
+	 * @param known returns the name of a call's user, or {@code null} to use the token or
+	 * certificate; called on the network thread, must not block; if it throws, the call
+	 * is rejected as one with an invalid token
+	 * @return a new interceptor
+	 */
+	public AuthInterceptor withUsers(BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> known) {
+		return new AuthInterceptor(this.auth, this.commonName, known);
+	}
+
+	private static Metadata.Key<String> key(String name) {
+		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+	}
+
+	/** The credentials in the current gRPC context. */
+	static Credentials credentials() {
+		return CREDENTIALS.get();
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		// Auth may be enabled before the request arrives, or while a stream is open.
+		MethodRule rule = MethodRule.of(call.getMethodDescriptor().getFullMethodName());
+		boolean guarded = this.auth.state().enabled() || rule.isOnlyCheck();
+		if (!guarded && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
+			return next.startCall(call, headers);
+		}
+		Credentials known = KNOWN.get();
+		Credentials credentials = (known != null) ? known : read(call, headers);
+		Context context = Context.current().withValue(CREDENTIALS, credentials);
+		ServerCall.Listener<Q> listener = Contexts.interceptCall(context, call, headers, next);
+		return guarded ? new Guard<>(call, listener, credentials, rule) : listener;
+	}
+
+	/**
+	 * Determines the credentials for {@link #with}; {@code null} while auth is disabled.
+	 */
+	@Nullable Credentials readOnce(ServerCall<?, ?> call, Metadata headers) {
+		return this.auth.state().enabled() ? read(call, headers) : null;
+	}
+
+	/** A context with credentials that are not determined again. */
+	static Context with(@Nullable Credentials credentials) {
+		return Context.current().withValue(KNOWN, credentials);
+	}
+
+	/**
+	 * The user name for the log.
+	 * @return the name, empty without a user and while auth is disabled
+	 * @throws EtcdException if the token is invalid
+	 */
+	String user(@Nullable Credentials credentials) {
+		return (credentials != null) ? this.auth.identify(credentials, this.auth.state()).user() : "";
+	}
+
+	private Credentials read(ServerCall<?, ?> call, Metadata headers) {
+		try {
+			String known = this.user.apply(call, headers);
+			return (known != null) ? Credentials.of(null, known) : shown(call, headers);
+		}
+		catch (RuntimeException ex) {
+			FAILURES.report("The caller of " + call.getMethodDescriptor().getFullMethodName()
+					+ " could not be identified; the call is rejected", ex);
+			return Credentials.of("", null);
+		}
+	}
+
+	private Credentials shown(ServerCall<?, ?> call, Metadata headers) {
+		return Credentials.of(token(headers), headers.containsKey(GATEWAY) ? null : this.commonName.apply(call));
+	}
+
+	/** The token in the metadata of a call, without prefix. */
+	static @Nullable String token(Metadata headers) {
+		String token = first(headers, TOKEN);
+		if (token == null) {
+			token = first(headers, AUTHORIZATION);
+		}
+		return (token != null && token.startsWith(BEARER)) ? token.substring(BEARER.length()) : token;
+	}
+
+	private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
+		Iterable<String> values = headers.getAll(key);
+		Iterator<String> iterator = (values != null) ? values.iterator() : null;
+		return (iterator != null && iterator.hasNext()) ? iterator.next() : null;
+	}
+
+	private void check(MethodRule rule, Credentials credentials, boolean get) {
+		switch (rule) {
+			case ANYONE, PER_REQUEST -> {
+			}
+			case USER -> this.access.checkUser(credentials);
+			case ADMIN -> this.access.checkAdmin(credentials);
+			case USER_TO_GET -> {
+				if (get) {
+					this.access.checkUser(credentials);
+				}
+				else {
+					this.access.checkAdmin(credentials);
+				}
+			}
+			case NONE -> throw EtcdError.PERMISSION_DENIED.exception();
+		}
+	}
+
+	/**
+	 * Checks the permission when the request is complete, as the services do. An earlier
+	 * rejection would make gRPC reset the stream, and repeated resets look like an
+	 * attack.
+	 */
+	private final class Guard<Q> extends SimpleForwardingServerCallListener<Q> {
+
+		private final ServerCall<Q, ?> call;
+
+		private final Credentials credentials;
+
+		private final MethodRule rule;
+
+		private boolean get;
+
+		private boolean refused;
+
+		Guard(ServerCall<Q, ?> call, ServerCall.Listener<Q> delegate, Credentials credentials, MethodRule rule) {
+			super(delegate);
+			this.call = call;
+			this.credentials = credentials;
+			this.rule = rule;
+		}
+
+		@Override
+		public void onMessage(Q message) {
+			this.get = message instanceof AlarmRequest alarm && alarm.getAction() == AlarmRequest.AlarmAction.GET;
+			boolean streaming = !this.call.getMethodDescriptor().getType().clientSendsOneMessage();
+			if (!streaming || isAllowed()) {
+				super.onMessage(message);
+			}
+		}
+
+		@Override
+		public void onHalfClose() {
+			if (isAllowed()) {
+				super.onHalfClose();
+			}
+		}
+
+		private boolean isAllowed() {
+			if (this.refused) {
+				return false;
+			}
+			try {
+				check(this.rule, this.credentials, this.get);
+				return true;
+			}
+			catch (EtcdException ex) {
+				this.refused = true;
+				this.call.close(ex.error().status(), new Metadata());
+				return false;
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,58 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the permissions for watchers by the credentials of their call. */
+public final class CallWatchAuthorizer implements WatchAuthorizer {
+
+	private final Access access;
+
+	private final Credentials credentials;
+
+	private CallWatchAuthorizer(Access access, Credentials credentials) {
+		this.access = access;
+		this.credentials = credentials;
+	}
+
+	/**
+	 * Returns a factory that uses the credentials of the current gRPC call.
+	 * @param access checks permissions
+	 * @return creates an authorizer for each call
+	 */
+	public static Supplier<WatchAuthorizer> of(Access access) {
+		return () -> new CallWatchAuthorizer(access, AuthInterceptor.credentials());
+	}
+
+	@Override
+	public @Nullable String refusal(KeyRange range) {
+		try {
+			this.access.checkWatch(this.credentials, range);
+			return null;
+		}
+		catch (EtcdException ex) {
+			return text(ex.error());
+		}
+	}
+
+	/** The error in the format of the Go client. */
+	private static String text(EtcdError error) {
+		return "rpc error: code = " + goName(error.status().getCode()) + " desc = " + error.text();
+	}
+
+	private static String goName(Status.Code code) {
+		return switch (code) {
+			case INVALID_ARGUMENT -> "InvalidArgument";
+			case UNAUTHENTICATED -> "Unauthenticated";
+			default -> "PermissionDenied";
+		};
+	}
+
+}

@@ -1,0 +1,42 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+
+/**
+ * Passes the outcome on together with the memory of the response, which is released when
+ * it is no longer needed.
+ */
+final class CountedCompletion implements Completion {
+
+	private final Completion completion;
+
+	private final ResponseMemory memory;
+
+	CountedCompletion(Completion completion, ResponseMemory memory) {
+		this.completion = completion;
+		this.memory = memory;
+	}
+
+	@Override
+	public void done(Message response) {
+		this.completion.done(response, this.memory);
+	}
+
+	@Override
+	public void failed(Throwable failure) {
+		try {
+			this.completion.failed(failure);
+		}
+		finally {
+			this.memory.release();
+		}
+	}
+
+	@Override
+	public ResponseMemory memory() {
+		return this.memory;
+	}
+
+}

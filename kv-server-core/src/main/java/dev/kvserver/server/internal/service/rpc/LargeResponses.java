@@ -1,0 +1,67 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.MemoryShortageException;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+
+/**
+ * Delays requests until there is enough memory for their responses. Any thread; no method
+ * blocks.
+ */
+final class LargeResponses {
+
+	private final MemoryBudget budget;
+
+	private final Executor readers;
+
+	LargeResponses(MemoryBudget budget, Executor readers) {
+		this.budget = budget;
+		this.readers = readers;
+	}
+
+	/**
+	 * Runs a step of a request when there is enough memory for its response.
+	 * @param bytes the minimum size of the response, as far as known
+	 * @param completion the completion of the request
+	 * @param step receives the completion to use, which also counts the memory
+	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
+	 */
+	void whenFree(long bytes, Completion completion, Consumer<Completion> step) {
+		if (bytes > this.budget.bytesMax()) {
+			throw ResponseMemory.tooLarge(bytes, this.budget.bytesMax());
+		}
+		if (bytes <= ResponseMemory.FREE_BYTES) {
+			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
+			return;
+		}
+		this.budget.whenFree(bytes, () -> {
+			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, bytes));
+			Attempt.now(counted, () -> step.accept(counted));
+		});
+	}
+
+	/**
+	 * Reads on another thread when there is enough memory for the response. Repeats the
+	 * read if it takes more memory than expected.
+	 * @param bytes the minimum size of the response, as far as known
+	 * @param completion the completion of the request
+	 * @param read reads and completes the request; may run more than once
+	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
+	 */
+	void read(long bytes, Completion completion, Consumer<Completion> read) {
+		whenFree(bytes, completion, (counted) -> Attempt.on(this.readers, counted, () -> {
+			try {
+				read.accept(counted);
+			}
+			catch (MemoryShortageException ex) {
+				counted.memory().release();
+				read(ex.wanted(), completion, read);
+			}
+		}));
+	}
+
+}

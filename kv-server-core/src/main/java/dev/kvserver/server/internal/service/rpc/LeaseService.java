@@ -1,0 +1,251 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseLeasesRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseLeasesResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseStatus;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.server.internal.replication.apply.SpaceCost;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+/**
+ * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
+ * {@link Lessor}.
+ */
+public final class LeaseService extends LeaseGrpc.LeaseImplBase {
+
+	/** Responses with more leases or keys are not built on the event loop. */
+	static final int SMALL_RESPONSE_MAX = 1000;
+
+	private final Lessor lessor;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	private final LeaseTimes times;
+
+	private final SpaceQuota quota;
+
+	private final Executor readers;
+
+	private final Access access;
+
+	/** The open keep-alive streams. */
+	private final Set<KeepAliveStream> streams = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean draining;
+
+	/**
+	 * Creates the service.
+	 * @param lessor the leases
+	 * @param proposer adds requests to the log
+	 * @param headers creates response headers
+	 * @param times the remaining time of leases
+	 * @param quota the limit for the size of the store
+	 * @param readers builds large responses; bounded, may reject tasks
+	 * @param access checks permissions
+	 */
+	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
+			Executor readers, Access access) {
+		this.lessor = lessor;
+		this.proposer = proposer;
+		this.headers = headers;
+		this.times = times;
+		this.quota = quota;
+		this.readers = readers;
+		this.access = access;
+	}
+
+	/**
+	 * Ends all current and future keep-alive streams with {@code STOPPED}, so that
+	 * clients renew their leases elsewhere. Any thread.
+	 */
+	public void drain() {
+		this.draining = true;
+		for (KeepAliveStream stream : this.streams) {
+			stream.drain();
+		}
+	}
+
+	/** The number of open keep-alive streams. */
+	int openStreams() {
+		return this.streams.size();
+	}
+
+	@Override
+	public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
+		UnaryCompletion<LeaseGrantResponse> completion = new UnaryCompletion<>(observer);
+		Credentials caller = this.access.ofCall();
+		grant(request, this.lessor, this.quota,
+				(grant) -> this.access.propose(this.proposer, caller, grant, completion), completion);
+	}
+
+	/**
+	 * Grants a lease. A missing ID and the minimum TTL are set before the request is
+	 * logged, since all members must use the same. Any thread.
+	 * @param request the request
+	 * @param lessor determines the TTL
+	 * @param quota the limit for the size of the store
+	 * @param proposer proposes the request on behalf of the caller, or rejects it
+	 * @param completion receives the error if the request is rejected
+	 */
+	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
+			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
+		Attempt.now(completion, () -> {
+			quota.require(SpaceCost.LEASE);
+			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
+			if (request.getID() == 0) {
+				complete.setID(randomId());
+			}
+			proposer.accept(InternalRaftRequest.newBuilder().setLeaseGrant(complete));
+		});
+	}
+
+	@Override
+	public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
+		UnaryCompletion<LeaseRevokeResponse> completion = new UnaryCompletion<>(observer);
+		Attempt.now(completion, () -> this.access.propose(this.proposer, this.access.ofCall(),
+				InternalRaftRequest.newBuilder().setLeaseRevoke(request), completion));
+	}
+
+	@Override
+	public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
+		KeepAliveStream stream = new KeepAliveStream(this.lessor, this.headers, this.times,
+				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.access,
+				this.readers);
+		this.streams.add(stream);
+		stream.open();
+		if (this.draining) {
+			stream.drain();
+		}
+		return stream;
+	}
+
+	@Override
+	public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
+		Credentials credentials = this.access.ofCall();
+		Completion completion = new UnaryCompletion<>(observer);
+		if (this.times.requestTimeToLive(request,
+				Completion.of(
+						(response) -> respond(request, (LeaseTimeToLiveResponse) response, credentials, completion),
+						completion::failed))) {
+			return;
+		}
+		Lease lease = this.lessor.find(request.getID());
+		if (lease == null) {
+			Message gone = LeaseTimeToLiveResponse.newBuilder()
+				.setHeader(this.headers.current())
+				.setID(request.getID())
+				.setTTL(-1)
+				.build();
+			completion.done(gone);
+			return;
+		}
+		int size = request.getKeys() ? lease.keyCount() : 0;
+		respond(size, () -> {
+			// Read once, so that the keys in the response are those that were checked.
+			List<byte[]> keys = request.getKeys() ? lease.keys() : List.of();
+			if (request.getKeys()) {
+				this.access.checkKeys(credentials, keys);
+			}
+			return timeToLive(lease, keys);
+		}, observer);
+	}
+
+	@Override
+	public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
+		Credentials credentials = this.access.ofCall();
+		// With auth, all keys of the leases are checked.
+		int size = this.access.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
+		respond(size, () -> {
+			this.access.checkLeases(credentials, this.lessor.leases());
+			return leases();
+		}, observer);
+	}
+
+	private LeaseTimeToLiveResponse timeToLive(Lease lease, List<byte[]> keys) {
+		LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
+			.setHeader(this.headers.current())
+			.setID(lease.id())
+			.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(this.times.nanoTime())))
+			.setGrantedTTL(lease.ttlSeconds());
+		for (byte[] key : keys) {
+			response.addKeys(Bytes.wrap(key));
+		}
+		return response.build();
+	}
+
+	private LeaseLeasesResponse leases() {
+		LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(this.headers.current());
+		for (long id : this.lessor.idsByRemaining(this.times.nanoTime())) {
+			response.addLeases(LeaseStatus.newBuilder().setID(id));
+		}
+		return response.build();
+	}
+
+	private <T extends Message> void respond(int size, Supplier<Message> maker, StreamObserver<T> observer) {
+		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
+		if (size <= SMALL_RESPONSE_MAX) {
+			Attempt.now(completion, () -> completion.done(maker.get()));
+		}
+		else {
+			Attempt.on(this.readers, completion, () -> completion.done(maker.get()));
+		}
+	}
+
+	/**
+	 * Completes a request with the response of the leader, if the caller has permission.
+	 */
+	private void respond(LeaseTimeToLiveRequest request, LeaseTimeToLiveResponse ofLeader, Credentials credentials,
+			Completion completion) {
+		LeaseTimeToLiveResponse.Builder response = ofLeader.toBuilder();
+		if (!request.getKeys() || response.getTTL() < 0) {
+			completion.done(response.setHeader(this.headers.current()).build());
+			return;
+		}
+		this.times.whenFresh(completion, () -> Attempt.on(this.readers, completion, () -> {
+			Lease lease = this.lessor.find(response.getID());
+			List<byte[]> keys = (lease != null) ? lease.keys() : List.of();
+			this.access.checkKeys(credentials, keys);
+			keys.forEach((key) -> response.addKeys(Bytes.wrap(key)));
+			completion.done(response.setHeader(this.headers.current()).build());
+		}));
+	}
+
+	private static long randomId() {
+		long id;
+		do {
+			id = ThreadLocalRandom.current().nextLong() & Long.MAX_VALUE;
+		}
+		while (id == 0);
+		return id;
+	}
+
+}

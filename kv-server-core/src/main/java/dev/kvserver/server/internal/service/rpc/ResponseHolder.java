@@ -1,0 +1,22 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import io.grpc.Context;
+
+/**
+ * Keeps the memory that was reserved for a response until the response has been sent. It
+ * is part of the gRPC context of the call, since services only have gRPC's types.
+ */
+@FunctionalInterface
+public interface ResponseHolder {
+
+	/** The holder of the current call, or {@code null} if its transport has none. */
+	Context.Key<ResponseHolder> CURRENT = Context.key("dev.kvserver.server.internal.service.rpc.ResponseHolder");
+
+	/**
+	 * Takes over the memory before the response is sent. Any thread.
+	 * @param taken the memory, which the holder releases
+	 */
+	void hold(ResponseMemory taken);
+
+}

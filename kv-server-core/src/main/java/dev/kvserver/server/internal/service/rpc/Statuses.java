@@ -1,0 +1,66 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/** Converts failures to gRPC statuses. */
+public final class Statuses {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Statuses.class));
+
+	private static final Map<EtcdError, Refusal> REFUSALS = new EnumMap<>(EtcdError.class);
+
+	static {
+		for (EtcdError error : EtcdError.values()) {
+			REFUSALS.put(error, new Refusal(error.status()));
+		}
+	}
+
+	private Statuses() {
+	}
+
+	/**
+	 * Returns the status for the client. A failure that is not one of etcd's errors is
+	 * logged, and the client gets its message with code UNKNOWN, as from etcd; or
+	 * RESOURCE_EXHAUSTED if there is no memory. Any thread.
+	 * @param failure why the request failed
+	 * @return the status to end the call with
+	 */
+	public static StatusRuntimeException of(Throwable failure) {
+		if (failure instanceof EtcdException refused) {
+			EtcdError error = refused.error();
+			return (refused == error.exception()) ? requireNonNull(REFUSALS.get(error))
+					: new Refusal(error.status().withDescription(refused.text()));
+		}
+		FAILURES.report("A request failed", failure);
+		String message = failure.getMessage();
+		Status status = (failure instanceof OutOfMemoryError) ? Status.RESOURCE_EXHAUSTED : Status.UNKNOWN;
+		return new Refusal(status.withDescription((message != null) ? message : failure.toString()));
+	}
+
+	/** Has no stack trace, since it only passes the status to gRPC. */
+	private static final class Refusal extends StatusRuntimeException {
+
+		private static final long serialVersionUID = 1L;
+
+		Refusal(Status status) {
+			super(status);
+		}
+
+		@Override
+		public Throwable fillInStackTrace() {
+			return this;
+		}
+
+	}
+
+}

@@ -1,0 +1,236 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+
+/**
+ * Delivers history to watchers that are behind. Streams take turns, each with a limited
+ * amount of work, and only while they are ready. Loop thread.
+ * <p>
+ * A round selects watchers of a stream with similar cursors. It reads the history for all
+ * of them at once, and finds the matching events once for each distinct range. It reads
+ * no more than the stream can take for all of them, so that they advance together.
+ * Watchers that reach the position of the loop are synced. Watchers that are below the
+ * compact revision are cancelled.
+ */
+final class CatchUp {
+
+	/** The maximum number of watchers in a round. */
+	private static final int WATCHERS_PER_ROUND = 512;
+
+	private static final int ROUNDS_PER_TURN = 4;
+
+	/** The maximum size of events for all watchers of a round together. */
+	private static final long BYTES_PER_ROUND = 2 << 20;
+
+	private final WatchLoop loop;
+
+	private final Outbox outbox;
+
+	private final ResponseWriter writer;
+
+	private final EventHistory history;
+
+	private final StoredHistory stored;
+
+	private final WatchOptions options;
+
+	private final Deque<WatchStream> waiting = new ArrayDeque<>();
+
+	/** The matching events of the current round for each range. */
+	private RangeIndex<List<WatchEvent>> matches = new RangeIndex<>();
+
+	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, EventHistory history, StoredHistory stored,
+			WatchOptions options) {
+		this.loop = loop;
+		this.outbox = outbox;
+		this.writer = writer;
+		this.history = history;
+		this.stored = stored;
+		this.options = options;
+	}
+
+	/** Adds a stream to the queue if it has watchers that are behind. */
+	void enqueue(WatchStream stream) {
+		if (!stream.isCatchingUp() && !stream.behind().isEmpty()) {
+			stream.setCatchingUp(true);
+			this.waiting.add(stream);
+		}
+	}
+
+	/** Runs some rounds; returns their number. */
+	int run(StoreView view) {
+		int rounds = 0;
+		while (rounds < ROUNDS_PER_TURN && !this.waiting.isEmpty()) {
+			WatchStream stream = this.waiting.remove();
+			stream.setCatchingUp(false);
+			if (!stream.isEnded() && this.outbox.isOpen(stream)) {
+				round(stream, view);
+				enqueue(stream);
+				rounds++;
+			}
+		}
+		if (this.waiting.isEmpty()) {
+			this.stored.clear();
+		}
+		return rounds;
+	}
+
+	private void round(WatchStream stream, StoreView view) {
+		List<Watcher> chosen = choose(stream, view);
+		if (chosen.isEmpty()) {
+			return;
+		}
+		long from = Long.MAX_VALUE;
+		for (int i = 0; i < chosen.size(); i++) {
+			from = Math.min(from, chosen.get(i).cursor());
+		}
+		// As in etcd, a single watcher gets large responses.
+		long bytesMax = (chosen.size() == 1) ? this.options.chunkBytesMax() : BYTES_PER_ROUND / chosen.size();
+		StoredHistory.Chunk chunk = read(view, from, bytesMax);
+		if (this.loop.newest().compactRevision() > from) {
+			// Parts of the history may be missing after a compaction. The next round
+			// cancels these watchers.
+			this.stored.clear();
+			stream.behind().addAll(chosen);
+			return;
+		}
+		long last = gather(chosen, chunk, from, bytesMax, view);
+		for (int i = 0; i < chosen.size(); i++) {
+			deliver(chosen.get(i), last, view);
+		}
+		if (chosen.get(0).wantsPrevious()) {
+			this.history.measure(from, last);
+		}
+		this.matches = new RangeIndex<>();
+	}
+
+	/**
+	 * Removes the first watcher and similar ones from the queue: those with a similar
+	 * cursor that also want previous values or not. Others move to its end, and ended
+	 * ones are dropped.
+	 */
+	private List<Watcher> choose(WatchStream stream, StoreView view) {
+		List<Watcher> chosen = new ArrayList<>();
+		for (int i = Math.min(stream.behind().size(), WATCHERS_PER_ROUND); i > 0; i--) {
+			Watcher watcher = stream.behind().remove();
+			if (watcher.isEnded()) {
+				continue;
+			}
+			if (watcher.cursor() < view.compactRevision()) {
+				cancelCompacted(watcher, view.compactRevision());
+				continue;
+			}
+			if (chosen.isEmpty() || isSimilar(watcher, chosen.get(0))) {
+				chosen.add(watcher);
+			}
+			else {
+				stream.behind().add(watcher);
+			}
+		}
+		return chosen;
+	}
+
+	private boolean isSimilar(Watcher watcher, Watcher other) {
+		return watcher.wantsPrevious() == other.wantsPrevious()
+				&& Math.abs(watcher.cursor() - other.cursor()) < this.options.chunkRevisionsMax();
+	}
+
+	/**
+	 * Cancels a watcher after a compaction of revisions that it has not received. As in
+	 * etcd, its ID remains in use until the client cancels it.
+	 */
+	void cancelCompacted(Watcher watcher, long compactRevision) {
+		this.loop.remove(watcher);
+		this.writer.control(watcher.stream(),
+				WatchResponse.newBuilder()
+					.setHeader(this.writer.header(0))
+					.setWatchId(watcher.id())
+					.setCanceled(true)
+					.setCompactRevision(compactRevision)
+					.build());
+	}
+
+	private StoredHistory.Chunk read(StoreView view, long from, long bytesMax) {
+		if (this.history.contains(from)) {
+			List<RevisionEvents> revisions = this.history.read(from, this.options.chunkRevisionsMax(),
+					Math.min(bytesMax, this.options.chunkBytesMax()));
+			return new StoredHistory.Chunk(from, revisions.get(revisions.size() - 1).revision(), revisions);
+		}
+		return this.stored.read(view, from, this.loop.position());
+	}
+
+	/**
+	 * Finds the matching events for each range in at least one revision. Returns the last
+	 * revision that was searched.
+	 */
+	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax, StoreView view) {
+		boolean previous = chosen.get(0).wantsPrevious();
+		for (int i = 0; i < chosen.size(); i++) {
+			if (this.matches.get(chosen.get(i).range()) == null) {
+				this.matches.put(chosen.get(i).range(), new ArrayList<>());
+			}
+		}
+		long bytes = 0;
+		for (RevisionEvents revision : chunk.revisions()) {
+			if (revision.revision() > this.loop.position()) {
+				return this.loop.position();
+			}
+			if (revision.revision() < from) {
+				continue;
+			}
+			if (bytes > 0 && bytes + revision.sizeBytes() > bytesMax) {
+				if (previous) {
+					// Previous values can be much larger than the events.
+					this.stored.clear(revision.revision() - 1);
+				}
+				return revision.revision() - 1;
+			}
+			for (WatchEvent event : revision.events()) {
+				this.matches.match(event.key(), (found) -> {
+					found.add(event);
+					if (previous) {
+						event.encoded(true, view);
+					}
+				});
+			}
+			bytes += previous ? revision.measured().sizeBytes() : revision.sizeBytes();
+		}
+		return Math.min(chunk.last(), this.loop.position());
+	}
+
+	private void deliver(Watcher watcher, long last, StoreView view) {
+		WatchStream stream = watcher.stream();
+		List<WatchEvent> rest = fromCursor(watcher);
+		while (last >= watcher.cursor() && this.outbox.isOpen(stream)) {
+			int count = rest.isEmpty() ? 0 : this.writer.fitting(watcher, rest, this.loop.position(), view);
+			this.writer.events(watcher, rest.subList(0, count), watcher.cursor(), this.loop.position(), view);
+			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
+			rest = rest.subList(count, rest.size());
+		}
+		if (watcher.cursor() > this.loop.position()) {
+			this.loop.synced(watcher);
+		}
+		else {
+			stream.behind().add(watcher);
+		}
+	}
+
+	private List<WatchEvent> fromCursor(Watcher watcher) {
+		List<WatchEvent> found = this.matches.get(watcher.range());
+		if (found == null) {
+			return List.of();
+		}
+		int first = 0;
+		while (first < found.size() && found.get(first).revision() < watcher.cursor()) {
+			first++;
+		}
+		return found.subList(first, found.size());
+	}
+
+}

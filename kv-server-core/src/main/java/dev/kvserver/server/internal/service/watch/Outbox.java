@@ -1,0 +1,102 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import dev.kvserver.server.internal.support.metrics.WatchMetrics;
+
+/**
+ * Collects the responses of each stream, so that its sink receives many at once: at the
+ * end of each turn, or earlier if there are many. Loop thread.
+ */
+final class Outbox {
+
+	/** The maximum number of streams with an open batch. Then all batches are sent. */
+	private static final int OPEN_MAX = 256;
+
+	private final int batchBytesMax;
+
+	private final WatchMetrics metrics;
+
+	/**
+	 * Streams that have got a batch. Some of these batches may have been sent already.
+	 */
+	private final List<WatchStream> open = new ArrayList<>();
+
+	private final Deque<ResponseBatch> spare = new ArrayDeque<>();
+
+	Outbox(int batchBytesMax, WatchMetrics metrics) {
+		this.batchBytesMax = batchBytesMax;
+		this.metrics = metrics;
+	}
+
+	/**
+	 * Whether a stream accepts responses now. If not, its sink is checked again after it
+	 * has signalled that it is ready.
+	 */
+	boolean isOpen(WatchStream stream) {
+		if (stream.isBlocked()) {
+			return false;
+		}
+		if (stream.batch() == null && !stream.sink().isReady()) {
+			stream.setBlocked(true);
+			return false;
+		}
+		return true;
+	}
+
+	/** The batch for the next response of a stream. */
+	ResponseBatch batch(WatchStream stream) {
+		ResponseBatch batch = stream.batch();
+		if (batch != null) {
+			return batch;
+		}
+		if (this.open.size() >= OPEN_MAX) {
+			sendAll();
+		}
+		ResponseBatch taken = this.spare.poll();
+		ResponseBatch fresh = (taken != null) ? taken : new ResponseBatch();
+		stream.setBatch(fresh);
+		this.open.add(stream);
+		return fresh;
+	}
+
+	/** Must be called after each response. */
+	void written(WatchStream stream, ResponseBatch batch) {
+		if (batch.sizeBytes() >= this.batchBytesMax) {
+			send(stream);
+		}
+	}
+
+	/** Sends the batch of a stream. */
+	void send(WatchStream stream) {
+		ResponseBatch batch = stream.batch();
+		if (batch == null) {
+			return;
+		}
+		stream.setBatch(null);
+		if (batch.count() > 0) {
+			long begin = Histogram.begin();
+			stream.sink().send(batch);
+			long share = (Histogram.begin() - begin) / batch.count();
+			this.metrics.sent(share, batch.withEvents(), batch.eventCount());
+			this.metrics.control().observe(share, (long) batch.count() - batch.withEvents() - batch.untimed());
+		}
+		batch.clear();
+		if (this.spare.size() < OPEN_MAX) {
+			this.spare.add(batch);
+		}
+	}
+
+	/** Sends the batches of all streams. */
+	void sendAll() {
+		for (int i = 0; i < this.open.size(); i++) {
+			send(this.open.get(i));
+		}
+		this.open.clear();
+	}
+
+}

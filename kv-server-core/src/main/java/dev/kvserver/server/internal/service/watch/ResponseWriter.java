@@ -1,0 +1,279 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.metrics.WatchMetrics;
+
+/**
+ * Encodes {@code WatchResponse}s like protobuf, but without creating message objects.
+ * Responses to many watchers of the same key only differ in their watch ID. So the header
+ * and the events are encoded once and then copied. Loop thread.
+ *
+ * <pre>
+ *   0a .. header   10 .. watch id   38 01 fragment   5a .. event   5a .. event
+ * </pre>
+ */
+final class ResponseWriter {
+
+	private static final int FRAGMENT_BYTES = 2;
+
+	/** Larger responses are always split, since no client can receive them. */
+	private static final int WHOLE_BYTES_MAX = 1 << 30;
+
+	private final Supplier<ResponseHeader> prototype;
+
+	private final int responseBytesMax;
+
+	private final int fragmentBytes;
+
+	private final Outbox outbox;
+
+	private final WatchMetrics metrics;
+
+	/** The encoded header field for {@link #headerRevision}. */
+	private byte[] header = {};
+
+	private long headerRevision = -1;
+
+	private ResponseHeader headerPrototype = ResponseHeader.getDefaultInstance();
+
+	private long responses;
+
+	private long events;
+
+	ResponseWriter(Supplier<ResponseHeader> prototype, int responseBytesMax, int fragmentBytes, Outbox outbox,
+			WatchMetrics metrics) {
+		this.metrics = metrics;
+		this.prototype = prototype;
+		this.responseBytesMax = responseBytesMax;
+		this.fragmentBytes = fragmentBytes;
+		this.outbox = outbox;
+	}
+
+	/** A header with this revision. */
+	ResponseHeader.Builder header(long revision) {
+		return this.prototype.get().toBuilder().setRevision(revision);
+	}
+
+	/**
+	 * Sends a response without events. As in etcd, the metrics count a cancellation after
+	 * a compaction as a response with events, and do not include one by the client.
+	 */
+	void control(WatchStream stream, WatchResponse response) {
+		ResponseBatch batch = this.outbox.batch(stream);
+		int size = response.getSerializedSize();
+		int at = batch.append(size);
+		try {
+			response.writeTo(CodedOutputStream.newInstance(batch.array(), at, size));
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("size: " + size, ex);
+		}
+		boolean endsWatcher = response.getCanceled() && response.getWatchId() != WatchRequests.NO_ID;
+		if (endsWatcher && response.getCompactRevision() != 0) {
+			batch.noteEvents(0);
+		}
+		else if (endsWatcher) {
+			batch.noteUntimed();
+		}
+		finish(stream, batch);
+	}
+
+	/** Sends one event. */
+	void event(Watcher watcher, WatchEvent event, long revision, StoreView view) {
+		prepareHeader(revision);
+		byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+		ResponseBatch batch = this.outbox.batch(watcher.stream());
+		int idBytes = idBytes(watcher.id());
+		int at = batch.append(this.header.length + idBytes + encoded.length);
+		byte[] target = batch.array();
+		System.arraycopy(this.header, 0, target, at, this.header.length);
+		at = writeId(target, at + this.header.length, watcher.id());
+		System.arraycopy(encoded, 0, target, at, encoded.length);
+		this.events++;
+		batch.noteEvents(1);
+		notePrevious(watcher, event);
+		watcher.noteSent();
+		finish(watcher.stream(), batch);
+	}
+
+	/**
+	 * The number of events that fit into one response to a watcher that is behind: all if
+	 * it accepts fragments, otherwise as many whole revisions as the limit allows, but at
+	 * least one.
+	 * @param events at least one event, all in the range of the watcher
+	 * @param revision the revision for the header
+	 */
+	int fitting(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
+		if (watcher.wantsFragments()) {
+			return events.size();
+		}
+		prepareHeader(revision);
+		long size = (long) this.header.length + idBytes(watcher.id());
+		int whole = 0;
+		for (int i = 0; i < events.size(); i++) {
+			WatchEvent event = events.get(i);
+			if (i > 0 && events.get(i - 1).revision() != event.revision()) {
+				whole = i;
+			}
+			if (watcher.accepts(event)) {
+				size += event.encoded(watcher.wantsPrevious(), view).length;
+			}
+			if (size > this.responseBytesMax && whole > 0) {
+				return whole;
+			}
+		}
+		return events.size();
+	}
+
+	/**
+	 * Sends the events that a watcher accepts as one response, or as fragments if they
+	 * are large and the watcher accepts fragments. Sends nothing if it accepts none of
+	 * the events.
+	 * @param from the first revision for this watcher
+	 * @param revision the revision for the header
+	 */
+	void events(Watcher watcher, List<WatchEvent> events, long from, long revision, StoreView view) {
+		int count = 0;
+		long size = 0;
+		for (int i = 0; i < events.size(); i++) {
+			WatchEvent event = events.get(i);
+			if (event.revision() >= from && watcher.accepts(event)) {
+				count++;
+				size += event.encoded(watcher.wantsPrevious(), view).length;
+			}
+		}
+		if (count == 0) {
+			return;
+		}
+		prepareHeader(revision);
+		boolean split = count > 1 && this.header.length + idBytes(watcher.id())
+				+ size >= (watcher.wantsFragments() ? this.fragmentBytes : WHOLE_BYTES_MAX);
+		int next = 0;
+		while (next < events.size()) {
+			next = part(watcher, events, next, from, split, view);
+		}
+		watcher.noteSent();
+	}
+
+	/**
+	 * Writes one response with all events from an index on, or with as many as fit into a
+	 * fragment. Returns the index after the last event.
+	 */
+	private int part(Watcher watcher, List<WatchEvent> events, int begin, long from, boolean split, StoreView view) {
+		long size = (long) this.header.length + idBytes(watcher.id()) + (split ? FRAGMENT_BYTES : 0);
+		int count = 0;
+		int end = begin;
+		for (; end < events.size(); end++) {
+			WatchEvent event = events.get(end);
+			if (event.revision() >= from && watcher.accepts(event)) {
+				int length = event.encoded(watcher.wantsPrevious(), view).length;
+				if (split && count > 0 && size + length >= this.fragmentBytes) {
+					break;
+				}
+				size += length;
+				count++;
+			}
+		}
+		boolean more = end < events.size();
+		if (split && !more) {
+			size -= FRAGMENT_BYTES;
+		}
+		write(watcher, events.subList(begin, end), from, more, Math.toIntExact(size), view);
+		this.events += count;
+		return end;
+	}
+
+	/** Counts the read of a previous value like etcd, which reads it for each watcher. */
+	private void notePrevious(Watcher watcher, WatchEvent event) {
+		if (watcher.wantsPrevious() && !event.isCreate()) {
+			this.metrics.previousReads().increment();
+		}
+	}
+
+	private void write(Watcher watcher, List<WatchEvent> events, long from, boolean more, int size, StoreView view) {
+		ResponseBatch batch = this.outbox.batch(watcher.stream());
+		int at = batch.append(size);
+		byte[] target = batch.array();
+		System.arraycopy(this.header, 0, target, at, this.header.length);
+		at = writeId(target, at + this.header.length, watcher.id());
+		if (more) {
+			target[at++] = WatchResponse.FRAGMENT_FIELD_NUMBER << 3;
+			target[at++] = 1;
+		}
+		int count = 0;
+		for (int i = 0; i < events.size(); i++) {
+			WatchEvent event = events.get(i);
+			if (event.revision() >= from && watcher.accepts(event)) {
+				byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+				System.arraycopy(encoded, 0, target, at, encoded.length);
+				at += encoded.length;
+				count++;
+				notePrevious(watcher, event);
+			}
+		}
+		batch.noteEvents(count);
+		finish(watcher.stream(), batch);
+	}
+
+	private void finish(WatchStream stream, ResponseBatch batch) {
+		this.responses++;
+		this.outbox.written(stream, batch);
+	}
+
+	/** Encodes the header field if it has changed. */
+	private void prepareHeader(long revision) {
+		ResponseHeader prototype = this.prototype.get();
+		if (revision == this.headerRevision && prototype.equals(this.headerPrototype)) {
+			return;
+		}
+		ResponseHeader made = prototype.toBuilder().setRevision(revision).build();
+		byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchResponse.HEADER_FIELD_NUMBER, made)];
+		try {
+			CodedOutputStream.newInstance(bytes).writeMessage(WatchResponse.HEADER_FIELD_NUMBER, made);
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("size: " + bytes.length, ex);
+		}
+		this.header = bytes;
+		this.headerRevision = revision;
+		this.headerPrototype = prototype;
+	}
+
+	/** The size of the watch ID field, which is omitted if 0. */
+	private static int idBytes(long id) {
+		return (id != 0) ? CodedOutputStream.computeInt64Size(WatchResponse.WATCH_ID_FIELD_NUMBER, id) : 0;
+	}
+
+	private static int writeId(byte[] target, int at, long id) {
+		if (id == 0) {
+			return at;
+		}
+		int next = at;
+		target[next++] = WatchResponse.WATCH_ID_FIELD_NUMBER << 3;
+		long rest = id;
+		while ((rest & ~0x7fL) != 0) {
+			target[next++] = (byte) (rest | 0x80);
+			rest >>>= 7;
+		}
+		target[next++] = (byte) rest;
+		return next;
+	}
+
+	/** The number of responses written. */
+	long responseCount() {
+		return this.responses;
+	}
+
+	/** The number of events written, counted for each watcher. */
+	long eventCount() {
+		return this.events;
+	}
+
+}

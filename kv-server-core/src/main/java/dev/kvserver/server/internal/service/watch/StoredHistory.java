@@ -1,0 +1,114 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads revisions from the store that {@link EventHistory} does not have, in limited
+ * chunks of whole revisions. Keeps the last chunk, so that watchers on different streams
+ * with the same start revision share the read.
+ */
+final class StoredHistory {
+
+	private final int revisionsMax;
+
+	private final int bytesMax;
+
+	private @Nullable Chunk kept;
+
+	StoredHistory(int revisionsMax, int bytesMax) {
+		this.revisionsMax = revisionsMax;
+		this.bytesMax = bytesMax;
+	}
+
+	/**
+	 * Reads changes in order. Blocks on the disk.
+	 * @param view the latest view; its compact revision is not above {@code from}
+	 * @param from the first revision
+	 * @param last the last revision that may be read, at least {@code from}
+	 */
+	Chunk read(StoreView view, long from, long last) {
+		Chunk kept = this.kept;
+		if (kept != null && kept.from() <= from && from <= kept.last() && view.compactRevision() <= kept.from()) {
+			return kept;
+		}
+		Reader reader = new Reader();
+		view.history(from, last, reader);
+		Chunk chunk = reader.chunk(from, last);
+		this.kept = chunk;
+		return chunk;
+	}
+
+	/**
+	 * Drops the revisions of the last chunk up to this one, with their previous values.
+	 */
+	void clear(long revision) {
+		Chunk kept = this.kept;
+		if (kept != null && kept.from() <= revision) {
+			this.kept = (kept.last() > revision) ? new Chunk(revision + 1, kept.last(),
+					kept.revisions().stream().filter((events) -> events.revision() > revision).toList()) : null;
+		}
+	}
+
+	/** Drops the last chunk. */
+	void clear() {
+		this.kept = null;
+	}
+
+	/**
+	 * A part of the history.
+	 *
+	 * @param from the first revision
+	 * @param last the last revision that was read, inclusive
+	 * @param revisions the revisions with changes, in order
+	 */
+	record Chunk(long from, long last, List<RevisionEvents> revisions) {
+	}
+
+	/** Groups changes by revision until a limit is reached. */
+	private final class Reader implements StoreView.ChangeConsumer {
+
+		private final List<RevisionEvents> revisions = new ArrayList<>();
+
+		private List<WatchEvent> events = new ArrayList<>();
+
+		private long bytes;
+
+		/** The first revision that was not read, 0 for none. */
+		private long stoppedAt;
+
+		@Override
+		public boolean accept(long main, boolean delete, KeyValue stored) {
+			if (!this.events.isEmpty() && this.events.get(0).revision() != main) {
+				endRevision();
+				if (this.revisions.size() >= StoredHistory.this.revisionsMax
+						|| this.bytes >= StoredHistory.this.bytesMax) {
+					this.stoppedAt = main;
+					return false;
+				}
+			}
+			WatchEvent event = WatchEvent.stored(main, delete, stored);
+			this.bytes += event.sizeBytes();
+			this.events.add(event);
+			return true;
+		}
+
+		private void endRevision() {
+			this.revisions.add(new RevisionEvents(this.events.get(0).revision(), this.events));
+			this.events = new ArrayList<>(1);
+		}
+
+		Chunk chunk(long from, long last) {
+			if (!this.events.isEmpty()) {
+				endRevision();
+			}
+			return new Chunk(from, (this.stoppedAt > 0) ? this.stoppedAt - 1 : last, this.revisions);
+		}
+
+	}
+
+}

@@ -1,0 +1,23 @@
+package dev.kvserver.server.internal.service.watch;
+
+import dev.kvserver.server.internal.store.key.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks whether the caller of a stream may read a range. Called once for each watcher,
+ * when it is created (etcd-contract section 2.9).
+ */
+public interface WatchAuthorizer {
+
+	/** Allows everything. */
+	WatchAuthorizer ALLOW_ALL = (range) -> null;
+
+	/**
+	 * Checks the permission to read a range. Called on the watch thread; must not block.
+	 * @param range the range of the new watcher
+	 * @return the {@code cancel_reason} if it is denied, which is a full gRPC error text,
+	 * or {@code null} if it is allowed
+	 */
+	@Nullable String refusal(KeyRange range);
+
+}

@@ -1,0 +1,177 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.io.IOException;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.mvcc.StoreEvent;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change, either new or read from the history. It is encoded for the first watcher and
+ * then only copied. Loop thread.
+ */
+abstract class WatchEvent {
+
+	private static final int OVERHEAD_BYTES = 150;
+
+	private final long revision;
+
+	private final byte[] key;
+
+	private final boolean delete;
+
+	private byte @Nullable [] encoded;
+
+	private byte @Nullable [] encodedWithPrevious;
+
+	private WatchEvent(long revision, byte[] key, boolean delete) {
+		this.revision = revision;
+		this.key = key;
+		this.delete = delete;
+	}
+
+	static WatchEvent fresh(long revision, StoreEvent event) {
+		return new Fresh(revision, event);
+	}
+
+	/** A change from the storage. A delete only has the key. */
+	static WatchEvent stored(long revision, boolean delete, KeyValue kv) {
+		return new Stored(revision, delete, kv);
+	}
+
+	long revision() {
+		return this.revision;
+	}
+
+	byte[] key() {
+		return this.key;
+	}
+
+	boolean isDelete() {
+		return this.delete;
+	}
+
+	/** The approximate memory use, including the encoded event. */
+	int sizeBytes() {
+		byte[] withPrevious = this.encodedWithPrevious;
+		return 2 * (contentBytes() + ((withPrevious != null) ? withPrevious.length : 0)) + OVERHEAD_BYTES;
+	}
+
+	/**
+	 * The event as encoded field {@code events} of a response, including tag and length.
+	 * It has the previous key value if requested, unless there is none or it has been
+	 * compacted in {@code view}, which must be the latest one.
+	 */
+	byte[] encoded(boolean withPrevious, StoreView view) {
+		if (withPrevious && this.revision > view.compactRevision()) {
+			byte[] made = this.encodedWithPrevious;
+			if (made == null) {
+				made = encode(messageWithPrevious(view));
+				this.encodedWithPrevious = made;
+			}
+			return made;
+		}
+		byte[] made = this.encoded;
+		if (made == null) {
+			made = encode(message());
+			this.encoded = made;
+		}
+		return made;
+	}
+
+	/** Whether the change created the key. */
+	abstract boolean isCreate();
+
+	abstract int contentBytes();
+
+	abstract Event message();
+
+	abstract Event messageWithPrevious(StoreView view);
+
+	private static byte[] encode(Event event) {
+		byte[] bytes = new byte[CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event)];
+		try {
+			CodedOutputStream.newInstance(bytes).writeMessage(WatchResponse.EVENTS_FIELD_NUMBER, event);
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("size: " + bytes.length, ex);
+		}
+		return bytes;
+	}
+
+	/** A change that the apply thread has just published. */
+	private static final class Fresh extends WatchEvent {
+
+		private final StoreEvent event;
+
+		Fresh(long revision, StoreEvent event) {
+			super(revision, event.key(), event.isDelete());
+			this.event = event;
+		}
+
+		@Override
+		boolean isCreate() {
+			return this.event.isCreate();
+		}
+
+		@Override
+		int contentBytes() {
+			return this.event.sizeBytes();
+		}
+
+		@Override
+		Event message() {
+			return this.event.message();
+		}
+
+		@Override
+		Event messageWithPrevious(StoreView view) {
+			return this.event.messageWithPrevious();
+		}
+
+	}
+
+	/** A change that was read from the store. */
+	private static final class Stored extends WatchEvent {
+
+		private final KeyValue kv;
+
+		Stored(long revision, boolean delete, KeyValue kv) {
+			super(revision, Bytes.of(kv.getKey()), delete);
+			this.kv = kv;
+		}
+
+		@Override
+		boolean isCreate() {
+			return !isDelete() && this.kv.getCreateRevision() == revision();
+		}
+
+		@Override
+		int contentBytes() {
+			return this.kv.getSerializedSize();
+		}
+
+		@Override
+		Event message() {
+			if (isDelete()) {
+				KeyValue deleted = this.kv.toBuilder().setModRevision(revision()).build();
+				return Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted).build();
+			}
+			return Event.newBuilder().setKv(this.kv).build();
+		}
+
+		@Override
+		Event messageWithPrevious(StoreView view) {
+			Event event = message();
+			KeyValue previous = isCreate() ? null : view.getAt(key(), revision() - 1);
+			return (previous != null) ? event.toBuilder().setPrevKv(previous).build() : event;
+		}
+
+	}
+
+}

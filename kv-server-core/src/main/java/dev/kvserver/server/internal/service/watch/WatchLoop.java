@@ -1,0 +1,461 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.internal.replication.apply.EventSink;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.EventBatch;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import dev.kvserver.server.internal.support.metrics.WatchMetrics;
+import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.server.report.WatchStats;
+
+/**
+ * Delivers the changes of the store to all watchers. One thread owns all streams and
+ * watchers, so there are no locks.
+ * <p>
+ * etcd buffers responses for watchers that do not read, and has a separate list of
+ * watchers with a full buffer. Here, a stream that is not ready gets nothing. A watcher
+ * that misses an event keeps the revision of that event as its cursor, and continues
+ * there when its stream is ready again ({@link CatchUp}). A slow client therefore takes
+ * no memory for events and does not delay others.
+ * <p>
+ * A turn handles, in this order: signals of other threads, new revisions for synced
+ * watchers, requests, watchers that are behind, and progress notifications.
+ * {@link #position()} is the last revision that was delivered to all synced watchers, and
+ * the current revision in responses. Corresponds to etcd's
+ * {@code mvcc/watchable_store.go} and {@code v3rpc/watch.go}.
+ */
+public final class WatchLoop implements Agent, EventSink {
+
+	private static final int REVISIONS_PER_TURN = 128;
+
+	private final Supplier<StoreView> views;
+
+	private final EventQueue queue;
+
+	private final Clock clock;
+
+	private final WatchMetrics metrics = WatchMetrics.create();
+
+	private final EventHistory history;
+
+	private final StoredHistory stored;
+
+	private final Outbox outbox;
+
+	private final ResponseWriter writer;
+
+	private final WatcherGroup group = new WatcherGroup();
+
+	private final Delivery delivery;
+
+	private final WatchRequests requests;
+
+	private final CatchUp catchUp;
+
+	private final ProgressTicks ticks;
+
+	private final Set<WatchStream> streams = new LinkedHashSet<>();
+
+	private final Queue<WatchStream> signals = new ConcurrentLinkedQueue<>();
+
+	private final AtomicLong streamNumbers = new AtomicLong();
+
+	private final Queue<SlowestQuery> queries = new ConcurrentLinkedQueue<>();
+
+	private final long watchersBytesMax;
+
+	/** Counts the requests that were not handled yet. */
+	private final MemoryBudget requestMemory;
+
+	private final int chunkBytesMax;
+
+	private long position;
+
+	private int behind;
+
+	private long gapRevisions;
+
+	private volatile WatchStats stats = WatchStats.NONE;
+
+	private volatile boolean closed;
+
+	private volatile Runnable wakeUp = () -> {
+	};
+
+	/**
+	 * Creates the loop. Each later view must be passed to {@link #published}.
+	 * @param views returns the latest view that readers see; called on any thread
+	 * @param header returns a response header without revision; called often on the
+	 * loop's thread, and should return the same object while nothing changes
+	 * @param options the limits
+	 * @param clock measures the interval of progress notifications
+	 * @param seed the seed for their jitter
+	 */
+	public WatchLoop(Supplier<StoreView> views, Supplier<ResponseHeader> header, WatchOptions options, Clock clock,
+			long seed) {
+		StoreView view = views.get();
+		this.views = views;
+		this.queue = new EventQueue(options.queueRevisionsMax(), options.queueBytesMax(), view);
+		this.position = view.revision();
+		this.clock = clock;
+		this.watchersBytesMax = options.watchersBytesMax();
+		this.requestMemory = new MemoryBudget(Math.max(1, options.watchersBytesMax()));
+		this.chunkBytesMax = options.chunkBytesMax();
+		this.history = new EventHistory(options.historyEventsMax(), options.historyBytesMax());
+		this.stored = new StoredHistory(options.chunkRevisionsMax(), options.chunkBytesMax());
+		this.outbox = new Outbox(options.batchBytesMax(), this.metrics);
+		this.writer = new ResponseWriter(header, options.responseBytesMax(), options.fragmentBytes(), this.outbox,
+				this.metrics);
+		this.delivery = new Delivery(this, this.group, this.outbox, this.writer);
+		this.requests = new WatchRequests(this, this.outbox, this.writer);
+		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.history, this.stored, options);
+		this.ticks = new ProgressTicks(options.progressIntervalNanos(), seed);
+	}
+
+	/**
+	 * Sets the callback that wakes up the loop's thread. Must be called before any other
+	 * method.
+	 * @param wakeUp called on any thread when there is work
+	 */
+	public void onWork(Runnable wakeUp) {
+		this.wakeUp = wakeUp;
+	}
+
+	@Override
+	public void published(StoreView view, List<EventBatch> batches) {
+		if (this.queue.offer(view, batches)) {
+			this.wakeUp.run();
+		}
+	}
+
+	/**
+	 * Creates a stream. The loop only knows it after one of its methods was called. Any
+	 * thread; does not block.
+	 * @param sink receives the responses
+	 * @param authorizer checks the permissions of the caller
+	 * @return the stream, without watchers; if the loop has ended, the first call of a
+	 * method ends it
+	 */
+	public WatchStream open(WatchSink sink, WatchAuthorizer authorizer) {
+		return new WatchStream(this.streamNumbers.incrementAndGet(), sink, authorizer, this::signalled,
+				() -> this.views.get().revision(), this.requestMemory);
+	}
+
+	private void signalled(WatchStream stream) {
+		this.signals.add(stream);
+		this.wakeUp.run();
+		if (this.closed && this.signals.remove(stream)) {
+			endUnowned(stream);
+		}
+	}
+
+	/**
+	 * The statistics of the loop. Any thread.
+	 * @return the numbers, which may be a few turns old
+	 */
+	public WatchStats stats() {
+		return this.stats;
+	}
+
+	/**
+	 * The memory use of all watchers, including their keys. Any thread.
+	 * @return the estimated number of bytes
+	 */
+	public long heapBytes() {
+		return this.group.bytes();
+	}
+
+	/** The metrics that are not part of {@link #stats()}. */
+	public WatchMetrics metrics() {
+		return this.metrics;
+	}
+
+	/**
+	 * Finds the watchers that are furthest behind. Any thread; does not block. Takes one
+	 * turn of the loop, which visits all watchers that are behind.
+	 * @param max the maximum number of watchers to return, above 0
+	 * @return the watchers, the slowest one first; completed on the loop's thread; empty
+	 * if the loop has ended
+	 */
+	public CompletableFuture<List<SlowWatcher>> slowest(int max) {
+		SlowestQuery query = new SlowestQuery(max);
+		this.queries.add(query);
+		this.wakeUp.run();
+		if (this.closed) {
+			query.complete(List.of(), 0);
+		}
+		return query.result();
+	}
+
+	private int completeQueries() {
+		int completed = 0;
+		for (SlowestQuery query = this.queries.poll(); query != null; query = this.queries.poll()) {
+			query.complete(this.streams, newest().revision());
+			completed++;
+		}
+		return completed;
+	}
+
+	@Override
+	public int doWork() {
+		int work = takeSignals() + completeQueries();
+		StoreView target = this.queue.newest();
+		work += deliver(target);
+		work += this.requests.handle();
+		work += this.catchUp.run(target);
+		work += tick();
+		this.outbox.sendAll();
+		if (work > 0) {
+			publishStats();
+		}
+		return work;
+	}
+
+	private int tick() {
+		long begin = Histogram.begin();
+		int due = this.ticks.run(this.clock.nanoTime(), this.position, this.outbox, this.writer);
+		if (due > 0) {
+			this.metrics.progress().observe((Histogram.begin() - begin) / due, due);
+		}
+		return due;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.ticks.idleNanos(this.clock.nanoTime());
+	}
+
+	@Override
+	public void onClose() {
+		for (WatchStream stream : List.copyOf(this.streams)) {
+			end(stream);
+		}
+		// Set after all known streams have ended, so that none ends twice.
+		this.closed = true;
+		for (WatchStream stream = this.signals.poll(); stream != null; stream = this.signals.poll()) {
+			endUnowned(stream);
+		}
+		completeQueries();
+		publishStats();
+	}
+
+	/** Handles the signals of other threads. */
+	private int takeSignals() {
+		int taken = 0;
+		for (WatchStream stream = this.signals.poll(); stream != null; stream = this.signals.poll()) {
+			taken++;
+			if (stream.isEnded()) {
+				stream.discardRequests();
+				continue;
+			}
+			this.streams.add(stream);
+			stream.takeSignals();
+			if (stream.isCloseSignalled()) {
+				end(stream);
+				continue;
+			}
+			this.requests.enqueue(stream);
+			this.catchUp.enqueue(stream);
+		}
+		this.queue.setWatched(!this.streams.isEmpty());
+		return taken;
+	}
+
+	/** Delivers new revisions up to a view; returns their number. */
+	private int deliver(StoreView target) {
+		if (this.group.isEmpty()) {
+			skip(target);
+		}
+		int delivered = 0;
+		while (this.position < target.revision() && delivered < REVISIONS_PER_TURN) {
+			EventBatch batch = this.queue.peek();
+			if (batch != null && batch.revision() <= this.position + 1) {
+				this.queue.remove(batch);
+				if (batch.revision() > this.position) {
+					deliver(RevisionEvents.of(batch), target);
+					delivered++;
+				}
+				continue;
+			}
+			long last = (batch != null) ? Math.min(batch.revision() - 1, target.revision()) : target.revision();
+			if (!repair(last, target)) {
+				return delivered + 1;
+			}
+			delivered++;
+		}
+		return delivered;
+	}
+
+	/**
+	 * Skips revisions while there are no watchers. New watchers read the history from the
+	 * store.
+	 */
+	private void skip(StoreView target) {
+		this.position = Math.max(this.position, target.revision());
+		for (EventBatch batch = this.queue.peek(); batch != null
+				&& batch.revision() <= this.position; batch = this.queue.peek()) {
+			this.queue.remove(batch);
+		}
+	}
+
+	private void deliver(RevisionEvents revision, StoreView view) {
+		this.delivery.deliver(revision, view);
+		this.history.append(revision.measured());
+		this.position = revision.revision();
+	}
+
+	/**
+	 * Reads a chunk of revisions from the store that did not fit into the queue. Returns
+	 * {@code false} if they were compacted meanwhile.
+	 */
+	private boolean repair(long last, StoreView view) {
+		long from = this.position + 1;
+		if (from < view.compactRevision()) {
+			this.position = Math.min(view.compactRevision() - 1, last);
+			fallBehindCompacted(view.compactRevision(), from);
+			return true;
+		}
+		StoredHistory.Chunk chunk = this.stored.read(view, from, last);
+		if (newest().compactRevision() > from) {
+			this.stored.clear();
+			return false;
+		}
+		long end = Math.min(chunk.last(), last);
+		long previousBytes = 0;
+		for (RevisionEvents revision : chunk.revisions()) {
+			if (revision.revision() >= from && revision.revision() <= end) {
+				deliver(revision, view);
+				previousBytes += revision.measured().sizeBytes() - revision.sizeBytes();
+				if (previousBytes > this.chunkBytesMax) {
+					end = revision.revision();
+					this.stored.clear(end);
+				}
+			}
+		}
+		this.position = end;
+		this.gapRevisions += this.position + 1 - from;
+		return true;
+	}
+
+	/**
+	 * After a compaction of revisions that were not delivered, all synced watchers that
+	 * may have missed events fall behind, so that {@link CatchUp} cancels them.
+	 */
+	private void fallBehindCompacted(long compactRevision, long from) {
+		for (WatchStream stream : this.streams) {
+			for (Watcher watcher : stream.watchers()) {
+				if (watcher.isSynced() && watcher.liveFrom() < compactRevision) {
+					fallBehind(watcher, Math.max(watcher.liveFrom(), from));
+				}
+			}
+			this.catchUp.enqueue(stream);
+		}
+	}
+
+	/** The last revision that was delivered to synced watchers. Loop thread. */
+	long position() {
+		return this.position;
+	}
+
+	/** The latest view, which may be ahead of the position. */
+	StoreView newest() {
+		return this.queue.newest();
+	}
+
+	/** Whether there is memory for another watcher. Loop thread. */
+	boolean hasRoomFor(KeyRange range) {
+		return this.group.bytes() + Watcher.heapBytes(range) <= this.watchersBytesMax;
+	}
+
+	/** Adds a watcher after its {@code created} response was written. */
+	void add(Watcher watcher) {
+		WatchStream stream = watcher.stream();
+		stream.add(watcher);
+		this.group.add(watcher);
+		long start = watcher.firstRevision();
+		if (start > this.position) {
+			watcher.becomeSynced(start);
+		}
+		else {
+			fallBehind(watcher, start);
+			this.catchUp.enqueue(stream);
+		}
+		if (watcher.wantsProgress()) {
+			this.ticks.add(stream, this.clock.nanoTime());
+		}
+	}
+
+	/** Removes a watcher, unless it has ended before. */
+	void remove(Watcher watcher) {
+		if (watcher.isEnded()) {
+			return;
+		}
+		if (!watcher.isSynced()) {
+			this.behind--;
+		}
+		watcher.end();
+		this.group.remove(watcher);
+	}
+
+	/** Lets a watcher read the history from a revision on, when its stream is ready. */
+	void fallBehind(Watcher watcher, long revision) {
+		watcher.fallBehind(revision);
+		watcher.stream().behind().add(watcher);
+		this.behind++;
+	}
+
+	/** Marks a watcher as synced. */
+	void synced(Watcher watcher) {
+		watcher.becomeSynced(watcher.cursor());
+		this.behind--;
+	}
+
+	private void end(WatchStream stream) {
+		for (Watcher watcher : stream.watchers()) {
+			remove(watcher);
+		}
+		this.ticks.remove(stream);
+		stream.end();
+		stream.sink().ended();
+		// Removed last: if ending the stream fails, for example without memory, it is
+		// tried again.
+		this.streams.remove(stream);
+	}
+
+	private static void endUnowned(WatchStream stream) {
+		if (!stream.isEnded()) {
+			stream.end();
+			stream.sink().ended();
+		}
+	}
+
+	private void publishStats() {
+		this.stats = new WatchStats(this.streams.size(), this.group.size(), this.behind, this.writer.eventCount(),
+				this.writer.responseCount(), this.gapRevisions, this.position);
+	}
+
+	/** The number of events that are kept for watchers that are slightly behind. */
+	int historyEvents() {
+		return this.history.eventCount();
+	}
+
+	/** Whether no state of ended streams is left. */
+	boolean isEmpty() {
+		return this.streams.isEmpty() && this.group.isEmpty() && this.ticks.isEmpty() && this.behind == 0;
+	}
+
+}

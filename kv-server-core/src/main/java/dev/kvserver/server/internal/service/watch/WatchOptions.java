@@ -1,0 +1,77 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits of the watch loop.
+ *
+ * @param queueRevisionsMax the maximum number of revisions that wait for the loop; others
+ * are read from the store
+ * @param queueBytesMax the maximum size of events that wait for the loop, in bytes
+ * @param historyEventsMax the maximum number of events kept in memory for watchers that
+ * are slightly behind; older ones are read from the store
+ * @param historyBytesMax the maximum size of these events in bytes
+ * @param chunkRevisionsMax the maximum number of revisions in one response to a watcher
+ * that is behind
+ * @param chunkBytesMax the approximate memory for events that are read for it at once,
+ * about two bytes for each byte of an event; a single revision may exceed it
+ * @param responseBytesMax the maximum encoded size of a response to a watcher that is
+ * behind and does not accept fragments; a single revision may exceed it
+ * @param batchBytesMax responses of a stream of this total size in bytes are sent before
+ * the end of the turn
+ * @param fragmentBytes the encoded size in bytes from which on a response is split, if
+ * the watcher accepts fragments
+ * @param progressIntervalNanos the interval of progress notifications in nanoseconds;
+ * raised to 100 ms if lower
+ * @param watchersBytesMax the maximum memory use of all watchers in bytes, including
+ * their keys; further ones are rejected
+ */
+public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int historyEventsMax, long historyBytesMax,
+		int chunkRevisionsMax, int chunkBytesMax, int responseBytesMax, int batchBytesMax, int fragmentBytes,
+		long progressIntervalNanos, long watchersBytesMax) {
+
+	/** etcd adds this to its request limit for the overhead of gRPC. */
+	private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
+
+	/** The default limit of grpc-java's clients; grpc-go's have none. */
+	private static final int GRPC_MESSAGE_BYTES = 4 << 20;
+
+	private static final long PROGRESS_INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+
+	/** Raises the interval to its minimum. */
+	public WatchOptions {
+		progressIntervalNanos = Math.max(progressIntervalNanos, PROGRESS_INTERVAL_NANOS_MIN);
+	}
+
+	/**
+	 * The defaults, with etcd's maximum request size of 1.5 MiB. Events may take a
+	 * sixteenth of the heap in the queue and in the history, at most 32 MiB each, and
+	 * watchers an eighth.
+	 */
+	public static WatchOptions defaults() {
+		long heapBytes = Runtime.getRuntime().maxMemory();
+		long eventsBytes = Math.min(32 << 20, heapBytes / 16);
+		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
+				GRPC_MESSAGE_BYTES, 64 << 10, 1536 * 1024 + GRPC_OVERHEAD_BYTES, TimeUnit.MINUTES.toNanos(10),
+				heapBytes / 8);
+	}
+
+	/** Changes the maximum request size, on which the size of fragments depends. */
+	public WatchOptions withRequestBytesMax(int requestBytesMax) {
+		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
+				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
+				requestBytesMax + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.watchersBytesMax);
+	}
+
+	/**
+	 * Changes the interval of progress notifications.
+	 * @param nanos the interval in nanoseconds
+	 * @return new options
+	 */
+	public WatchOptions withProgressInterval(long nanos) {
+		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
+				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
+				this.fragmentBytes, nanos, this.watchersBytesMax);
+	}
+
+}

@@ -1,0 +1,34 @@
+package dev.kvserver.server.internal.service.watch;
+
+/**
+ * Receives the responses of one stream, so that the loop does not depend on gRPC. All
+ * methods are called on the loop's thread and must not block.
+ */
+public interface WatchSink {
+
+	/**
+	 * Whether the sink accepts more responses. After {@code false}, the loop sends
+	 * nothing until {@link WatchStream#ready()} is called.
+	 * @return {@code false} while enough responses are queued
+	 */
+	boolean isReady();
+
+	/**
+	 * Sends responses in order.
+	 * @param batch at least one response; only valid during the call
+	 */
+	void send(ResponseBatch batch);
+
+	/**
+	 * Called after requests were handled, so that the sink may accept as many new ones.
+	 * @param requests the number of requests, above 0
+	 */
+	void handled(int requests);
+
+	/**
+	 * Called once when the stream has ended, because the client has left or the server
+	 * stops. Nothing is sent afterwards.
+	 */
+	void ended();
+
+}

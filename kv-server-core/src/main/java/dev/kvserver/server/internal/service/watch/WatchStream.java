@@ -1,0 +1,268 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watch requests and responses of one client, for any number of watchers. The public
+ * methods may be called on any thread and never block. They only signal the loop, which
+ * owns the remaining state.
+ */
+public final class WatchStream {
+
+	private final long number;
+
+	private final WatchSink sink;
+
+	private final WatchAuthorizer authorizer;
+
+	private final Consumer<WatchStream> signal;
+
+	private final LongSupplier revision;
+
+	/** Counts the requests of all streams that were not handled yet. */
+	private final MemoryBudget memory;
+
+	/** Limited by the sink, which accepts a new request for each one that was handled. */
+	private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
+
+	private final AtomicBoolean signalled = new AtomicBoolean();
+
+	private volatile boolean readySignal;
+
+	private volatile boolean closeSignal;
+
+	/* Only used by the thread of the loop. */
+
+	private final Map<Long, Watcher> watchers = new HashMap<>();
+
+	private final Deque<Received> requests = new ArrayDeque<>();
+
+	private final Deque<Watcher> behind = new ArrayDeque<>();
+
+	private long nextId;
+
+	private boolean blocked;
+
+	private boolean ended;
+
+	private boolean catchingUp;
+
+	private boolean serving;
+
+	private @Nullable ResponseBatch batch;
+
+	private long progressInterval;
+
+	private long progressDeadline;
+
+	WatchStream(long number, WatchSink sink, WatchAuthorizer authorizer, Consumer<WatchStream> signal,
+			LongSupplier revision, MemoryBudget memory) {
+		this.number = number;
+		this.sink = sink;
+		this.authorizer = authorizer;
+		this.signal = signal;
+		this.revision = revision;
+		this.memory = memory;
+	}
+
+	/**
+	 * Adds a request. Requests are handled in order when the sink is ready. A watch
+	 * without start revision begins after the revision that the store has during this
+	 * call. It therefore includes everything that the client writes after its request.
+	 * @return {@code false} if there is not enough memory, so that the stream should end
+	 */
+	public boolean request(WatchRequest request) {
+		if (!this.memory.tryTake(request.getSerializedSize())) {
+			return false;
+		}
+		this.inbox.add(new Received(request, this.revision.getAsLong()));
+		signal();
+		return true;
+	}
+
+	/** Removes the next request. */
+	Received takeRequest() {
+		Received next = this.requests.remove();
+		this.memory.release(next.request.getSerializedSize());
+		return next;
+	}
+
+	/** Signals that the sink is ready again. */
+	public void ready() {
+		this.readySignal = true;
+		signal();
+	}
+
+	/**
+	 * Signals that the client has left, which ends all watchers of the stream. May be
+	 * called more than once.
+	 */
+	public void close() {
+		this.closeSignal = true;
+		signal();
+	}
+
+	void signal() {
+		if (this.signalled.compareAndSet(false, true)) {
+			this.signal.accept(this);
+		}
+	}
+
+	/**
+	 * Takes the signals of other threads. Resets the flag first, so that later signals
+	 * are not lost.
+	 */
+	void takeSignals() {
+		this.signalled.set(false);
+		if (this.readySignal) {
+			this.readySignal = false;
+			this.blocked = false;
+		}
+		for (Received request = this.inbox.poll(); request != null; request = this.inbox.poll()) {
+			this.requests.add(request);
+		}
+	}
+
+	boolean isCloseSignalled() {
+		return this.closeSignal;
+	}
+
+	/** The number of the stream, unique within its loop. */
+	long number() {
+		return this.number;
+	}
+
+	WatchSink sink() {
+		return this.sink;
+	}
+
+	WatchAuthorizer authorizer() {
+		return this.authorizer;
+	}
+
+	Deque<Received> requests() {
+		return this.requests;
+	}
+
+	/** The next unused ID, starting after the last automatic one. */
+	long newId() {
+		while (this.watchers.containsKey(this.nextId)) {
+			this.nextId++;
+		}
+		long id = this.nextId;
+		this.nextId++;
+		return id;
+	}
+
+	@Nullable Watcher watcher(long id) {
+		return this.watchers.get(id);
+	}
+
+	void add(Watcher watcher) {
+		this.watchers.put(watcher.id(), watcher);
+	}
+
+	@Nullable Watcher remove(long id) {
+		return this.watchers.remove(id);
+	}
+
+	Collection<Watcher> watchers() {
+		return this.watchers.values();
+	}
+
+	/** The watchers that are behind, and possibly some that have ended. */
+	Deque<Watcher> behind() {
+		return this.behind;
+	}
+
+	boolean isBlocked() {
+		return this.blocked;
+	}
+
+	void setBlocked(boolean blocked) {
+		this.blocked = blocked;
+	}
+
+	boolean isEnded() {
+		return this.ended;
+	}
+
+	void end() {
+		this.ended = true;
+		this.watchers.clear();
+		this.behind.clear();
+		discardRequests();
+		this.batch = null;
+	}
+
+	/** Discards the requests of a stream that has ended. */
+	void discardRequests() {
+		takeSignals();
+		while (!this.requests.isEmpty()) {
+			takeRequest();
+		}
+	}
+
+	/** Whether the stream is in the queue of {@link CatchUp}. */
+	boolean isCatchingUp() {
+		return this.catchingUp;
+	}
+
+	void setCatchingUp(boolean catchingUp) {
+		this.catchingUp = catchingUp;
+	}
+
+	/** Whether the stream is in the queue of {@link WatchRequests}. */
+	boolean isServing() {
+		return this.serving;
+	}
+
+	void setServing(boolean serving) {
+		this.serving = serving;
+	}
+
+	@Nullable ResponseBatch batch() {
+		return this.batch;
+	}
+
+	void setBatch(@Nullable ResponseBatch batch) {
+		this.batch = batch;
+	}
+
+	/** The interval of progress notifications in nanoseconds, 0 if there are none. */
+	long progressInterval() {
+		return this.progressInterval;
+	}
+
+	long progressDeadline() {
+		return this.progressDeadline;
+	}
+
+	void setProgress(long intervalNanos, long deadlineNanos) {
+		this.progressInterval = intervalNanos;
+		this.progressDeadline = deadlineNanos;
+	}
+
+	/**
+	 * A request, and the revision of the store when it was received.
+	 *
+	 * @param request the request
+	 * @param revision the revision that readers saw at that time
+	 */
+	record Received(WatchRequest request, long revision) {
+	}
+
+}

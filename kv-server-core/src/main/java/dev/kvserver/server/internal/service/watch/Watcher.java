@@ -1,0 +1,191 @@
+package dev.kvserver.server.internal.service.watch;
+
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
+import dev.kvserver.server.internal.store.key.KeyRange;
+
+/**
+ * A watcher: what it requested, and how far it is. Loop thread.
+ * <p>
+ * A synced watcher gets each new event of its range from {@link #liveFrom} on. A watcher
+ * that is behind gets none of them, since {@code liveFrom} is unreachable. It reads the
+ * history from its cursor on until it has caught up.
+ */
+final class Watcher {
+
+	private static final long NEVER = Long.MAX_VALUE;
+
+	/** The size of this object, its range, and its entries in collections. */
+	private static final long OBJECT_BYTES = 300;
+
+	private final WatchStream stream;
+
+	private final long id;
+
+	private final KeyRange range;
+
+	private final long startRevision;
+
+	private final long firstRevision;
+
+	private final boolean noPuts;
+
+	private final boolean noDeletes;
+
+	private final boolean previous;
+
+	private final boolean fragment;
+
+	private final boolean progress;
+
+	/** The first revision to deliver when it is new; unreachable while behind. */
+	private long liveFrom;
+
+	/** The next revision to deliver; undefined while synced. */
+	private long cursor;
+
+	/** Cancelled by the client or after a compaction. */
+	private boolean ended;
+
+	/**
+	 * Has no start revision, and has not caught up with the changes since its request.
+	 */
+	private boolean beginning;
+
+	/** Nothing was sent since the last progress notification was due. */
+	private boolean idle = true;
+
+	/** The index among the watchers of its range. */
+	private int place;
+
+	/**
+	 * Creates a watcher.
+	 * @param revision the revision of the store when the request was received
+	 */
+	Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest request, long revision) {
+		this.stream = stream;
+		this.id = id;
+		this.range = range;
+		this.startRevision = request.getStartRevision();
+		this.beginning = this.startRevision == 0;
+		this.firstRevision = this.beginning ? revision + 1 : this.startRevision;
+		this.noPuts = request.getFiltersList().contains(FilterType.NOPUT);
+		this.noDeletes = request.getFiltersList().contains(FilterType.NODELETE);
+		this.previous = request.getPrevKv();
+		this.fragment = request.getFragment();
+		this.progress = request.getProgressNotify();
+	}
+
+	/** The approximate memory use of a watcher of this range. */
+	static long heapBytes(KeyRange range) {
+		byte[] end = range.isSingle() ? null : range.end();
+		return OBJECT_BYTES + range.start().length + ((end != null) ? end.length : 0);
+	}
+
+	WatchStream stream() {
+		return this.stream;
+	}
+
+	long id() {
+		return this.id;
+	}
+
+	KeyRange range() {
+		return this.range;
+	}
+
+	/** The requested start revision; 0 for none. */
+	long startRevision() {
+		return this.startRevision;
+	}
+
+	/** The first revision to deliver. */
+	long firstRevision() {
+		return this.firstRevision;
+	}
+
+	/** Whether it has no start revision and has not caught up yet. */
+	boolean isBeginning() {
+		return this.beginning;
+	}
+
+	boolean wantsPrevious() {
+		return this.previous;
+	}
+
+	boolean wantsFragments() {
+		return this.fragment;
+	}
+
+	boolean wantsProgress() {
+		return this.progress;
+	}
+
+	/** Whether its filters accept an event of its range. */
+	boolean accepts(WatchEvent event) {
+		return event.isDelete() ? !this.noDeletes : !this.noPuts;
+	}
+
+	/** Whether it gets a new event of its range. */
+	boolean takesLive(WatchEvent event) {
+		return event.revision() >= this.liveFrom && accepts(event);
+	}
+
+	boolean isSynced() {
+		return this.liveFrom != NEVER;
+	}
+
+	/** The next revision to deliver. Only while behind. */
+	long cursor() {
+		return this.cursor;
+	}
+
+	void advance(long nextRevision) {
+		this.cursor = Math.max(this.cursor, nextRevision);
+	}
+
+	void fallBehind(long nextRevision) {
+		this.cursor = nextRevision;
+		this.liveFrom = NEVER;
+	}
+
+	void becomeSynced(long fromRevision) {
+		this.beginning = false;
+		this.liveFrom = fromRevision;
+	}
+
+	/** The first revision to deliver when it is new. Only while synced. */
+	long liveFrom() {
+		return this.liveFrom;
+	}
+
+	boolean isEnded() {
+		return this.ended;
+	}
+
+	void end() {
+		this.ended = true;
+		this.beginning = false;
+		this.liveFrom = NEVER;
+	}
+
+	void noteSent() {
+		this.idle = false;
+	}
+
+	/** Whether nothing was sent since the last call. */
+	boolean takeIdle() {
+		boolean wasIdle = this.idle;
+		this.idle = true;
+		return wasIdle;
+	}
+
+	int place() {
+		return this.place;
+	}
+
+	void setPlace(int place) {
+		this.place = place;
+	}
+
+}

@@ -1,0 +1,78 @@
+package dev.kvserver.server.internal.store.auth;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.proto.authpb.Role;
+import dev.kvserver.proto.authpb.User;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+
+/**
+ * Reads and writes users, roles and the two settings of auth. The format is that of
+ * etcd's database (etcd-contract appendix C.1), so a snapshot copies the bytes unchanged.
+ */
+final class AuthBuckets {
+
+	private static final byte[] ENABLED = "authEnabled".getBytes(StandardCharsets.UTF_8);
+
+	private static final byte[] REVISION = "authRevision".getBytes(StandardCharsets.UTF_8);
+
+	private AuthBuckets() {
+	}
+
+	static AuthState load(Storage storage) {
+		List<Role> roles = new ArrayList<>();
+		List<User> users = new ArrayList<>();
+		try (Storage.Scan scan = storage.scan(Bucket.AUTH_ROLES, new byte[0], null)) {
+			while (scan.next()) {
+				roles.add(Role.parseFrom(scan.value()));
+			}
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException("authRoles bucket: an entry is not a role", ex);
+		}
+		try (Storage.Scan scan = storage.scan(Bucket.AUTH_USERS, new byte[0], null)) {
+			while (scan.next()) {
+				users.add(User.parseFrom(scan.value()));
+			}
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException("authUsers bucket: an entry is not a user", ex);
+		}
+		byte[] revision = storage.get(Bucket.AUTH, REVISION);
+		byte[] enabled = storage.get(Bucket.AUTH, ENABLED);
+		return AuthState.of(enabled != null && enabled.length == 1 && enabled[0] == 1,
+				(revision != null) ? ByteBuffer.wrap(revision).getLong() : AuthState.EMPTY.revision(), users, roles);
+	}
+
+	static void putEnabled(WriteBatch batch, boolean enabled) {
+		batch.put(Bucket.AUTH, ENABLED, new byte[] { (byte) (enabled ? 1 : 0) });
+	}
+
+	static void putRevision(WriteBatch batch, long revision) {
+		batch.put(Bucket.AUTH, REVISION, ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
+	}
+
+	static void put(WriteBatch batch, User user) {
+		batch.put(Bucket.AUTH_USERS, user.getName().toByteArray(), user.toByteArray());
+	}
+
+	static void deleteUser(WriteBatch batch, String name) {
+		batch.delete(Bucket.AUTH_USERS, Names.bytes(name));
+	}
+
+	static void put(WriteBatch batch, Role role) {
+		batch.put(Bucket.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
+	}
+
+	static void deleteRole(WriteBatch batch, String name) {
+		batch.delete(Bucket.AUTH_ROLES, Names.bytes(name));
+	}
+
+}

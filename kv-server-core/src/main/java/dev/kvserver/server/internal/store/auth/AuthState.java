@@ -1,0 +1,302 @@
+package dev.kvserver.server.internal.store.auth;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.authpb.Role;
+import dev.kvserver.proto.authpb.User;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Users, roles and whether auth is enabled, at one auth revision. Immutable, so that all
+ * checks of a request use the same state.
+ * <p>
+ * Each check either returns or throws the error for the client (etcd-contract section
+ * 2.13). All checks pass while auth is disabled.
+ */
+public final class AuthState {
+
+	private static final int NAME_BYTES_MAX = 32_768;
+
+	/** The user and the role with all permissions. */
+	static final String ROOT = "root";
+
+	static final AuthState EMPTY = new AuthState(false, 1, Map.of(), Map.of());
+
+	private final boolean enabled;
+
+	private final long revision;
+
+	private final Map<String, ResolvedUser> users;
+
+	private final Map<String, Role> roles;
+
+	private AuthState(boolean enabled, long revision, Map<String, ResolvedUser> users, Map<String, Role> roles) {
+		this.enabled = enabled;
+		this.revision = revision;
+		this.users = users;
+		this.roles = roles;
+	}
+
+	/** A user and the permissions that its roles have together. */
+	private record ResolvedUser(User user, boolean root, KeyIntervals readable, KeyIntervals writable) {
+	}
+
+	/**
+	 * Whether auth is enabled.
+	 * @return {@code true} if requests are checked
+	 */
+	public boolean enabled() {
+		return this.enabled;
+	}
+
+	/**
+	 * The auth revision, which each change of users and roles increases.
+	 * @return the revision, at least 1
+	 */
+	public long revision() {
+		return this.revision;
+	}
+
+	/**
+	 * Checks that a caller may read a range.
+	 * @param info the caller
+	 * @param range the range
+	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY},
+	 * {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
+	 */
+	public void checkRead(AuthInfo info, KeyRange range) {
+		ResolvedUser user = caller(info);
+		if (user != null && !user.root && !user.readable.contains(range)) {
+			throw EtcdError.PERMISSION_DENIED.exception();
+		}
+	}
+
+	/**
+	 * Checks that a caller may put or delete the keys of a range.
+	 * @param info the caller
+	 * @param range the range
+	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY},
+	 * {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
+	 */
+	public void checkWrite(AuthInfo info, KeyRange range) {
+		ResolvedUser user = caller(info);
+		if (user != null && !user.root && !user.writable.contains(range)) {
+			throw EtcdError.PERMISSION_DENIED.exception();
+		}
+	}
+
+	/** The user that calls, or null while auth is disabled. */
+	private @Nullable ResolvedUser caller(AuthInfo info) {
+		if (!this.enabled) {
+			return null;
+		}
+		if (info.revision() == 0) {
+			throw EtcdError.USER_EMPTY.exception();
+		}
+		if (Long.compareUnsigned(info.revision(), this.revision) < 0) {
+			throw EtcdError.AUTH_OLD_REVISION.exception();
+		}
+		ResolvedUser user = this.users.get(info.user());
+		if (user == null) {
+			throw EtcdError.PERMISSION_DENIED.exception();
+		}
+		return user;
+	}
+
+	/**
+	 * Checks that a caller has the role {@code root}. As in etcd, the revision of its
+	 * identity is not checked.
+	 * @param info the caller
+	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY}, {@code USER_NOT_FOUND}
+	 * or {@code PERMISSION_DENIED}
+	 */
+	public void checkAdmin(AuthInfo info) {
+		if (!this.enabled) {
+			return;
+		}
+		if (info.user().isEmpty()) {
+			throw EtcdError.USER_EMPTY.exception();
+		}
+		ResolvedUser user = this.users.get(info.user());
+		if (user == null) {
+			throw EtcdError.USER_NOT_FOUND.exception();
+		}
+		if (!user.root) {
+			throw EtcdError.PERMISSION_DENIED.exception();
+		}
+	}
+
+	/**
+	 * Whether {@link #checkAdmin} passes.
+	 * @param info the caller
+	 * @return {@code true} for an administrator, and for all callers while auth is
+	 * disabled
+	 */
+	public boolean isAdmin(AuthInfo info) {
+		if (!this.enabled) {
+			return true;
+		}
+		ResolvedUser user = this.users.get(info.user());
+		return user != null && user.root;
+	}
+
+	/**
+	 * Checks that a caller is not anonymous.
+	 * @param info the caller
+	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY}
+	 */
+	public void checkUser(AuthInfo info) {
+		if (this.enabled && info.isAnonymous()) {
+			throw EtcdError.USER_EMPTY.exception();
+		}
+	}
+
+	/**
+	 * Checks, after a read, that users and roles have not changed since the caller was
+	 * identified.
+	 * @param info the caller
+	 * @throws dev.kvserver.api.EtcdException {@code AUTH_OLD_REVISION}
+	 */
+	public void checkUnchanged(AuthInfo info) {
+		if (info.revision() != 0 && info.revision() != this.revision && !info.equals(AuthInfo.EMBEDDER)) {
+			throw EtcdError.AUTH_OLD_REVISION.exception();
+		}
+	}
+
+	/**
+	 * A stored user.
+	 * @param name its name
+	 * @return the user, or {@code null} if there is none
+	 */
+	public @Nullable User user(String name) {
+		ResolvedUser stored = this.users.get(name);
+		return (stored != null) ? stored.user : null;
+	}
+
+	/**
+	 * A stored role.
+	 * @param name its name
+	 * @return the role, or {@code null} if there is none
+	 */
+	public @Nullable Role role(String name) {
+		return this.roles.get(name);
+	}
+
+	/**
+	 * All users.
+	 * @return the names in byte order
+	 */
+	public List<String> userNames() {
+		return sorted(this.users);
+	}
+
+	/**
+	 * All roles.
+	 * @return the names in byte order
+	 */
+	public List<String> roleNames() {
+		return sorted(this.roles);
+	}
+
+	private static List<String> sorted(Map<String, ?> byName) {
+		List<String> names = new ArrayList<>(byName.keySet());
+		names.sort(Names.ORDER);
+		return Collections.unmodifiableList(names);
+	}
+
+	static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
+		Map<String, Role> byName = new HashMap<>();
+		roles.forEach((role) -> byName.put(role.getName().toStringUtf8(), role));
+		return new AuthState(enabled, revision, Map.of(), byName).withUsers(users);
+	}
+
+	AuthState withEnabled(boolean nextEnabled) {
+		return new AuthState(nextEnabled, this.revision, this.users, this.roles);
+	}
+
+	AuthState withRevision(long nextRevision) {
+		return new AuthState(this.enabled, nextRevision, this.users, this.roles);
+	}
+
+	/** Adds users, or replaces those with the same name. */
+	AuthState withUsers(List<User> changed) {
+		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
+		changed.forEach((user) -> nextUsers.put(user.getName().toStringUtf8(), resolve(user, this.roles)));
+		return new AuthState(this.enabled, this.revision, nextUsers, this.roles);
+	}
+
+	AuthState withoutUser(String name) {
+		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
+		nextUsers.remove(name);
+		return new AuthState(this.enabled, this.revision, nextUsers, this.roles);
+	}
+
+	AuthState withRole(Role role) {
+		Map<String, Role> nextRoles = new HashMap<>(this.roles);
+		nextRoles.put(role.getName().toStringUtf8(), role);
+		return withRoles(nextRoles, role.getName().toStringUtf8());
+	}
+
+	AuthState withoutRole(String name) {
+		Map<String, Role> nextRoles = new HashMap<>(this.roles);
+		nextRoles.remove(name);
+		return withRoles(nextRoles, name);
+	}
+
+	/** Replaces the roles, and updates the permissions of users with the changed role. */
+	private AuthState withRoles(Map<String, Role> nextRoles, String changed) {
+		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
+		nextUsers.replaceAll(
+				(name, user) -> user.user.getRolesList().contains(changed) ? resolve(user.user, nextRoles) : user);
+		return new AuthState(this.enabled, this.revision, nextUsers, nextRoles);
+	}
+
+	private static ResolvedUser resolve(User user, Map<String, Role> roles) {
+		List<KeyRange> readable = new ArrayList<>();
+		List<KeyRange> writable = new ArrayList<>();
+		for (String name : user.getRolesList()) {
+			Role role = roles.get(name);
+			List<Permission> permissions = (role != null) ? role.getKeyPermissionList() : List.of();
+			for (Permission permission : permissions) {
+				addTo(readable, writable, permission);
+			}
+		}
+		return new ResolvedUser(user, user.getRolesList().contains(ROOT), KeyIntervals.of(readable),
+				KeyIntervals.of(writable));
+	}
+
+	private static void addTo(List<KeyRange> readable, List<KeyRange> writable, Permission permission) {
+		ByteString end = permission.getRangeEnd();
+		KeyRange range = KeyRange.of(permission.getKey(), end);
+		switch (permission.getPermType()) {
+			case READ -> readable.add(range);
+			case WRITE -> writable.add(range);
+			case READWRITE -> {
+				readable.add(range);
+				writable.add(range);
+			}
+			case UNRECOGNIZED -> {
+				// An unknown type grants nothing.
+			}
+		}
+	}
+
+	/**
+	 * Rejects a name that is too long for a snapshot, where it is a key of etcd's
+	 * database.
+	 */
+	static void requireStorable(String name) {
+		if (ByteString.copyFromUtf8(name).size() > NAME_BYTES_MAX) {
+			throw EtcdError.REQUEST_TOO_LARGE.exception();
+		}
+	}
+
+}

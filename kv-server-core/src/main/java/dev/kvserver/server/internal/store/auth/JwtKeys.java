@@ -1,0 +1,128 @@
+package dev.kvserver.server.internal.store.auth;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.spec.RSAPublicKeySpec;
+
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+
+import dev.kvserver.server.internal.support.pem.PemKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that sign and verify tokens. With only a public key, tokens are verified but
+ * not issued.
+ */
+final class JwtKeys {
+
+	/** Signed at the start to check that the two keys belong together. */
+	private static final byte[] PROBE = new byte[1];
+
+	private final @Nullable PrivateKey privateKey;
+
+	private final @Nullable PublicKey publicKey;
+
+	private final @Nullable SecretKey secret;
+
+	private JwtKeys(@Nullable PrivateKey privateKey, @Nullable PublicKey publicKey, @Nullable SecretKey secret) {
+		this.privateKey = privateKey;
+		this.publicKey = publicKey;
+		this.secret = secret;
+	}
+
+	/**
+	 * Reads keys as etcd does: from PEM, or as raw bytes for HMAC.
+	 * @param algorithm the algorithm of the keys
+	 * @param privateKey a PEM file, or empty
+	 * @param publicKey a PEM file, or empty
+	 * @throws IllegalArgumentException if a key is invalid or for another algorithm, or
+	 * if they do not belong together
+	 */
+	static JwtKeys of(JwtAlgorithm algorithm, byte[] privateKey, byte[] publicKey) {
+		if (algorithm.isHmac()) {
+			return new JwtKeys(null, null, new SecretKeySpec(privateKey, "HMAC"));
+		}
+		PublicKey configured = (publicKey.length > 0) ? publicKey(algorithm, publicKey) : null;
+		if (privateKey.length == 0) {
+			return new JwtKeys(null, configured, null);
+		}
+		try {
+			PrivateKey signing = checked("priv-key", algorithm,
+					PemKeys.privateKey(text(privateKey), algorithm.family()));
+			JwtKeys keys = new JwtKeys(signing, (configured != null) ? configured : publicKeyOf(signing), null);
+			if (!algorithm.verify(keys, PROBE, algorithm.sign(keys, PROBE))) {
+				throw new IllegalArgumentException("auth.token pub-key (expected: the public key of priv-key)");
+			}
+			return keys;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalArgumentException(unreadable("priv-key", algorithm), ex);
+		}
+	}
+
+	/** An RSA private key contains its public key; others do not. */
+	private static PublicKey publicKeyOf(PrivateKey key) throws GeneralSecurityException {
+		if (key instanceof RSAPrivateCrtKey rsa) {
+			return KeyFactory.getInstance("RSA")
+				.generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
+		}
+		throw new IllegalArgumentException(
+				"auth.token pub-key (expected: the public key of priv-key, which only an RSA key contains)");
+	}
+
+	private static PublicKey publicKey(JwtAlgorithm algorithm, byte[] pem) {
+		try {
+			return checked("pub-key", algorithm, PemKeys.publicKey(text(pem), algorithm.family()));
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalArgumentException(unreadable("pub-key", algorithm), ex);
+		}
+	}
+
+	/** Each algorithm for elliptic curves requires a certain curve. */
+	private static <K extends Key> K checked(String option, JwtAlgorithm algorithm, @Nullable K key) {
+		if (key == null || (key instanceof ECKey ec
+				&& ec.getParams().getCurve().getField().getFieldSize() != algorithm.bits())) {
+			throw new IllegalArgumentException(unreadable(option, algorithm));
+		}
+		return key;
+	}
+
+	private static String text(byte[] pem) {
+		return new String(pem, StandardCharsets.ISO_8859_1);
+	}
+
+	private static String unreadable(String option, JwtAlgorithm algorithm) {
+		return "auth.token " + option + " (expected: a PEM file with a key for " + algorithm + ")";
+	}
+
+	@Nullable PrivateKey privateKey() {
+		return this.privateKey;
+	}
+
+	@Nullable PublicKey publicKey() {
+		return this.publicKey;
+	}
+
+	@Nullable SecretKey secret() {
+		return this.secret;
+	}
+
+	boolean canSign() {
+		return this.privateKey != null || this.secret != null;
+	}
+
+	/** Does not contain the keys. */
+	@Override
+	public String toString() {
+		return canSign() ? "signing keys" : "a public key";
+	}
+
+}

@@ -1,0 +1,9 @@
+/**
+ * Users, roles, tokens and range permissions.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.store.auth;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,81 @@
+package dev.kvserver.server.internal.store.bolt;
+
+import java.nio.ByteBuffer;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a meta page.
+ *
+ * @param pageBytes the size of pages
+ * @param root the root page of the tree of buckets
+ * @param pages the number of pages in use or free
+ * @param transaction the transaction that wrote it
+ */
+record BoltMeta(int pageBytes, long root, long pages, long transaction) {
+
+	private static final int PAGE_BYTES_MIN = 1 << 10;
+
+	private static final int PAGE_BYTES_MAX = 16 << 20;
+
+	/** Reads the newer of the valid meta pages. */
+	static BoltMeta read(BoltFile file) {
+		BoltMeta first = readAt(file, 0);
+		BoltMeta newest = first;
+		if (first != null) {
+			newest = newer(first, readAt(file, first.pageBytes));
+		}
+		else {
+			// Only the first page contains the page size, so the second one is searched.
+			for (int size = PAGE_BYTES_MIN; newest == null && size <= PAGE_BYTES_MAX; size *= 2) {
+				newest = readAt(file, size);
+			}
+		}
+		if (newest == null) {
+			throw absent(file);
+		}
+		return newest.checked(file);
+	}
+
+	private static BoltMeta newer(BoltMeta first, @Nullable BoltMeta second) {
+		return (second != null && second.transaction > first.transaction) ? second : first;
+	}
+
+	/** Reads a meta page, or returns null if it is invalid. */
+	private static @Nullable BoltMeta readAt(BoltFile file, long offset) {
+		ByteBuffer page = file.read(offset, BoltFormat.PAGE_HEADER_BYTES + BoltFormat.META_BYTES);
+		int at = BoltFormat.PAGE_HEADER_BYTES;
+		if (page == null || page.getInt(at) != BoltFormat.MAGIC || page.getInt(at + 4) != BoltFormat.VERSION
+				|| page.getLong(at + 56) != BoltFormat.checksum(page, at)) {
+			return null;
+		}
+		return new BoltMeta(page.getInt(at + 8), page.getLong(at + 16), page.getLong(at + 40), page.getLong(at + 48));
+	}
+
+	private static BoltFormatException absent(BoltFile file) {
+		ByteBuffer page = file.read(0, BoltFormat.PAGE_HEADER_BYTES + BoltFormat.META_BYTES);
+		if (page == null) {
+			return file.notBolt("it has only " + file.sizeBytes() + " bytes");
+		}
+		if (page.getInt(BoltFormat.PAGE_HEADER_BYTES) != BoltFormat.MAGIC) {
+			return file.notBolt("its header does not match");
+		}
+		return file.damaged(BoltFormat.PAGE_HEADER_BYTES, "both meta pages are invalid");
+	}
+
+	private BoltMeta checked(BoltFile file) {
+		if (this.pageBytes < PAGE_BYTES_MIN || this.pageBytes > PAGE_BYTES_MAX
+				|| Integer.bitCount(this.pageBytes) != 1) {
+			throw file.damaged(BoltFormat.PAGE_HEADER_BYTES, "invalid page size of " + this.pageBytes + " bytes");
+		}
+		if (this.pages <= BoltFormat.FIRST_PAGE || this.pages > Integer.MAX_VALUE) {
+			throw file.damaged(BoltFormat.PAGE_HEADER_BYTES, "invalid number of pages: " + this.pages);
+		}
+		if (this.pages * this.pageBytes > file.sizeBytes()) {
+			throw file.damaged(file.sizeBytes(),
+					"the file ends here, but should have " + this.pages * this.pageBytes + " bytes");
+		}
+		return this;
+	}
+
+}

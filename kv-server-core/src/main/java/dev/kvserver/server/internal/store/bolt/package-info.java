@@ -1,0 +1,9 @@
+/**
+ * Reads and writes the file format of bbolt, independent of the content.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.store.bolt;
+
+import org.jspecify.annotations.NullMarked;

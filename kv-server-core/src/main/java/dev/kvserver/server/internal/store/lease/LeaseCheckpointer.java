@@ -1,0 +1,22 @@
+package dev.kvserver.server.internal.store.lease;
+
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs the remaining time of leases.
+ */
+public interface LeaseCheckpointer {
+
+	/**
+	 * Proposes one entry. Called by the lease thread; must not block. What is proposed
+	 * later is applied later.
+	 * @param ids the leases, at least one; some may not exist when the entry is applied
+	 * @param remainingSeconds the remaining time of each lease, 0 for its full TTL
+	 * @param outcome called once, by any thread: with {@code null} when the entry has
+	 * been applied, otherwise with the reason why this is unknown
+	 */
+	void checkpoint(long[] ids, long[] remainingSeconds, Consumer<@Nullable Throwable> outcome);
+
+}

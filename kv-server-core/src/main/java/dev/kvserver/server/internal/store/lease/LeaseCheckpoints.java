@@ -1,0 +1,168 @@
+package dev.kvserver.server.internal.store.lease;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.store.lease.PendingRenewals.PendingRenewal;
+import dev.kvserver.server.internal.support.loop.Agent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs the remaining time of long leases, so that they do not start with their full TTL
+ * after a restart. Otherwise, a lease of a day would never expire on a server that is
+ * restarted twice a day.
+ * <p>
+ * The logged time must never be less than what a client was promised. So a renewal has to
+ * reset the checkpoint, and only completes when that is durable. etcd does this, too, but
+ * misses checkpoints that are proposed and not applied yet
+ * ({@code server/lease/lessor.go}), so that such a lease may expire early after a crash.
+ * Here, a lease is marked before its remaining time is read, and a renewal checks the
+ * mark after it has moved the deadline, so one always sees the other. Both kinds of
+ * entries are proposed by this thread, so a reset always follows the checkpoint.
+ * <p>
+ * If checkpoints are disabled, existing ones, such as those of restored data, are still
+ * reset.
+ */
+public final class LeaseCheckpoints implements Agent {
+
+	/** The maximum number of leases per entry. */
+	static final int BATCH_MAX = 1_000;
+
+	/** The default interval. */
+	static final long INTERVAL_SECONDS = 300;
+
+	private static final int CHECKED_PER_TURN = 10_000;
+
+	private final Lessor lessor;
+
+	private final Clock clock;
+
+	private final LeaseCheckpointer log;
+
+	private final boolean wanted;
+
+	private final long intervalSeconds;
+
+	private long nextRoundNanos;
+
+	/** The remaining leases of the current round; null between rounds. */
+	private @Nullable Iterator<Lease> round;
+
+	/** Whether a checkpoint is proposed and not applied yet. There is one at a time. */
+	private volatile boolean underWay;
+
+	/**
+	 * Creates the agent with etcd's interval of five minutes.
+	 * @param lessor the leases
+	 * @param clock the clock for leases
+	 * @param log logs the checkpoints
+	 * @param wanted whether to create checkpoints
+	 */
+	public LeaseCheckpoints(Lessor lessor, Clock clock, LeaseCheckpointer log, boolean wanted) {
+		this(lessor, clock, log, wanted, INTERVAL_SECONDS);
+	}
+
+	/**
+	 * Creates the agent.
+	 * @param lessor the leases
+	 * @param clock the clock for leases
+	 * @param log logs the checkpoints
+	 * @param wanted whether to create checkpoints
+	 * @param intervalSeconds the interval, above 0; there are no checkpoints of leases
+	 * with a TTL up to it
+	 */
+	public LeaseCheckpoints(Lessor lessor, Clock clock, LeaseCheckpointer log, boolean wanted, long intervalSeconds) {
+		this.lessor = lessor;
+		this.clock = clock;
+		this.log = log;
+		this.wanted = wanted;
+		this.intervalSeconds = intervalSeconds;
+		this.nextRoundNanos = clock.nanoTime() + TimeUnit.SECONDS.toNanos(intervalSeconds);
+	}
+
+	@Override
+	public int doWork() {
+		int work = resetCheckpoints();
+		return (this.wanted && !this.underWay) ? work + checkpoint() : work;
+	}
+
+	@Override
+	public long idleNanos() {
+		if (!this.wanted || this.underWay) {
+			return Long.MAX_VALUE;
+		}
+		return (this.round != null) ? 1 : Math.max(1, this.nextRoundNanos - this.clock.nanoTime());
+	}
+
+	@Override
+	public void onClose() {
+		this.lessor.pendingRenewals().close();
+	}
+
+	private int resetCheckpoints() {
+		List<PendingRenewal> renewals = new ArrayList<>();
+		PendingRenewal renewal;
+		while (renewals.size() < BATCH_MAX && (renewal = this.lessor.pendingRenewals().poll()) != null) {
+			renewals.add(renewal);
+		}
+		if (!renewals.isEmpty()) {
+			long[] ids = renewals.stream().mapToLong((each) -> each.lease().id()).toArray();
+			this.log.checkpoint(ids, new long[ids.length],
+					(failure) -> renewals.forEach((each) -> complete(each, failure)));
+		}
+		return renewals.size();
+	}
+
+	private void complete(PendingRenewal renewal, @Nullable Throwable failure) {
+		Lease lease = renewal.lease();
+		if (failure == null) {
+			lease.settleCheckpoint();
+		}
+		boolean exists = failure == null && this.lessor.find(lease.id()) == lease;
+		renewal.late().renewed(exists ? lease.ttlSeconds() : 0, failure);
+	}
+
+	private int checkpoint() {
+		long nowNanos = this.clock.nanoTime();
+		Iterator<Lease> remaining = this.round;
+		if (remaining == null) {
+			if (nowNanos - this.nextRoundNanos < 0) {
+				return 0;
+			}
+			this.nextRoundNanos = nowNanos + TimeUnit.SECONDS.toNanos(this.intervalSeconds);
+			remaining = this.lessor.leases().iterator();
+		}
+		List<Lease> leases = new ArrayList<>();
+		long[] remainingSeconds = new long[BATCH_MAX];
+		int checked = 0;
+		while (remaining.hasNext() && leases.size() < BATCH_MAX && checked < CHECKED_PER_TURN) {
+			Lease lease = remaining.next();
+			long seconds = (lease.ttlSeconds() > this.intervalSeconds) ? lease.beginCheckpoint(nowNanos) : 0;
+			if (seconds > 0) {
+				remainingSeconds[leases.size()] = seconds;
+				leases.add(lease);
+			}
+			checked++;
+		}
+		this.round = remaining.hasNext() ? remaining : null;
+		propose(leases, remainingSeconds);
+		return checked;
+	}
+
+	private void propose(List<Lease> leases, long[] remainingSeconds) {
+		if (leases.isEmpty()) {
+			return;
+		}
+		this.underWay = true;
+		long[] ids = leases.stream().mapToLong(Lease::id).toArray();
+		this.log.checkpoint(ids, remainingSeconds, (failure) -> {
+			leases.forEach((lease) -> lease.endCheckpoint(failure == null));
+			this.underWay = false;
+			this.lessor.changed();
+		});
+	}
+
+}

@@ -1,0 +1,253 @@
+package dev.kvserver.server.internal.store.lease;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.support.loop.Agent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of the lease thread: it starts the time of new leases, finds expired ones,
+ * proposes their revocation, and completes renewals that wait for it.
+ * <p>
+ * Leases are revoked through the log, in batches. The number of pending batches is
+ * limited, so that 100,000 leases that expire at the same time neither need 100,000
+ * entries nor delay other writes. Other expired leases wait. A batch without effect is
+ * proposed again after some time.
+ */
+public final class LeaseExpiry implements Agent {
+
+	/** The default of the maximum number of leases that one entry revokes. */
+	public static final int BATCH_MAX = 500;
+
+	/** The default of the maximum number of pending entries. */
+	public static final int BATCHES_UNDER_WAY_MAX = 4;
+
+	private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+	private static final long REPEAT_REFUSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private static final int CHANGES_PER_TURN = 256;
+
+	private final Lessor lessor;
+
+	private final Clock clock;
+
+	private final LeaseRevoker revoker;
+
+	private final int batchMax;
+
+	private final int batchesUnderWayMax;
+
+	private final LeaseDeadlines deadlines;
+
+	private final Deque<Batch> underWay = new ArrayDeque<>();
+
+	/** Whether this member lets leases expire. */
+	private boolean leading = true;
+
+	/**
+	 * Creates the agent with the default limits.
+	 * @param lessor the leases
+	 * @param clock the clock for leases, the same as for renewals
+	 * @param revoker proposes revocations
+	 */
+	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker) {
+		this(lessor, clock, revoker, BATCH_MAX, BATCHES_UNDER_WAY_MAX);
+	}
+
+	/**
+	 * Creates the agent.
+	 * @param lessor the leases
+	 * @param clock the clock for leases, the same as for renewals
+	 * @param revoker proposes revocations
+	 * @param batchMax the maximum number of leases that one entry revokes, at least 1
+	 * @param batchesUnderWayMax the maximum number of pending entries, at least 1
+	 */
+	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker, int batchMax, int batchesUnderWayMax) {
+		this.lessor = lessor;
+		this.clock = clock;
+		this.revoker = revoker;
+		this.batchMax = batchMax;
+		this.batchesUnderWayMax = batchesUnderWayMax;
+		this.deadlines = new LeaseDeadlines(clock.nanoTime());
+	}
+
+	/**
+	 * Starts the time of all leases again, with their TTL or the remaining time of their
+	 * last checkpoint. From now on, this member lets them expire, and it does not know
+	 * the renewals of other members. Called by the thread that runs this agent, once for
+	 * each term.
+	 * @param extensionNanos additional time for clients to find the new leader
+	 */
+	public void lead(long extensionNanos) {
+		this.leading = true;
+		this.underWay.clear();
+		this.deadlines.clear();
+		long nowNanos = this.clock.nanoTime();
+		for (Lease lease : this.lessor.leases()) {
+			lease.prolong(nowNanos + extensionNanos);
+			this.deadlines.add(lease, nowNanos);
+		}
+	}
+
+	/**
+	 * Stops the time of all leases, since another member lets them expire. Until
+	 * {@link #lead} is called, the agent only tracks which leases exist. Called by the
+	 * thread that runs this agent.
+	 */
+	public void follow() {
+		this.leading = false;
+		this.underWay.clear();
+		while (takeChanges() > 0) {
+			// Pending changes could start leases again.
+		}
+		this.deadlines.clear();
+		this.lessor.leases().forEach(Lease::stop);
+	}
+
+	@Override
+	public int doWork() {
+		int work = takeChanges();
+		long nowNanos = this.clock.nanoTime();
+		return work + settle(nowNanos) + expire(nowNanos);
+	}
+
+	@Override
+	public long idleNanos() {
+		long nowNanos = this.clock.nanoTime();
+		long idle = Long.MAX_VALUE;
+		if (this.underWay.size() < this.batchesUnderWayMax) {
+			idle = this.deadlines.nextNanos(nowNanos);
+		}
+		for (Batch batch : this.underWay) {
+			idle = Math.min(idle, Math.max(1, batch.repeatAtNanos - nowNanos));
+		}
+		return idle;
+	}
+
+	/** Completes the renewals that wait until their lease is removed. */
+	@Override
+	public void onClose() {
+		while (takeChanges() > 0) {
+			// Leases that were just revoked are no longer in the lessor.
+		}
+		this.lessor.leases().forEach(Lease::abandon);
+	}
+
+	private int takeChanges() {
+		int taken = 0;
+		LeaseChanges changes;
+		while (taken < CHANGES_PER_TURN && (changes = this.lessor.pollChanges()) != null) {
+			take(changes);
+			taken++;
+		}
+		return taken;
+	}
+
+	private void take(LeaseChanges changes) {
+		// Read after the changes, so that no lease starts before it was granted.
+		long nowNanos = this.clock.nanoTime();
+		List<Lease> granted = changes.granted();
+		for (int i = 0; i < granted.size() && this.leading; i++) {
+			granted.get(i).start(nowNanos);
+			// It is contained if it was granted when this member began to lead.
+			this.deadlines.remove(granted.get(i));
+			this.deadlines.add(granted.get(i), nowNanos);
+		}
+		List<Lease> revoked = changes.revoked();
+		for (int i = 0; i < revoked.size(); i++) {
+			this.deadlines.remove(revoked.get(i));
+			revoked.get(i).gone();
+		}
+	}
+
+	/** Removes batches that were applied, and proposes the others again when due. */
+	private int settle(long nowNanos) {
+		int work = 0;
+		for (Iterator<Batch> batches = this.underWay.iterator(); batches.hasNext();) {
+			Batch batch = batches.next();
+			if (batch.isSettled()) {
+				batches.remove();
+				work++;
+			}
+			else if (nowNanos - batch.repeatAtNanos >= 0) {
+				propose(batch, nowNanos);
+				work++;
+			}
+		}
+		return work;
+	}
+
+	private int expire(long nowNanos) {
+		int work = 0;
+		while (this.underWay.size() < this.batchesUnderWayMax) {
+			Batch batch = nextBatch(nowNanos);
+			if (batch == null) {
+				break;
+			}
+			this.underWay.add(batch);
+			propose(batch, nowNanos);
+			work += batch.leases.size();
+		}
+		return work;
+	}
+
+	private @Nullable Batch nextBatch(long nowNanos) {
+		List<Lease> leases = new ArrayList<>();
+		Lease lease;
+		while (leases.size() < this.batchMax && (lease = this.deadlines.poll(nowNanos)) != null) {
+			leases.add(lease);
+		}
+		return leases.isEmpty() ? null : new Batch(leases);
+	}
+
+	private void propose(Batch batch, long nowNanos) {
+		boolean accepted = this.revoker.revoke(batch.ids());
+		batch.repeatAtNanos = nowNanos + (accepted ? REPEAT_NANOS : REPEAT_REFUSED_NANOS);
+	}
+
+	/** Expired leases that one entry revokes. */
+	private static final class Batch {
+
+		private final List<Lease> leases;
+
+		/**
+		 * All leases before it are removed. It never decreases, so the checks take linear
+		 * time overall.
+		 */
+		private int firstLeft;
+
+		private long repeatAtNanos;
+
+		Batch(List<Lease> leases) {
+			this.leases = leases;
+		}
+
+		boolean isSettled() {
+			while (this.firstLeft < this.leases.size() && this.leases.get(this.firstLeft).isGone()) {
+				this.firstLeft++;
+			}
+			return this.firstLeft == this.leases.size();
+		}
+
+		long[] ids() {
+			long[] ids = new long[this.leases.size() - this.firstLeft];
+			int count = 0;
+			for (int i = this.firstLeft; i < this.leases.size(); i++) {
+				if (!this.leases.get(i).isGone()) {
+					ids[count++] = this.leases.get(i).id();
+				}
+			}
+			return (count == ids.length) ? ids : Arrays.copyOf(ids, count);
+		}
+
+	}
+
+}

@@ -1,0 +1,51 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.nio.ByteBuffer;
+
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+
+/** The index and term of the last log entry that a storage contains. */
+public final class AppliedIndex {
+
+	private AppliedIndex() {
+	}
+
+	/**
+	 * Reads the index. Blocks on the disk.
+	 * @param storage the storage
+	 * @return the index of the last applied entry, 0 for none
+	 */
+	public static long read(Storage storage) {
+		return number(storage, MetaKeys.CONSISTENT_INDEX);
+	}
+
+	/**
+	 * Reads the term of that entry. Blocks on the disk.
+	 * @param storage the storage
+	 * @return the term, 0 for none
+	 */
+	public static long readTerm(Storage storage) {
+		return number(storage, MetaKeys.TERM);
+	}
+
+	/**
+	 * Adds index and term to a batch, so that they are written together with the changes
+	 * of the entries.
+	 */
+	static void put(WriteBatch batch, long index, long term) {
+		batch.put(Bucket.META, MetaKeys.CONSISTENT_INDEX, bytes(index));
+		batch.put(Bucket.META, MetaKeys.TERM, bytes(term));
+	}
+
+	private static byte[] bytes(long value) {
+		return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+	}
+
+	private static long number(Storage storage, byte[] key) {
+		byte[] stored = storage.get(Bucket.META, key);
+		return (stored != null) ? ByteBuffer.wrap(stored).getLong() : 0;
+	}
+
+}

@@ -1,0 +1,31 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.internal.store.storage.Disk;
+
+/**
+ * The file for checkpoints of the index, and how often they are written. A checkpoint
+ * only makes the next start faster; it may be deleted at any time.
+ *
+ * @param disk the disk
+ * @param path the file, in an existing directory; a file with {@code .tmp} appended to
+ * its name is used as well
+ * @param changesMin a checkpoint is written if a start would otherwise read at least this
+ * many changes, above 0
+ */
+public record CheckpointFile(Disk disk, Path path, int changesMin) {
+
+	/** Reading this many changes at a start takes a tenth of a second. */
+	public static final int CHANGES_MIN_DEFAULT = 50_000;
+
+	Path temporary() {
+		return this.path.resolveSibling(this.path.getFileName() + ".tmp");
+	}
+
+	Path directory() {
+		Path parent = this.path.toAbsolutePath().getParent();
+		return (parent != null) ? parent : this.path;
+	}
+
+}

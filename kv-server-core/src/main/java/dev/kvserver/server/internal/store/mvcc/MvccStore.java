@@ -1,0 +1,493 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import dev.kvserver.server.internal.support.metrics.StoreMetrics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keys and their history. Only one thread changes it, the apply thread: it executes
+ * transactions and commits those of a batch of requests with one write to the storage.
+ * Then it publishes a new {@link StoreView} with a volatile write. All other threads read
+ * views.
+ * <p>
+ * Corresponds to etcd's {@code mvcc/kvstore.go} and {@code kvstore_txn.go}.
+ */
+public final class MvccStore implements AutoCloseable {
+
+	private final Storage storage;
+
+	private final MvccOptions options;
+
+	private final ValueCache cache;
+
+	private final StoreMetrics metrics = StoreMetrics.create();
+
+	private final TxnOperations operations = new TxnOperations(this.metrics.operations());
+
+	private final StagedChanges staged = new StagedChanges();
+
+	private final Values stagedValues;
+
+	private final Values publishedValues;
+
+	private final Values valuesInMemory;
+
+	private final WriteBatch batch;
+
+	private final TreeIndex.Editor index;
+
+	private final ReplacedStates replaced;
+
+	private final BackgroundJobs jobs;
+
+	private final CompactionHashes hashes;
+
+	private final Compaction compaction;
+
+	private final @Nullable Checkpoints checkpoints;
+
+	private final long checkpointRevision;
+
+	private List<EventBatch> events = new ArrayList<>();
+
+	private long revision;
+
+	private long compactRevision;
+
+	private boolean indexChanged;
+
+	/** The memory use of the index, including changes since the last commit. */
+	private long indexBytes;
+
+	private volatile long heapBytes;
+
+	private volatile StoreView view;
+
+	private volatile Runnable whenCompacting = () -> {
+	};
+
+	private MvccStore(Storage storage, MvccOptions options, Executor background, @Nullable CheckpointFile checkpoint) {
+		IndexLoader.Loaded loaded = IndexLoader.load(storage, checkpoint);
+		this.storage = storage;
+		this.options = options;
+		this.cache = new ValueCache(options.valueCacheBytes());
+		this.replaced = new ReplacedStates(this.cache);
+		this.stagedValues = new Values(storage, this.cache, this.staged);
+		this.publishedValues = new Values(storage, this.cache, (main, sub) -> null);
+		this.valuesInMemory = this.publishedValues.inMemory();
+		this.batch = storage.newBatch();
+		this.index = loaded.index().edit();
+		this.revision = loaded.revision();
+		this.compactRevision = loaded.compactions().scheduled();
+		this.jobs = new BackgroundJobs(background);
+		this.hashes = new CompactionHashes(this.jobs);
+		this.compaction = new Compaction(options.compactionHashes() ? this.hashes : null,
+				() -> this.whenCompacting.run(), this::compacted, this.metrics.compaction());
+		this.compaction.resume(loaded.compactions().unfinished());
+		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
+		this.checkpointRevision = loaded.checkpointRevision();
+		this.indexBytes = loaded.index().heapBytes();
+		this.heapBytes = this.indexBytes + storage.heapBytes();
+		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
+		this.compaction.published(this.view);
+	}
+
+	/**
+	 * Opens the store. The apply thread runs its background jobs.
+	 * @param storage the open storage
+	 * @param options the limits
+	 * @return the store, not yet owned by any thread
+	 */
+	public static MvccStore open(Storage storage, MvccOptions options) {
+		return open(storage, options, Runnable::run, null);
+	}
+
+	/**
+	 * Opens the store and builds the index from the storage. Blocks on the disk.
+	 * @param storage the open storage
+	 * @param options the limits
+	 * @param background runs background jobs, at most two at a time; each one may read
+	 * the whole storage
+	 * @param checkpoint the file for checkpoints of the index, {@code null} for none
+	 * @return the store, not yet owned by any thread
+	 */
+	public static MvccStore open(Storage storage, MvccOptions options, Executor background,
+			@Nullable CheckpointFile checkpoint) {
+		return new MvccStore(storage, options, background, checkpoint);
+	}
+
+	/**
+	 * Sets a callback for when {@link #isCompacting} becomes true. Must be called before
+	 * the apply thread starts.
+	 * @param whenCompacting called on any thread; must not block
+	 */
+	public void onCompacting(Runnable whenCompacting) {
+		this.whenCompacting = whenCompacting;
+	}
+
+	/**
+	 * Limits cached values further than the options do. Must be called before the apply
+	 * thread starts.
+	 * @param room returns the bytes that are left besides {@link #heapBytes()}, at least
+	 * 0; called after each commit
+	 */
+	public void limitValues(LongSupplier room) {
+		this.cache.limit(room);
+	}
+
+	/**
+	 * The memory use of the store, without cached values. Any thread.
+	 * @return the estimated number of bytes
+	 */
+	public long heapBytes() {
+		return this.heapBytes;
+	}
+
+	/** The latest published view. Any thread. */
+	public StoreView view() {
+		return this.view;
+	}
+
+	/**
+	 * Reads a part of a range: keys in order, up to the request's limit. Any thread;
+	 * blocks on the disk for values that are not in memory.
+	 * @param pinned the view that all parts are read from
+	 * @param request the request; its key is the first one of this part
+	 * @param bytesMax the part ends before the limit if its keys and values exceed this
+	 * size, but has at least one key
+	 * @return the part
+	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV}, or {@code COMPACTED},
+	 * also if the revision was compacted after {@code pinned}
+	 */
+	public RangeChunk chunk(StoreView pinned, RangeRequest request, long bytesMax) {
+		long revision = (request.getRevision() > 0) ? request.getRevision() : pinned.revision();
+		if (revision < this.view.compactRevision()) {
+			throw EtcdError.COMPACTED.exception();
+		}
+		TxnOperations.count(this.metrics.operations(), 1, 0);
+		try {
+			return new RangeReader(pinned.index(), pinned.values(), pinned.revision(), pinned.compactRevision(),
+					request, ResponseMemory.uncounted(Long.MAX_VALUE))
+				.readChunk(bytesMax);
+		}
+		catch (StaleViewException ex) {
+			throw EtcdError.COMPACTED.exception();
+		}
+	}
+
+	/**
+	 * Reads the latest view. If a compaction removes data meanwhile, the read is repeated
+	 * on a newer view. Any thread; blocks on the disk for values that are not in memory.
+	 * @param <T> the type of the result
+	 * @param reader the read operation; it may run more than once and must not have side
+	 * effects
+	 * @return the result
+	 */
+	public <T> T read(Function<TxnRead, T> reader) {
+		while (true) {
+			StoreView now = this.view;
+			ReadTxn txn = new ReadTxn(now, now.values());
+			try {
+				T made = reader.apply(txn);
+				countReads(txn);
+				return made;
+			}
+			catch (EtcdException ex) {
+				countReads(txn);
+				throw ex;
+			}
+			catch (StaleViewException ex) {
+				if (this.view == now) {
+					throw new IllegalStateException("a value is missing at revision " + now.revision(), ex);
+				}
+			}
+		}
+	}
+
+	/**
+	 * Reads the latest view from memory only. Any thread; does not block.
+	 * @param <T> the type of the result
+	 * @param reader the read operation; it may have to be repeated and must not have side
+	 * effects
+	 * @return the result, or {@code null} if a value is not in memory; then use
+	 * {@link #read}
+	 */
+	public <T> @Nullable T readInMemory(Function<TxnRead, T> reader) {
+		ReadTxn txn = new ReadTxn(this.view, this.valuesInMemory);
+		try {
+			T made = reader.apply(txn);
+			countReads(txn);
+			return made;
+		}
+		catch (EtcdException ex) {
+			countReads(txn);
+			throw ex;
+		}
+		catch (NotInMemoryException ex) {
+			return null;
+		}
+	}
+
+	private void countReads(ReadTxn txn) {
+		TxnOperations.count(this.metrics.operations(), txn.ranges(), 0);
+	}
+
+	/**
+	 * Hashes the stored history. Any thread; reads all of it from the disk, except at
+	 * exactly the revision of one of the 10 latest finished compactions. Their hashes
+	 * were computed before the removal, so they include removed revisions and are also
+	 * returned for compacted ones.
+	 * @param atRevision the last revision to hash, 0 for the current one; a negative one
+	 * returns the hash of an empty history, as in etcd
+	 * @return the hash
+	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED} or {@code FUTURE_REV}
+	 */
+	public KvHash hash(long atRevision) {
+		long begin = Histogram.begin();
+		KvHash hash = HashQuery.compute(atRevision, this.hashes, this::view);
+		this.metrics.revisionHashes().end(begin);
+		return hash;
+	}
+
+	/**
+	 * Begins a transaction. Apply thread; the previous transaction must have ended.
+	 * @return the transaction, which sees all applied changes
+	 */
+	public WriteTxn begin() {
+		this.operations.end();
+		return new WriteTxn(this);
+	}
+
+	/**
+	 * The batch that the next {@link #commit} writes. Other components add what must be
+	 * written together with the changes of the store. Apply thread.
+	 */
+	public WriteBatch batch() {
+		return this.batch;
+	}
+
+	/** The current revision, published or not. Apply thread. */
+	public long revision() {
+		return this.revision;
+	}
+
+	/**
+	 * The current compact revision, published or not. Apply thread.
+	 * @return the revision, -1 for none
+	 */
+	public long compactRevision() {
+		return this.compactRevision;
+	}
+
+	/** The number of puts and deletes since the last {@link #commit}. Apply thread. */
+	public int stagedChanges() {
+		return this.staged.size();
+	}
+
+	/**
+	 * Writes and publishes all changes since the last commit. Apply thread.
+	 * @param appliedIndex the last log entry applied
+	 * @param appliedTerm its term
+	 * @return the new view
+	 */
+	public StoreView commit(long appliedIndex, long appliedTerm) {
+		AppliedIndex.put(this.batch, appliedIndex, appliedTerm);
+		this.operations.end();
+		long begin = Histogram.begin();
+		this.storage.write(this.batch);
+		this.metrics.commits().end(begin);
+		this.batch.clear();
+		TreeIndex published = this.indexChanged ? this.index.snapshot() : this.view.index();
+		this.indexChanged = false;
+		StoreView next = newView(published, appliedIndex, appliedTerm);
+		this.view = next;
+		int changes = this.staged.size();
+		this.staged.clear();
+		this.heapBytes = this.indexBytes + this.storage.heapBytes();
+		this.cache.published(published, changes);
+		this.replaced.retire();
+		this.compaction.published(next);
+		if (this.checkpoints != null) {
+			this.checkpoints.published(next, changes, this.compaction.isActive());
+		}
+		return next;
+	}
+
+	private void compacted(KeyIndex before, @Nullable KeyIndex left) {
+		this.indexBytes += ((left != null) ? left.heapBytes() : 0) - before.heapBytes();
+		this.replaced.add(before, left);
+	}
+
+	/**
+	 * Returns the events since the last call. Apply thread; after {@link #commit}.
+	 * @return the events of each revision, in order
+	 */
+	public List<EventBatch> takeEvents() {
+		List<EventBatch> taken = this.events;
+		this.events = new ArrayList<>();
+		return taken;
+	}
+
+	/**
+	 * Makes history below a revision unreadable; {@link #compactSome} removes it. Apply
+	 * thread.
+	 * @param at the revision to compact at
+	 * @param whenDone called on the apply thread when the removal has been written
+	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED} or {@code FUTURE_REV}
+	 */
+	public void compact(long at, @Nullable Runnable whenDone) {
+		if (at <= this.compactRevision) {
+			throw EtcdError.COMPACTED.exception();
+		}
+		if (at > this.revision) {
+			throw EtcdError.FUTURE_REV.exception();
+		}
+		this.compaction.schedule(at, this.compactRevision, whenDone);
+		// Counted because etcd reads a key here to get the current revision.
+		this.operations.range();
+		this.compactRevision = at;
+		this.batch.put(Bucket.META, MetaKeys.SCHEDULED_COMPACT_REV, Revision.encode(at, 0, false));
+	}
+
+	/** Whether {@link #compactSome} has anything to do. Apply thread. */
+	public boolean isCompacting() {
+		return this.compaction.isReady();
+	}
+
+	/**
+	 * Removes a limited number of compacted revisions. Apply thread; a {@link #commit}
+	 * must follow.
+	 * @return what to run after that commit
+	 */
+	public List<Runnable> compactSome() {
+		if (!isCompacting()) {
+			return List.of();
+		}
+		this.indexChanged = true;
+		return this.compaction.step(this.index, this.batch, this.options.compactionBatchLimit());
+	}
+
+	/**
+	 * Passes each live key with a lease to a consumer. Must be called before any change.
+	 * @param consumer receives the key and the lease ID
+	 */
+	public void forEachAttached(ObjLongConsumer<byte[]> consumer) {
+		TreeIndex.Cursor cursor = this.view.index().liveCursor(new byte[0]);
+		for (KeyIndex key = cursor.next(); key != null; key = cursor.next()) {
+			if (key.lease() != 0) {
+				consumer.accept(key.key(), key.lease());
+			}
+		}
+	}
+
+	/**
+	 * Stops the background jobs and writes a checkpoint. Must be called after the apply
+	 * thread has ended and before the storage is closed; blocks on the disk.
+	 */
+	@Override
+	public void close() {
+		abandon();
+		if (this.checkpoints != null) {
+			this.checkpoints.close(this.view);
+		}
+	}
+
+	/**
+	 * Stops the background jobs. Used instead of {@link #close()} if the index may be
+	 * wrong.
+	 */
+	public void abandon() {
+		this.jobs.close();
+	}
+
+	/** The metrics of the store. */
+	public StoreMetrics metrics() {
+		return this.metrics;
+	}
+
+	TxnOperations operations() {
+		return this.operations;
+	}
+
+	@Nullable KeyIndex entry(byte[] key) {
+		return this.index.get(key);
+	}
+
+	TreeIndex stagedIndex() {
+		return this.index.peek();
+	}
+
+	Values stagedValues() {
+		return this.stagedValues;
+	}
+
+	/** The revision of the checkpoint that the store was opened from, 0 for none. */
+	long checkpointRevision() {
+		return this.checkpointRevision;
+	}
+
+	boolean isCompactionHashKnown(long revision) {
+		return this.hashes.find(revision) != null;
+	}
+
+	ValueCache cache() {
+		return this.cache;
+	}
+
+	/** Adds a put to the index, the batch and the cache. */
+	void stagePut(KeyIndex after, @Nullable KeyIndex before, byte[] value) {
+		byte[] stored = KeyValues.encode(after, value);
+		stage(after, before, stored, false);
+		this.staged.add(after.modRevision(), after.sub(), stored);
+		if (before != null && before.peekValue() != null) {
+			this.cache.added(after, value);
+		}
+	}
+
+	/** Adds a delete to the index and the batch. */
+	void stageDelete(KeyIndex after, KeyIndex before) {
+		stage(after, before, KeyValues.encodeTombstone(after.key()), true);
+		this.staged.addDeletion(after.modRevision(), after.sub());
+	}
+
+	private void stage(KeyIndex after, @Nullable KeyIndex before, byte[] stored, boolean tombstone) {
+		this.index.put(after);
+		this.indexChanged = true;
+		this.indexBytes += after.heapBytes();
+		if (before != null) {
+			this.indexBytes -= before.heapBytes();
+			this.replaced.add(before, null);
+		}
+		this.batch.put(Bucket.KEY, Revision.encode(after.modRevision(), after.sub(), tombstone), stored);
+	}
+
+	StoreEvent newEvent(KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {
+		return new StoreEvent(this.publishedValues, current, value, previous);
+	}
+
+	/** Ends a transaction with changes. */
+	void advance(List<StoreEvent> changes) {
+		this.revision++;
+		this.events.add(new EventBatch(this.revision, changes));
+	}
+
+	private StoreView newView(TreeIndex published, long appliedIndex, long appliedTerm) {
+		return new StoreView(this.publishedValues, published, this.revision, this.compactRevision, appliedIndex,
+				appliedTerm);
+	}
+
+}

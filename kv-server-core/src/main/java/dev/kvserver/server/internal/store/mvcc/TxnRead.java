@@ -1,0 +1,129 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read operations of a transaction. A read-only one reads the published store; one
+ * that writes also sees the changes of the current batch. Reading values that are not in
+ * memory blocks on the disk.
+ */
+public abstract class TxnRead {
+
+	/** The revision that reads report. */
+	public abstract long revision();
+
+	/**
+	 * The revision below which history has been compacted.
+	 * @return the compact revision, -1 for none
+	 */
+	public abstract long compactRevision();
+
+	/** Counts a range operation that does not call {@link #range}. */
+	public abstract void noteRange();
+
+	abstract TreeIndex index();
+
+	abstract Values values();
+
+	/**
+	 * The latest state of a key.
+	 * @param key the key
+	 * @return the state, or {@code null} if the key does not exist
+	 */
+	public @Nullable KeyIndex find(byte[] key) {
+		KeyIndex found = index().get(key);
+		return (found != null && found.isLive()) ? found : null;
+	}
+
+	/**
+	 * All live keys of a range.
+	 * @param range the range
+	 * @return their states in key order
+	 */
+	public List<KeyIndex> findAll(KeyRange range) {
+		List<KeyIndex> found = new ArrayList<>();
+		if (range.isSingle()) {
+			KeyIndex key = find(range.start());
+			if (key != null) {
+				found.add(key);
+			}
+			return found;
+		}
+		if (range.isEmpty()) {
+			return found;
+		}
+		TreeIndex.Cursor cursor = index().liveCursor(range.start());
+		for (KeyIndex key = cursor.next(); key != null && range.isBelowEnd(key.key()); key = cursor.next()) {
+			found.add(key);
+		}
+		return found;
+	}
+
+	/**
+	 * The key value of a state.
+	 * @param key a state that this transaction found live
+	 * @return the key value
+	 */
+	public KeyValue keyValue(KeyIndex key) {
+		return values().keyValue(key);
+	}
+
+	/**
+	 * The key value of a state, for a response.
+	 * @param key a state that this transaction found live
+	 * @param memory counts the memory use of the response
+	 * @return the key value
+	 */
+	public KeyValue keyValue(KeyIndex key, ResponseMemory memory) {
+		KeyValue kv = keyValue(key);
+		memory.add(KeyValues.memoryBytes(kv));
+		return kv;
+	}
+
+	/**
+	 * The cost of reading a range.
+	 * @param request the request, with a key and valid enums
+	 * @return the cost
+	 */
+	public ReadCost cost(RangeRequest request) {
+		return ReadCost.of(index(), revision(), request);
+	}
+
+	/** The cost of reading all keys of a range with their values. */
+	public ReadCost cost(KeyRange range) {
+		return ReadCost.of(index(), range);
+	}
+
+	/**
+	 * The cost of deleting all keys of a range.
+	 * @param range the range
+	 * @param exact whether to visit each key if there are many or large ones; otherwise
+	 * the cost may be too high
+	 * @return the cost, none for a few keys
+	 */
+	public ReadCost deletionCost(KeyRange range, boolean exact) {
+		return ReadCost.ofDeletion(index(), range, exact);
+	}
+
+	/**
+	 * Reads a range.
+	 * @param request the request, with a key and valid enums
+	 * @param memory counts the memory use of the response
+	 * @return the response, with {@link #revision()} in its header
+	 * @throws dev.kvserver.api.EtcdException {@code COMPACTED}, {@code FUTURE_REV} or
+	 * {@code RESPONSE_TOO_LARGE}
+	 */
+	public RangeResponse.Builder range(RangeRequest request, ResponseMemory memory) {
+		noteRange();
+		return new RangeReader(index(), values(), revision(), compactRevision(), request, memory).read();
+	}
+
+}

@@ -1,0 +1,120 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write transaction. All its changes have the same main revision, the next one of the
+ * store; without changes, the store's revision does not change. It sees its own changes.
+ * It cannot be rolled back, so all checks must come first. Apply thread only.
+ */
+public final class WriteTxn extends TxnRead {
+
+	private final MvccStore store;
+
+	private final long beginRevision;
+
+	private final List<StoreEvent> changes = new ArrayList<>(1);
+
+	WriteTxn(MvccStore store) {
+		this.store = store;
+		this.beginRevision = store.revision();
+	}
+
+	/**
+	 * The revision that reads in this transaction report.
+	 * @return the revision before the transaction, or the next one after its first change
+	 */
+	@Override
+	public long revision() {
+		return this.changes.isEmpty() ? this.beginRevision : this.beginRevision + 1;
+	}
+
+	@Override
+	public long compactRevision() {
+		return this.store.compactRevision();
+	}
+
+	@Override
+	TreeIndex index() {
+		return this.store.stagedIndex();
+	}
+
+	@Override
+	Values values() {
+		return this.store.stagedValues();
+	}
+
+	@Override
+	public @Nullable KeyIndex find(byte[] key) {
+		KeyIndex found = this.store.entry(key);
+		return (found != null && found.isLive()) ? found : null;
+	}
+
+	/**
+	 * Puts a key.
+	 * @param key the key; must not be changed afterwards
+	 * @param value the value; must not be changed afterwards
+	 * @param lease the lease ID, 0 for none
+	 * @return the previous live state, or {@code null}
+	 */
+	public @Nullable KeyIndex put(byte[] key, byte[] value, long lease) {
+		this.store.operations().put(key.length + (long) value.length);
+		long main = this.beginRevision + 1;
+		int sub = this.changes.size();
+		KeyIndex before = this.store.entry(key);
+		KeyIndex after = (before != null) ? before.put(main, sub, lease, value.length)
+				: KeyIndex.first(key, main, sub, main, 1, lease, value.length);
+		StoreEvent event = this.store.newEvent(after, value, beforeThis(before));
+		this.store.stagePut(after, before, value);
+		this.changes.add(event);
+		return (before != null && before.isLive()) ? before : null;
+	}
+
+	/**
+	 * Deletes a key.
+	 * @param before its state, which this transaction found live
+	 */
+	public void delete(KeyIndex before) {
+		KeyIndex after = before.delete(this.beginRevision + 1, this.changes.size());
+		StoreEvent event = this.store.newEvent(after, null, beforeThis(before));
+		this.store.stageDelete(after, before);
+		this.changes.add(event);
+	}
+
+	/**
+	 * The live state before this transaction. Watchers get it as the previous value of
+	 * each change, even if the transaction changes the key several times.
+	 */
+	private @Nullable KeyIndex beforeThis(@Nullable KeyIndex before) {
+		if (before == null || before.modRevision() <= this.beginRevision) {
+			return (before != null && before.isLive()) ? before : null;
+		}
+		return this.changes.get(before.sub()).previous();
+	}
+
+	@Override
+	public void noteRange() {
+		this.store.operations().range();
+	}
+
+	/** Counts a delete operation, for any number of keys. */
+	public void noteDelete() {
+		this.store.operations().delete();
+	}
+
+	/** Counts the operations so far as a separate transaction. */
+	public void noteEnd() {
+		this.store.operations().end();
+	}
+
+	/** Ends the transaction and adds its changes to the current batch. */
+	public void end() {
+		if (!this.changes.isEmpty()) {
+			this.store.advance(this.changes);
+		}
+	}
+
+}

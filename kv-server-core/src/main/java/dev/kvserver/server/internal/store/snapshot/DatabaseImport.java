@@ -1,0 +1,324 @@
+package dev.kvserver.server.internal.store.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingInputStream;
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.store.bolt.BoltFormatException;
+import dev.kvserver.server.internal.store.bolt.BoltReader;
+import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Imports etcd's database into an empty store. The file is either a snapshot that was
+ * saved by {@code etcdctl snapshot save}, which ends with a checksum, or the file
+ * {@code member/snap/db} of a member that does not run, which has no checksum. If the log
+ * of such a member, {@code member/wal}, exists, it is read as well, since after a kill it
+ * contains writes that the database lacks.
+ * <p>
+ * Keys, history, compaction, leases, users, roles and alarms are imported unchanged. As
+ * with {@code etcdutl snapshot restore}, the result is a new cluster with a new log and
+ * without the members of the old one.
+ * <p>
+ * The file is read twice, so that it is fully checked before anything is written.
+ */
+public final class DatabaseImport implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(DatabaseImport.class);
+
+	private static final int DIGEST_BYTES = 32;
+
+	/**
+	 * A file without checksum is a multiple of this, by which etcd's tools recognize it.
+	 */
+	private static final int SECTOR_BYTES = 512;
+
+	private static final int BATCH_ENTRIES = 1_000;
+
+	private static final int BATCH_BYTES = 1 << 20;
+
+	private static final int PROGRESS_LINES = 10;
+
+	/** The field of a request of the API v2. */
+	private static final int V2_FIELD = 2;
+
+	/** Fields that are no operation, and reads that etcd sends through its log. */
+	private static final Set<String> READ_FIELDS = Set.of("header", "ID", "range", "auth_status", "auth_user_get",
+			"auth_user_list", "auth_role_get", "auth_role_list", "downgrade_version_test");
+
+	private final Path path;
+
+	private final BoltReader reader;
+
+	private final long bumpRevision;
+
+	private final DatabaseCheck check;
+
+	private List<InternalRaftRequest> unsaved = List.of();
+
+	private long written;
+
+	private long batchBytes;
+
+	private DatabaseImport(Path path, BoltReader reader, long bumpRevision) {
+		this.path = path;
+		this.reader = reader;
+		this.bumpRevision = bumpRevision;
+		this.check = new DatabaseCheck(path.toString());
+	}
+
+	/**
+	 * Opens a file and checks all of it. Blocks.
+	 * @param path the file
+	 * @param bumpRevision by how much to increase the revision, at least 0
+	 * @return the import, to be closed
+	 * @throws RestoreException if the file cannot be read, is damaged or not a database
+	 * of etcd, or if the revision would be too large
+	 */
+	public static DatabaseImport open(Path path, long bumpRevision) {
+		if (Files.isDirectory(path)) {
+			throw new RestoreException(
+					"%s cannot be restored: it is a directory. The database of etcd is the file ".formatted(path)
+							+ "member/snap/db in its data directory",
+					null);
+		}
+		if (!Files.isReadable(path)) {
+			throw new RestoreException(
+					"%s cannot be restored: the file does not exist or is not readable".formatted(path), null);
+		}
+		try {
+			logger.info("Checking {}", path);
+			return openChecked(path, bumpRevision);
+		}
+		catch (BoltFormatException ex) {
+			throw new RestoreException("Cannot restore: " + ex.getMessage(), ex);
+		}
+		catch (IOException | UncheckedIOException ex) {
+			throw new RestoreException("%s cannot be restored: %s".formatted(path, ex), ex);
+		}
+	}
+
+	/**
+	 * Counts the voting members of the cluster to which an etcd belongs. Blocks.
+	 * @param path the database of the etcd
+	 * @return the number, at least 1; also 1 if the file cannot be read
+	 */
+	public static int voters(Path path) {
+		DatabaseCheck members = new DatabaseCheck(path.toString());
+		try (BoltReader reader = BoltReader.open(path, Files.size(path) / SECTOR_BYTES * SECTOR_BYTES)) {
+			reader.read(DatabaseBucket.MEMBERS.bytes(),
+					(key, value) -> members.entry(DatabaseBucket.MEMBERS, key, value));
+		}
+		catch (IOException | UncheckedIOException | BoltFormatException ex) {
+			logger.debug("The members in {} cannot be read", path, ex);
+		}
+		return Math.max(1, members.voters());
+	}
+
+	private static DatabaseImport openChecked(Path path, long bumpRevision) throws IOException {
+		long size = Files.size(path);
+		boolean hasDigest = size % SECTOR_BYTES == DIGEST_BYTES;
+		BoltReader reader = BoltReader.open(path, hasDigest ? size - DIGEST_BYTES : size);
+		boolean opened = false;
+		try {
+			if (hasDigest) {
+				checkDigest(path, size - DIGEST_BYTES);
+			}
+			DatabaseImport result = new DatabaseImport(path, reader, bumpRevision);
+			result.check();
+			Path log = log(path);
+			if (!hasDigest && Files.isDirectory(log)) {
+				result.readLog(log);
+			}
+			else if (!hasDigest) {
+				logger.warn("There is no log of etcd at {}. If etcd was killed, its last writes are missing", log);
+			}
+			opened = true;
+			return result;
+		}
+		finally {
+			if (!opened) {
+				reader.close();
+			}
+		}
+	}
+
+	private static Path log(Path database) {
+		return database.toAbsolutePath().resolveSibling("..").resolve("wal").normalize();
+	}
+
+	private void readLog(Path log) throws IOException {
+		List<InternalRaftRequest> requests = new ArrayList<>();
+		for (ByteString entry : EtcdLog.read(log, this.check.consistentIndex(), this.check.voters() <= 1)) {
+			InternalRaftRequest request = request(entry, log);
+			if (request != null) {
+				requests.add(request);
+			}
+		}
+		this.unsaved = List.copyOf(requests);
+		logger.info("Found {} writes in the log of etcd that its database does not contain", requests.size());
+	}
+
+	/**
+	 * Returns null for reads, and for changes of the old cluster's members. These include
+	 * all requests of the API v2, which the supported versions use for nothing else.
+	 */
+	private static @Nullable InternalRaftRequest request(ByteString entry, Path log) {
+		try {
+			InternalRaftRequest request = InternalRaftRequest.parseFrom(entry);
+			if (request.getUnknownFields().asMap().keySet().stream().anyMatch((field) -> field != V2_FIELD)) {
+				throw new RestoreException(
+						"Cannot restore: the log of etcd, %s, contains unknown requests".formatted(log), null);
+			}
+			boolean ofMembers = request.hasClusterVersionSet() || request.hasClusterMemberAttrSet()
+					|| request.hasDowngradeInfoSet();
+			boolean read = request.getAllFields()
+				.keySet()
+				.stream()
+				.allMatch((field) -> READ_FIELDS.contains(field.getName()));
+			return (ofMembers || read) ? null : request;
+		}
+		catch (InvalidProtocolBufferException ex) {
+			return null;
+		}
+	}
+
+	/**
+	 * The writes that an etcd had acknowledged when it was killed, but not yet committed
+	 * to its database. They have to be applied after {@link #into}.
+	 * @return the requests, in order
+	 */
+	public List<InternalRaftRequest> unsaved() {
+		return this.unsaved;
+	}
+
+	private static void checkDigest(Path path, long length) throws IOException {
+		try (InputStream in = Files.newInputStream(path)) {
+			HashingInputStream content = new HashingInputStream(Hashing.sha256(), ByteStreams.limit(in, length));
+			content.transferTo(OutputStream.nullOutputStream());
+			if (!Arrays.equals(content.hash().asBytes(), in.readNBytes(DIGEST_BYTES))) {
+				throw new RestoreException("Cannot restore: %s is damaged: the checksum at offset %d does not match"
+					.formatted(path, length), null);
+			}
+		}
+	}
+
+	private void check() {
+		require(DatabaseBucket.KEY);
+		require(DatabaseBucket.META);
+		for (DatabaseBucket bucket : DatabaseBucket.values()) {
+			this.reader.read(bucket.bytes(), (key, value) -> this.check.entry(bucket, key, value));
+		}
+		if (this.check.revision() > Long.MAX_VALUE - this.bumpRevision) {
+			throw new RestoreException("%s cannot be restored: its revision %d cannot be increased by %d"
+				.formatted(this.path, this.check.revision(), this.bumpRevision), null);
+		}
+	}
+
+	private void require(DatabaseBucket bucket) {
+		byte[] name = bucket.bytes();
+		if (this.reader.buckets().stream().noneMatch((each) -> Arrays.equals(each, name))) {
+			throw new RestoreException(
+					"%s cannot be restored: it is a bbolt file, but not one of etcd: it has no bucket '%s'"
+						.formatted(this.path, bucket.text()),
+					null);
+		}
+	}
+
+	/**
+	 * Writes all entries to a store and makes them durable. Blocks, and logs the
+	 * progress. After a failure, the store must not be used.
+	 * @param storage the store, which must be empty
+	 * @throws RestoreException if the file has changed since it was checked
+	 */
+	public void into(Storage storage) {
+		logger.info("Restoring {}: {} entries, {}", this.path, this.check.entries(), this.check.summary());
+		try (WriteBatch batch = storage.newBatch()) {
+			for (DatabaseBucket bucket : DatabaseBucket.values()) {
+				this.reader.read(bucket.bytes(), (key, value) -> {
+					add(batch, bucket, key, value);
+					writeIfLarge(storage, batch);
+				});
+			}
+			if (this.bumpRevision > 0) {
+				bump(batch, this.check.revision() + this.bumpRevision);
+			}
+			storage.write(batch);
+		}
+		catch (BoltFormatException ex) {
+			throw new RestoreException(
+					"Cannot restore: " + ex.getMessage() + ". The file has changed since it was checked", ex);
+		}
+		storage.flush();
+	}
+
+	/**
+	 * Does the same as {@code etcdutl snapshot restore --bump-revision --mark-compacted}:
+	 * adds an empty change at the new revision, and schedules a compaction at it.
+	 */
+	private static void bump(WriteBatch batch, long revision) {
+		byte[] key = Revision.encode(revision, 0, false);
+		batch.put(Bucket.KEY, key, new byte[0]);
+		batch.put(Bucket.META, MetaNames.SCHEDULED_COMPACT_REV.getBytes(StandardCharsets.ISO_8859_1), key);
+		logger.info("Increased the revision to {} and marked older ones as compacted", revision);
+	}
+
+	private void add(WriteBatch batch, DatabaseBucket bucket, byte[] key, byte[] value) {
+		Bucket stored = bucket.copyOf();
+		if (stored != null) {
+			batch.put(stored, key, value);
+		}
+		else if (bucket == DatabaseBucket.META && isCompaction(key)) {
+			batch.put(Bucket.META, key, value);
+		}
+		this.batchBytes += key.length + (long) value.length;
+		this.written++;
+		logProgress();
+	}
+
+	private static boolean isCompaction(byte[] key) {
+		String name = new String(key, StandardCharsets.ISO_8859_1);
+		return name.equals(MetaNames.SCHEDULED_COMPACT_REV) || name.equals(MetaNames.FINISHED_COMPACT_REV);
+	}
+
+	private void writeIfLarge(Storage storage, WriteBatch batch) {
+		if (batch.count() >= BATCH_ENTRIES || this.batchBytes >= BATCH_BYTES) {
+			storage.write(batch);
+			batch.clear();
+			this.batchBytes = 0;
+		}
+	}
+
+	private void logProgress() {
+		long line = Math.max(1, this.check.entries() / PROGRESS_LINES);
+		if (this.written % line == 0 || this.written == this.check.entries()) {
+			logger.info("Restored {} of {} entries", this.written, this.check.entries());
+		}
+	}
+
+	@Override
+	public void close() {
+		this.reader.close();
+	}
+
+}

@@ -1,0 +1,26 @@
+package dev.kvserver.server.internal.store.snapshot;
+
+import java.util.Set;
+
+/** The keys of etcd's bucket {@code meta}. */
+final class MetaNames {
+
+	static final String CONSISTENT_INDEX = "consistent_index";
+
+	static final String TERM = "term";
+
+	static final String SCHEDULED_COMPACT_REV = "scheduledCompactRev";
+
+	static final String FINISHED_COMPACT_REV = "finishedCompactRev";
+
+	static final String CONF_STATE = "confState";
+
+	static final String STORAGE_VERSION = "storageVersion";
+
+	/** Keys that the store has with the same values. */
+	static final Set<String> STORED = Set.of(CONSISTENT_INDEX, TERM, SCHEDULED_COMPACT_REV, FINISHED_COMPACT_REV);
+
+	private MetaNames() {
+	}
+
+}

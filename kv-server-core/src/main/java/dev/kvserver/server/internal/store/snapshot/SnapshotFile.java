@@ -1,0 +1,129 @@
+package dev.kvserver.server.internal.store.snapshot;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+
+import dev.kvserver.server.internal.store.bolt.BoltLayout;
+import dev.kvserver.server.internal.store.bolt.BoltWriter;
+import dev.kvserver.server.internal.store.storage.Storage;
+
+/**
+ * A snapshot of the store as a database file of etcd. The file is generated while it is
+ * read and never exists as a whole, neither in memory nor on disk. The store accepts
+ * writes meanwhile, but cannot free the space of deleted data until the snapshot is
+ * closed.
+ * <p>
+ * Not thread-safe. Opening and reading block.
+ */
+public final class SnapshotFile implements AutoCloseable {
+
+	private final Storage.Pinned pin;
+
+	private final BoltLayout layout;
+
+	private final BoltWriter writer;
+
+	private final DatabaseWalk walk;
+
+	private final Deque<ByteBuffer> pages = new ArrayDeque<>();
+
+	private long pendingBytes;
+
+	private boolean ended;
+
+	private SnapshotFile(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
+		this.pin = pin;
+		this.layout = count(pin, member, stopped);
+		this.writer = BoltWriter.writing(this::add, this.layout);
+		this.walk = new DatabaseWalk(pin, member, this.writer);
+	}
+
+	/**
+	 * Pins the state of the store and reads all of it to determine the size of the file.
+	 * @param storage the store
+	 * @param member the member that the store belongs to
+	 * @param stopped checked regularly; {@code true} cancels the operation
+	 * @return the file, to be closed before the store
+	 * @throws CancellationException if the operation was canceled
+	 */
+	public static SnapshotFile open(Storage storage, SnapshotMember member, BooleanSupplier stopped) {
+		Storage.Pinned pin = storage.pin();
+		boolean opened = false;
+		try {
+			SnapshotFile file = new SnapshotFile(pin, member, stopped);
+			opened = true;
+			return file;
+		}
+		finally {
+			if (!opened) {
+				pin.close();
+			}
+		}
+	}
+
+	private static BoltLayout count(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
+		BoltWriter counting = BoltWriter.counting();
+		try (DatabaseWalk walk = new DatabaseWalk(pin, member, counting)) {
+			while (walk.next()) {
+				if (stopped.getAsBoolean()) {
+					throw new CancellationException();
+				}
+			}
+		}
+		return counting.end();
+	}
+
+	private void add(ByteBuffer page) {
+		this.pages.add(ByteBuffer.allocate(page.remaining()).put(page).flip());
+		this.pendingBytes += page.limit();
+	}
+
+	/**
+	 * The size of the file.
+	 * @return bytes, a multiple of 4096
+	 */
+	public long sizeBytes() {
+		return this.layout.sizeBytes();
+	}
+
+	/**
+	 * Reads the next part of the file.
+	 * @param length the number of bytes to read, at least 1
+	 * @return a new array of that length; shorter at the end of the file, and empty after
+	 * it
+	 */
+	public byte[] read(int length) {
+		while (this.pendingBytes < length && !this.ended) {
+			if (!this.walk.next()) {
+				this.writer.end();
+				this.ended = true;
+			}
+		}
+		byte[] part = new byte[(int) Math.min(length, this.pendingBytes)];
+		int at = 0;
+		while (at < part.length) {
+			ByteBuffer page = this.pages.element();
+			int taken = Math.min(page.remaining(), part.length - at);
+			page.get(part, at, taken);
+			at += taken;
+			if (!page.hasRemaining()) {
+				this.pages.remove();
+			}
+		}
+		this.pendingBytes -= part.length;
+		return part;
+	}
+
+	/**
+	 * Releases the pinned state of the store.
+	 */
+	@Override
+	public void close() {
+		this.walk.close();
+		this.pin.close();
+	}
+
+}

@@ -1,0 +1,247 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The disk of the machine.
+ */
+public final class FileDisk implements Disk {
+
+	private static final FileAttribute<?>[] OWNER_ONLY_FILE = ownerOnly("rw-------");
+
+	private static final FileAttribute<?>[] OWNER_ONLY_DIRECTORY = ownerOnly("rwx------");
+
+	private static FileAttribute<?>[] ownerOnly(String permissions) {
+		boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+		return posix
+				? new FileAttribute<?>[] {
+						PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)) }
+				: new FileAttribute<?>[0];
+	}
+
+	/**
+	 * The attributes of a new file that only its owner may access.
+	 * @return the attributes; none if the file system has no permissions
+	 */
+	public static FileAttribute<?>[] ownerOnly() {
+		return OWNER_ONLY_FILE.clone();
+	}
+
+	@Override
+	public DiskFile open(Path file) {
+		return new OpenFile(file, channel(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+	}
+
+	@Override
+	public DiskFile create(Path file) {
+		return new OpenFile(file,
+				channel(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW));
+	}
+
+	static FileChannel channel(Path file, OpenOption... options) {
+		try {
+			return FileChannel.open(file, Set.of(options), OWNER_ONLY_FILE);
+		}
+		catch (IOException ex) {
+			throw failed("opening " + file, ex);
+		}
+	}
+
+	/** Creates them one by one, since each must be made durable in its parent. */
+	@Override
+	public void createDirectories(Path directory) {
+		if (Files.isDirectory(directory)) {
+			return;
+		}
+		Path parent = directory.toAbsolutePath().getParent();
+		if (parent != null) {
+			createDirectories(parent);
+		}
+		try {
+			Files.createDirectory(directory, OWNER_ONLY_DIRECTORY);
+		}
+		catch (IOException ex) {
+			if (!Files.isDirectory(directory)) {
+				throw failed("creating the directory " + directory, ex);
+			}
+		}
+		if (parent != null) {
+			syncDirectory(parent);
+		}
+	}
+
+	@Override
+	public List<Path> list(Path directory) {
+		try (Stream<Path> files = Files.list(directory)) {
+			return files.sorted().toList();
+		}
+		catch (UncheckedIOException ex) {
+			throw new StorageException("listing the directory " + directory + " failed: " + ex.getMessage(), ex);
+		}
+		catch (IOException ex) {
+			throw failed("listing the directory " + directory, ex);
+		}
+	}
+
+	@Override
+	public void rename(Path from, Path to) {
+		try {
+			Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+		}
+		catch (IOException ex) {
+			throw failed("renaming " + from + " to " + to, ex);
+		}
+	}
+
+	@Override
+	public void delete(Path file) {
+		try {
+			Files.deleteIfExists(file);
+		}
+		catch (IOException ex) {
+			throw failed("deleting " + file, ex);
+		}
+	}
+
+	@Override
+	public void syncDirectory(Path directory) {
+		try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+			channel.force(true);
+		}
+		catch (IOException ex) {
+			throw failed("syncing the directory " + directory, ex);
+		}
+	}
+
+	/** Does not open a file, so that it works if too many are open. */
+	@Override
+	public long usableBytes(Path directory) {
+		File place = directory.toFile();
+		return (place.getTotalSpace() > 0) ? place.getUsableSpace() : Long.MAX_VALUE;
+	}
+
+	@Override
+	public @Nullable Lock tryLock(Path file) {
+		return LockFiles.tryLock(file);
+	}
+
+	static void close(Path file, FileChannel channel) {
+		try {
+			channel.close();
+		}
+		catch (IOException ex) {
+			throw failed("closing " + file, ex);
+		}
+	}
+
+	/** In common cases, the message of the JDK's exception is only the file. */
+	static StorageException failed(String what, IOException ex) {
+		String why = ex.getMessage();
+		if (ex instanceof NoSuchFileException) {
+			why = "no such file or directory";
+		}
+		else if (ex instanceof FileAlreadyExistsException) {
+			why = "a file of that name exists";
+		}
+		else if (ex instanceof NotDirectoryException) {
+			why = "not a directory";
+		}
+		else if (ex instanceof AccessDeniedException) {
+			why = "permission denied";
+		}
+		return new StorageException(what + " failed: " + why, ex);
+	}
+
+	/** A file behind a channel. */
+	private static final class OpenFile implements DiskFile {
+
+		private final Path file;
+
+		private final FileChannel channel;
+
+		OpenFile(Path file, FileChannel channel) {
+			this.file = file;
+			this.channel = channel;
+		}
+
+		@Override
+		public void write(ByteBuffer source, long position) {
+			long at = position;
+			try {
+				while (source.hasRemaining()) {
+					at += this.channel.write(source, at);
+				}
+			}
+			catch (IOException ex) {
+				throw failed("writing " + source.remaining() + " bytes at offset " + at + " of " + this.file, ex);
+			}
+		}
+
+		@Override
+		public int read(ByteBuffer target, long position) {
+			int wanted = target.remaining();
+			try {
+				while (target.hasRemaining()) {
+					long at = position + wanted - target.remaining();
+					if (this.channel.read(target, at) < 0) {
+						break;
+					}
+				}
+				return wanted - target.remaining();
+			}
+			catch (IOException ex) {
+				throw failed("reading " + target.remaining() + " bytes at offset "
+						+ (position + wanted - target.remaining()) + " of " + this.file, ex);
+			}
+		}
+
+		@Override
+		public void force() {
+			try {
+				this.channel.force(false);
+			}
+			catch (IOException ex) {
+				throw failed("syncing " + this.file, ex);
+			}
+		}
+
+		@Override
+		public long size() {
+			try {
+				return this.channel.size();
+			}
+			catch (IOException ex) {
+				throw failed("reading the size of " + this.file, ex);
+			}
+		}
+
+		@Override
+		public void close() {
+			FileDisk.close(this.file, this.channel);
+		}
+
+	}
+
+}

@@ -1,0 +1,93 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * The identity of a member. It is computed once, as etcd does for initial members
+ * (etcd-contract section 2.11), and then stored with the data. Both ids are unsigned.
+ *
+ * @param clusterId the id of the cluster
+ * @param memberId the id of this member
+ */
+public record MemberIdentity(long clusterId, long memberId) {
+
+	/** The default peer URL of etcd. */
+	public static final String PEER_URL_DEFAULT = "http://localhost:2380";
+
+	/** The default cluster token of etcd. */
+	public static final String CLUSTER_TOKEN_DEFAULT = "etcd-cluster";
+
+	/**
+	 * The identity of the only member of a new cluster.
+	 * @param peerUrls the member's peer URLs, at least one, in any order
+	 * @param clusterToken the token that distinguishes clusters with equal URLs
+	 * @return the identity
+	 */
+	public static MemberIdentity ofOnlyMember(List<String> peerUrls, String clusterToken) {
+		return of(peerUrls, List.of(peerUrls), clusterToken);
+	}
+
+	/**
+	 * The identity of one of the first members of a cluster.
+	 * @param peerUrls the member's peer URLs, at least one, in any order
+	 * @param allPeerUrls those of all first members, this one included
+	 * @param clusterToken the token that distinguishes clusters with equal URLs
+	 * @return the identity
+	 */
+	public static MemberIdentity of(List<String> peerUrls, Collection<List<String>> allPeerUrls, String clusterToken) {
+		long[] ids = allPeerUrls.stream().mapToLong((urls) -> ofFirstMember(urls, clusterToken)).toArray();
+		ByteBuffer sorted = ByteBuffer.allocate(ids.length * Long.BYTES);
+		LongStream.of(ids).boxed().sorted(Long::compareUnsigned).forEach(sorted::putLong);
+		return new MemberIdentity(firstBytesOfSha1(sorted.array()), ofFirstMember(peerUrls, clusterToken));
+	}
+
+	/**
+	 * The id of one of the first members of a cluster.
+	 * @param peerUrls the member's peer URLs, at least one, in any order
+	 * @param clusterToken the token that distinguishes clusters with equal URLs
+	 * @return the id
+	 */
+	public static long ofFirstMember(List<String> peerUrls, String clusterToken) {
+		return idOf(peerUrls, clusterToken);
+	}
+
+	/**
+	 * The id of a member that joins a cluster.
+	 * @param peerUrls the member's peer URLs, at least one, in any order
+	 * @param epochSecond when it is added, in seconds since 1970, which distinguishes
+	 * members that are added again with the same URLs
+	 * @return the id
+	 */
+	public static long ofAddedMember(List<String> peerUrls, long epochSecond) {
+		return idOf(peerUrls, Long.toString(epochSecond));
+	}
+
+	private static long idOf(List<String> peerUrls, String distinction) {
+		List<String> sorted = new ArrayList<>(peerUrls);
+		Collections.sort(sorted);
+		return firstBytesOfSha1((String.join("", sorted) + distinction).getBytes(StandardCharsets.UTF_8));
+	}
+
+	private static long firstBytesOfSha1(byte[] content) {
+		try {
+			return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(content)).getLong();
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException("every JVM has SHA-1", ex);
+		}
+	}
+
+	@Override
+	public String toString() {
+		return "cluster " + Long.toHexString(this.clusterId) + ", member " + Long.toHexString(this.memberId);
+	}
+
+}

@@ -1,0 +1,108 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import dev.kvserver.server.failure.NativeLibraryException;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** RocksDB's native library, loaded once per JVM. */
+final class RocksLibrary {
+
+	private static final Logger logger = LoggerFactory.getLogger(RocksLibrary.class);
+
+	/** The directory into which RocksDB unpacks its library. */
+	private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
+
+	private static final Path MEMORY_MAP = Path.of("/proc/self/maps");
+
+	/**
+	 * The message of the failure of the first attempt. RocksDB may wait forever in a
+	 * second one. Guarded by the class.
+	 */
+	private static @Nullable String failure;
+
+	private RocksLibrary() {
+	}
+
+	/**
+	 * Loads the library unless it is loaded.
+	 * @throws NativeLibraryException if this fails; the message says how to continue
+	 */
+	static synchronized void load() {
+		if (failure != null) {
+			throw exception(new UnsatisfiedLinkError(failure));
+		}
+		try {
+			if (System.getenv(DIRECTORY_VARIABLE) == null) {
+				loadUnpacked();
+			}
+			RocksDB.loadLibrary();
+		}
+		catch (RuntimeException | LinkageError ex) {
+			failure = String.valueOf(ex.getMessage());
+			throw exception(ex);
+		}
+	}
+
+	private static NativeLibraryException exception(Throwable cause) {
+		return new NativeLibraryException(
+				"RocksDB's native library could not be loaded on %s/%s with java.io.tmpdir %s: %s. ".formatted(
+						System.getProperty("os.name"), System.getProperty("os.arch"),
+						System.getProperty("java.io.tmpdir"), cause.getMessage())
+						+ "It is unpacked into a directory that must be writable and must allow execution: set "
+						+ "ROCKSDB_SHAREDLIB_DIR to such a directory, or run without a data directory",
+				cause);
+	}
+
+	/**
+	 * Uses a library that was unpacked before. If this is not possible, RocksDB unpacks
+	 * it again.
+	 */
+	private static void loadUnpacked() {
+		detectLibc();
+		URL resource = RocksDB.class.getClassLoader().getResource(Environment.getJniLibraryFileName("rocksdb"));
+		if (resource == null) {
+			return;
+		}
+		try {
+			Path directory = UnpackedLibrary.directory(Path.of(System.getProperty("java.io.tmpdir")), resource,
+					Environment.getJniLibraryFileName("rocksdbjni"));
+			if (directory != null) {
+				RocksDB.loadLibrary(List.of(directory.toString()));
+			}
+		}
+		catch (IOException | UnsatisfiedLinkError ex) {
+			logger.debug("RocksDB's native library is unpacked anew", ex);
+		}
+	}
+
+	/**
+	 * RocksDB starts a shell to find out whether the C library is musl. The memory map of
+	 * the process shows this, too. Returns whether RocksDB knows the C library.
+	 */
+	static boolean detectLibc() {
+		try {
+			Field known = Environment.class.getDeclaredField("MUSL_LIBC");
+			known.setAccessible(true);
+			if (known.get(null) == null && Files.isReadable(MEMORY_MAP)) {
+				known.set(null, Files.readString(MEMORY_MAP, StandardCharsets.ISO_8859_1).contains("/ld-musl-"));
+			}
+			return known.get(null) != null;
+		}
+		catch (ReflectiveOperationException | IOException | RuntimeException ex) {
+			logger.debug("The C library was not detected, so RocksDB does it", ex);
+			return false;
+		}
+	}
+
+}

@@ -1,0 +1,42 @@
+package dev.kvserver.server.internal.store.storage;
+
+/**
+ * The options of a RocksDB store.
+ *
+ * @param writeBufferBytes the size of a write buffer in memory, which RocksDB flushes
+ * when it is full; there are up to four at a time
+ * @param blockCacheBytes the size of the cache for blocks of files
+ * @param openFilesMax the maximum number of open files
+ * @param backgroundJobsMax the maximum number of threads that flush and compact files
+ */
+public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
+
+	/** For a machine with a few cores and a store of a few gigabytes. */
+	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, 512, 2);
+
+	/**
+	 * Validates the options.
+	 */
+	public RocksOptions {
+		requireAtLeast("writeBufferBytes", writeBufferBytes, 64 << 10);
+		requireAtLeast("blockCacheBytes", blockCacheBytes, 0);
+		requireAtLeast("openFilesMax", openFilesMax, 32);
+		requireAtLeast("backgroundJobsMax", backgroundJobsMax, 1);
+	}
+
+	private static void requireAtLeast(String name, long value, long min) {
+		if (value < min) {
+			throw new IllegalArgumentException(name + ": " + value + " (expected: >= " + min + ")");
+		}
+	}
+
+	/**
+	 * Returns the same options with another block cache.
+	 * @param bytes its size, 0 or more
+	 * @return the options
+	 */
+	public RocksOptions withBlockCacheBytes(long bytes) {
+		return new RocksOptions(this.writeBufferBytes, bytes, this.openFilesMax, this.backgroundJobsMax);
+	}
+
+}

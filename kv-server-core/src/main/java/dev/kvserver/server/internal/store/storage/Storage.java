@@ -1,0 +1,160 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ordered bytes in buckets, changed only by whole batches. Keys are ordered by unsigned
+ * byte comparison.
+ * <p>
+ * A written batch is visible immediately, and durable after the next {@link #flush()}.
+ * Until then, the log has its requests. After a crash, the store has the effect of a
+ * prefix of the written batches, which includes at least those before the last flush. No
+ * batch is applied in part.
+ * <p>
+ * Reads and {@link #flush} may come from any thread, {@link #write} from one thread at a
+ * time. An I/O failure is a {@link StorageException}; after one from {@code write} the
+ * store must not be used any more.
+ */
+public interface Storage extends AutoCloseable {
+
+	/**
+	 * Reads one value. May block on the disk.
+	 * @param bucket the bucket
+	 * @param key the key
+	 * @return the value, which the caller must not change, or {@code null} if absent
+	 */
+	byte @Nullable [] get(Bucket bucket, byte[] key);
+
+	/**
+	 * Reads one value if it is in memory. Does not block.
+	 * @param bucket the bucket
+	 * @param key the key
+	 * @return the value, which the caller must not change, or {@code null} if it is not
+	 * in memory or absent
+	 */
+	default byte @Nullable [] peek(Bucket bucket, byte[] key) {
+		return get(bucket, key);
+	}
+
+	/**
+	 * Iterates over keys in ascending order, in the state at the time of the call. Blocks
+	 * on the disk; the scan must be closed.
+	 * @param bucket the bucket
+	 * @param from the first key, inclusive
+	 * @param end the exclusive end, or {@code null} for none
+	 * @return the scan, before its first entry
+	 */
+	Scan scan(Bucket bucket, byte[] from, byte @Nullable [] end);
+
+	/**
+	 * Pins the state of all buckets at the time of the call for later scans. Must be
+	 * closed, since the space of replaced values is not released before.
+	 */
+	Pinned pin();
+
+	/**
+	 * Creates an empty batch for {@link #write}. It may be reused after {@code clear()}.
+	 */
+	WriteBatch newBatch();
+
+	/**
+	 * Applies all of a batch, or nothing. Does not wait for the disk.
+	 * @param batch the batch; it may be cleared and reused afterwards
+	 */
+	void write(WriteBatch batch);
+
+	/**
+	 * Makes everything written before this call durable. Blocks.
+	 */
+	void flush();
+
+	/**
+	 * Makes everything written before this call durable, here and in another directory:
+	 * the state of all buckets at one time during the call. Blocks; reads and writes
+	 * continue meanwhile. Any thread.
+	 * @param directory the directory to create, in an existing one. Files that never
+	 * change are linked there if the file system supports this
+	 */
+	default void save(Path directory) {
+		throw new StorageException("data in memory cannot be saved to " + directory, null);
+	}
+
+	/**
+	 * Releases the space of deleted data. Blocks, possibly for a long time; reads and
+	 * writes continue meanwhile. Any thread.
+	 */
+	default void defragment() {
+	}
+
+	/**
+	 * The size of the store.
+	 * @return bytes, an estimate
+	 */
+	long sizeBytes();
+
+	/**
+	 * The size of the live data, at most {@link #sizeBytes()}.
+	 * @return bytes, an estimate
+	 */
+	long sizeInUseBytes();
+
+	/**
+	 * The size of the stored data on the heap.
+	 * @return bytes, an estimate; 0 if it is on a disk
+	 */
+	default long heapBytes() {
+		return 0;
+	}
+
+	@Override
+	void close();
+
+	/** The state of all buckets at one time. Used by one thread at a time. */
+	interface Pinned extends AutoCloseable {
+
+		/**
+		 * Iterates over all keys of a bucket in ascending order. May be called
+		 * repeatedly. Blocks on the disk; the scan must be closed before the pinned
+		 * state.
+		 * @param bucket the bucket
+		 * @return the scan, before its first entry
+		 */
+		Scan scan(Bucket bucket);
+
+		@Override
+		void close();
+
+	}
+
+	/** Iterates over a bucket. Used by one thread. */
+	interface Scan extends AutoCloseable {
+
+		/**
+		 * Moves to the next entry.
+		 * @return {@code false} at the end
+		 */
+		boolean next();
+
+		/**
+		 * The current key.
+		 * @return the bytes, which remain valid after the scan; the caller must not
+		 * change them
+		 */
+		byte[] key();
+
+		/**
+		 * The current value.
+		 * @return the bytes, which remain valid after the scan; the caller must not
+		 * change them
+		 */
+		byte[] value();
+
+		@Override
+		void close();
+
+	}
+
+}

@@ -1,0 +1,42 @@
+package dev.kvserver.server.internal.support.loop;
+
+/**
+ * Work of one thread, divided into short turns. A {@link LoopThread} runs the turns.
+ * Simulations call them directly, which tests the same code without threads.
+ */
+public interface Agent {
+
+	/**
+	 * Processes a limited amount of the available work. Does not wait for more.
+	 * @return how much was done; if 0, the thread sleeps until it is woken up or until
+	 * {@link #idleNanos()} have passed
+	 * @throws Exception if the thread has to end because of a failure
+	 */
+	int doWork() throws Exception;
+
+	/**
+	 * Returns how long the thread can sleep if there is nothing to do.
+	 * @return nanoseconds, above 0; without limit by default
+	 */
+	default long idleNanos() {
+		return Long.MAX_VALUE;
+	}
+
+	/**
+	 * Returns how long the thread polls for more work before it sleeps, provided that it
+	 * had to wait no longer the last time. Polling avoids the latency of waking up a
+	 * thread.
+	 * @return nanoseconds; the default is 0
+	 */
+	default long spinNanos() {
+		return 0;
+	}
+
+	/**
+	 * Called on the thread when the loop has ended. If this fails, it is called once more
+	 * by {@link LoopThread#close()}.
+	 */
+	default void onClose() {
+	}
+
+}

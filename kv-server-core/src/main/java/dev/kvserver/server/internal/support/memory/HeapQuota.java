@@ -1,0 +1,90 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the memory of data that stays on the heap until clients delete it: the index of
+ * all keys, data in memory, leases and watches. The limit is half of the heap, so that
+ * there is always enough memory to delete something.
+ * <p>
+ * Thread-safe; no method blocks.
+ */
+public final class HeapQuota {
+
+	private static final Logger logger = LoggerFactory.getLogger(HeapQuota.class);
+
+	private final long bytesMax;
+
+	private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
+
+	private final AtomicBoolean full = new AtomicBoolean();
+
+	/**
+	 * Creates the limit for the heap of this JVM.
+	 */
+	public HeapQuota() {
+		this(Runtime.getRuntime().maxMemory() / 2);
+	}
+
+	HeapQuota(long bytesMax) {
+		this.bytesMax = bytesMax;
+	}
+
+	/**
+	 * Adds a part of the server to the memory in use.
+	 * @param bytes returns the approximate size of the part; called often, by any thread
+	 */
+	public void count(LongSupplier bytes) {
+		this.parts.add(bytes);
+	}
+
+	private long bytes() {
+		long bytes = 0;
+		for (int i = 0; i < this.parts.size(); i++) {
+			bytes += this.parts.get(i).getAsLong();
+		}
+		return bytes;
+	}
+
+	/**
+	 * Returns the memory that is left. Caches can use it.
+	 * @return bytes, at least 0
+	 */
+	public long free() {
+		return Math.max(0, this.bytesMax - bytes());
+	}
+
+	/**
+	 * Whether the limit is reached. Then a sixteenth of the memory has to be freed before
+	 * this ends.
+	 * @return {@code true} if nothing may be added
+	 */
+	public boolean isFull() {
+		boolean before = this.full.get();
+		long used = bytes();
+		boolean now = used >= (before ? this.bytesMax - this.bytesMax / 16 : this.bytesMax);
+		if (now != before && this.full.compareAndSet(before, now)) {
+			log(now, used);
+		}
+		return now;
+	}
+
+	private void log(boolean now, long used) {
+		if (now) {
+			logger.warn(
+					"Keys, leases and watches use {} MB of the heap, and the limit is {} MB. Writes that need "
+							+ "memory are rejected until keys are deleted and compacted",
+					used >> 20, this.bytesMax >> 20);
+		}
+		else {
+			logger.info("The heap has memory for further keys again. Writes are accepted");
+		}
+	}
+
+}

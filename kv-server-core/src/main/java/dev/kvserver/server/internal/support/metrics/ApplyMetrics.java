@@ -1,0 +1,47 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.List;
+
+import dev.kvserver.server.report.MetricType;
+
+/**
+ * Metrics of applying committed requests.
+ *
+ * @param operations how long each kind of request takes
+ * @param kinds the names of the kinds of requests, in the order of their numbers
+ * @param slow requests that took too long
+ */
+public record ApplyMetrics(OutcomeHistograms operations, List<String> kinds, SlowRequests slow) {
+
+	/**
+	 * Creates the metrics of an apply loop.
+	 * @param kinds the names of the kinds of requests, in the order of their numbers
+	 * @return all at 0
+	 */
+	public static ApplyMetrics create(List<String> kinds) {
+		return new ApplyMetrics(Durations.ofSteps(kinds), List.copyOf(kinds), new SlowRequests("A request of kind"));
+	}
+
+	/**
+	 * Records requests of one kind that were applied together.
+	 * @param kind the number of the kind
+	 * @param success whether they succeeded
+	 * @param begin when this began, see {@link Histogram#begin()}
+	 * @param count the number of requests, above 0
+	 */
+	public void applied(int kind, boolean success, long begin, int count) {
+		long nanos = Histogram.begin() - begin;
+		this.operations.of(kind, success).observe(nanos / count, count);
+		this.slow.note(this.kinds.get(kind), nanos);
+	}
+
+	void register(MetricRegistry registry, StoreMetrics store) {
+		registry.add("etcd_server_apply_duration_seconds", MetricType.HISTOGRAM,
+				"The latency distributions of v2 apply called by backend.", (sink) -> this.operations.forEach((name,
+						success, histogram) -> sink.add(histogram, "op", name, "success", success, "version", "v3")));
+		registry.counter("etcd_server_slow_apply_total",
+				"The total number of slow apply requests (likely overloaded from slow disk).",
+				() -> this.slow.count() + store.slowReads().count());
+	}
+
+}

@@ -1,0 +1,196 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+
+import dev.kvserver.server.report.MetricType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Metrics of gRPC calls (etcd-contract section 5.2). Thread-safe.
+ */
+public final class CallMetrics {
+
+	/**
+	 * The maximum number of versions that are counted separately, among them the unknown
+	 * and the common one.
+	 */
+	private static final int VERSIONS_MAX = 64;
+
+	private static final byte[] UNKNOWN = "unknown".getBytes(StandardCharsets.US_ASCII);
+
+	private static final byte[] OTHER = "other".getBytes(StandardCharsets.US_ASCII);
+
+	private final boolean timed;
+
+	/** By full name. */
+	private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
+
+	private final Counter receivedBytes = new Counter();
+
+	private final Counter sentBytes = new Counter();
+
+	/**
+	 * Searched for each call, which is fast since there are few. The first two always
+	 * exist.
+	 */
+	private volatile ClientVersion[] versions = { new ClientVersion(UNKNOWN), new ClientVersion(OTHER) };
+
+	/**
+	 * Creates the metrics.
+	 * @param timed whether to measure the duration of calls
+	 */
+	public CallMetrics(boolean timed) {
+		this.timed = timed;
+	}
+
+	/**
+	 * Returns the metrics of a method, which are created by the first call.
+	 * @param service the full name of its service
+	 * @param method its name
+	 * @param type {@code unary}, {@code client_stream}, {@code server_stream} or
+	 * {@code bidi_stream}
+	 * @param always whether it is reported before its first call
+	 * @return the metrics
+	 */
+	public MethodMetrics method(String service, String method, String type, boolean always) {
+		return this.methods.computeIfAbsent(service + '/' + method,
+				(name) -> new MethodMetrics(service, method, type, always, this.timed));
+	}
+
+	/**
+	 * Counts bytes of a client's message.
+	 * @param bytes the size without gRPC's framing
+	 */
+	public void received(long bytes) {
+		this.receivedBytes.add(bytes);
+	}
+
+	/**
+	 * Counts bytes of a message for a client.
+	 * @param bytes the size without gRPC's framing
+	 */
+	public void sent(long bytes) {
+		this.sentBytes.add(bytes);
+	}
+
+	/** The counters of clients that do not send a version. */
+	public ClientVersion unknownVersion() {
+		return this.versions[0];
+	}
+
+	/**
+	 * The counters of a client's version.
+	 * @param version the value that the client sends
+	 * @return the counters, which are common to all versions above the limit
+	 */
+	public ClientVersion version(byte[] version) {
+		ClientVersion known = find(version);
+		return (known != null) ? known : add(version);
+	}
+
+	private @Nullable ClientVersion find(byte[] version) {
+		ClientVersion[] known = this.versions;
+		for (ClientVersion each : known) {
+			if (Arrays.equals(each.version, version)) {
+				return each;
+			}
+		}
+		return (known.length >= VERSIONS_MAX) ? known[1] : null;
+	}
+
+	private synchronized ClientVersion add(byte[] version) {
+		ClientVersion known = find(version);
+		if (known != null) {
+			return known;
+		}
+		ClientVersion added = new ClientVersion(version.clone());
+		ClientVersion[] more = Arrays.copyOf(this.versions, this.versions.length + 1);
+		more[more.length - 1] = added;
+		this.versions = more;
+		return added;
+	}
+
+	void register(MetricRegistry registry) {
+		registry.add("etcd_server_client_requests_total", MetricType.COUNTER,
+				"The total number of client requests per client version.", (sink) -> {
+					for (ClientVersion version : this.versions) {
+						version.addTo(sink);
+					}
+				});
+		registry.counter("etcd_network_client_grpc_received_bytes_total",
+				"The total number of bytes received from grpc clients.", this.receivedBytes);
+		registry.counter("etcd_network_client_grpc_sent_bytes_total", "The total number of bytes sent to grpc clients.",
+				this.sentBytes);
+		add(registry, "grpc_server_started_total", "Total number of RPCs started on the server.",
+				MethodMetrics::addStarted);
+		add(registry, "grpc_server_handled_total",
+				"Total number of RPCs completed on the server, regardless of success or failure.",
+				MethodMetrics::addHandled);
+		add(registry, "grpc_server_msg_received_total", "Total number of RPC stream messages received on the server.",
+				MethodMetrics::addReceived);
+		add(registry, "grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.",
+				MethodMetrics::addSent);
+		registry.add("etcd_network_server_stream_failures_total", MetricType.COUNTER,
+				"The total number of stream failures from the local server.", (sink) -> {
+					addFailures(sink, "etcdserverpb.Watch/Watch", "watch");
+					addFailures(sink, "etcdserverpb.Lease/LeaseKeepAlive", "lease-keepalive");
+				});
+		if (this.timed) {
+			registry.add("grpc_server_handling_seconds", MetricType.HISTOGRAM,
+					"Histogram of response latency (seconds) of gRPC that had been application-level handled by "
+							+ "the server.",
+					(sink) -> this.methods.values().forEach((method) -> method.addHandling(sink)));
+		}
+	}
+
+	private void add(MetricRegistry registry, String name, String help, BiConsumer<MethodMetrics, SampleSink> source) {
+		registry.add(name, MetricType.COUNTER, help,
+				(sink) -> this.methods.values().forEach((method) -> source.accept(method, sink)));
+	}
+
+	private void addFailures(SampleSink sink, String fullName, String api) {
+		MethodMetrics method = this.methods.get(fullName);
+		if (method != null && method.receiveFailures() > 0) {
+			sink.add(method.receiveFailures(), "API", api, "Type", "receive");
+		}
+	}
+
+	/** The number of calls of clients with one version. */
+	public static final class ClientVersion {
+
+		private final byte[] version;
+
+		private final Counter unary = new Counter();
+
+		private final Counter streams = new Counter();
+
+		private ClientVersion(byte[] version) {
+			this.version = version;
+		}
+
+		/**
+		 * Counts a call.
+		 * @param isUnary whether it has one request and one response
+		 */
+		public void called(boolean isUnary) {
+			(isUnary ? this.unary : this.streams).increment();
+		}
+
+		private void addTo(SampleSink sink) {
+			// Different bytes must not become equal labels.
+			String name = new String(this.version, StandardCharsets.ISO_8859_1);
+			if (this.streams.value() > 0) {
+				sink.add(this.streams.value(), "client_api_version", name, "type", "stream");
+			}
+			if (this.unary.value() > 0) {
+				sink.add(this.unary.value(), "client_api_version", name, "type", "unary");
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,31 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts events or sizes. Thread-safe; never blocks. */
+public final class Counter {
+
+	private final LongAdder value = new LongAdder();
+
+	/** Counts one. */
+	public void increment() {
+		this.value.increment();
+	}
+
+	/**
+	 * Adds a number.
+	 * @param count the number; below 0 only if the counter is a gauge
+	 */
+	public void add(long count) {
+		this.value.add(count);
+	}
+
+	/**
+	 * The count so far.
+	 * @return the number since the start
+	 */
+	public long value() {
+		return this.value.sum();
+	}
+
+}

@@ -1,0 +1,144 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * A histogram. Values are integers in a small unit, such as nanoseconds, and reported in
+ * a larger one, such as seconds. Thread-safe; observing needs neither locks nor
+ * allocations.
+ */
+public final class Histogram {
+
+	private static final double NANOS_PER_SECOND = 1e9;
+
+	private static final double NANOS_PER_MILLI = 1e6;
+
+	private final double[] bounds;
+
+	/** The same in the small unit. */
+	private final long[] rawBounds;
+
+	private final double unit;
+
+	/** One for each bound, and one for larger values. */
+	private final LongAdder[] counts;
+
+	private final LongAdder sum = new LongAdder();
+
+	private Histogram(double[] bounds, double unit) {
+		this.bounds = bounds;
+		this.unit = unit;
+		this.rawBounds = new long[bounds.length];
+		this.counts = new LongAdder[bounds.length + 1];
+		for (int i = 0; i < bounds.length; i++) {
+			this.rawBounds[i] = Math.round(bounds[i] * unit);
+		}
+		Arrays.setAll(this.counts, (i) -> new LongAdder());
+	}
+
+	/** For nanoseconds, reported in seconds; each bound is twice the one before. */
+	static Histogram ofSeconds(double first, int count) {
+		return new Histogram(doubling(first, count), NANOS_PER_SECOND);
+	}
+
+	/** For nanoseconds, reported in seconds. */
+	static Histogram ofSeconds(double[] bounds) {
+		return new Histogram(bounds.clone(), NANOS_PER_SECOND);
+	}
+
+	/** For nanoseconds, reported in milliseconds; each bound is twice the one before. */
+	static Histogram ofMillis(double first, int count) {
+		return new Histogram(doubling(first, count), NANOS_PER_MILLI);
+	}
+
+	/** For numbers without a unit; each bound is twice the one before. */
+	static Histogram ofNumbers(double first, int count) {
+		return new Histogram(doubling(first, count), 1);
+	}
+
+	private static double[] doubling(double first, int count) {
+		double[] bounds = new double[count];
+		bounds[0] = first;
+		for (int i = 1; i < count; i++) {
+			bounds[i] = 2 * bounds[i - 1];
+		}
+		return bounds;
+	}
+
+	/**
+	 * Starts to measure a duration. It is only for metrics: replicated state must not
+	 * depend on it.
+	 * @return the argument for {@link #end}
+	 */
+	public static long begin() {
+		return System.nanoTime();
+	}
+
+	/** Observes the duration since a call of {@link #begin()}. */
+	public void end(long begin) {
+		observe(System.nanoTime() - begin);
+	}
+
+	/**
+	 * Observes a value.
+	 * @param raw the value in the small unit; below 0 counts as 0
+	 */
+	public void observe(long raw) {
+		observe(raw, 1);
+	}
+
+	/**
+	 * Observes the same value several times.
+	 * @param raw the value in the small unit; below 0 counts as 0
+	 * @param times how often, possibly 0
+	 */
+	public void observe(long raw, long times) {
+		if (times > 0) {
+			long value = Math.max(0, raw);
+			this.counts[bucket(value)].add(times);
+			this.sum.add(value * times);
+		}
+	}
+
+	/** A linear search, since most values are small. */
+	private int bucket(long value) {
+		int bucket = 0;
+		while (bucket < this.rawBounds.length && value > this.rawBounds[bucket]) {
+			bucket++;
+		}
+		return bucket;
+	}
+
+	int buckets() {
+		return this.bounds.length;
+	}
+
+	/** The inclusive upper bound of a bucket. */
+	double bound(int bucket) {
+		return this.bounds[bucket];
+	}
+
+	/** The number of values in one bucket. The last one has those above all bounds. */
+	long countIn(int bucket) {
+		return this.counts[bucket].sum();
+	}
+
+	/**
+	 * The number of observed values.
+	 * @return the number since the start
+	 */
+	public long count() {
+		long count = 0;
+		for (LongAdder bucket : this.counts) {
+			count += bucket.sum();
+		}
+		return count;
+	}
+
+	/** The sum of all values, in the large unit. */
+	double sum() {
+		return (double) this.sum.sum() / this.unit;
+	}
+
+}

@@ -1,0 +1,94 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics of a server. Common registries would change some of etcd's names, for
+ * example remove {@code _total} from that of a gauge. Thread-safe.
+ */
+public final class MetricRegistry {
+
+	private final ConcurrentSkipListMap<String, Source> families = new ConcurrentSkipListMap<>();
+
+	/**
+	 * Adds a metric family.
+	 * @param name its name
+	 * @param type its type
+	 * @param help its description
+	 * @param source adds the current samples; may read files, but must not block
+	 * otherwise
+	 * @throws IllegalArgumentException if there is a family with that name
+	 */
+	public void add(String name, MetricType type, String help, Consumer<SampleSink> source) {
+		if (this.families.putIfAbsent(name, new Source(type, help, source)) != null) {
+			throw new IllegalArgumentException("Two families with the name " + name);
+		}
+	}
+
+	/**
+	 * Adds a gauge.
+	 * @param name its name
+	 * @param help its description
+	 * @param value returns the current value
+	 */
+	public void gauge(String name, String help, LongSupplier value) {
+		add(name, MetricType.GAUGE, help, (sink) -> sink.add(value.getAsLong()));
+	}
+
+	/**
+	 * Adds a counter.
+	 * @param name its name
+	 * @param help its description
+	 * @param value returns the current value
+	 */
+	public void counter(String name, String help, LongSupplier value) {
+		add(name, MetricType.COUNTER, help, (sink) -> sink.add(value.getAsLong()));
+	}
+
+	void counter(String name, String help, Counter counter) {
+		counter(name, help, counter::value);
+	}
+
+	void histogram(String name, String help, Histogram histogram) {
+		add(name, MetricType.HISTOGRAM, help, (sink) -> sink.add(histogram));
+	}
+
+	/**
+	 * Collects all metrics.
+	 * @return all families, ordered by name; families with labels may have no samples
+	 */
+	public List<MetricFamily> gather() {
+		List<MetricFamily> gathered = new ArrayList<>();
+		this.families.forEach((name, source) -> gathered.add(source.gather(name)));
+		return gathered;
+	}
+
+	/**
+	 * Collects the metrics of one family.
+	 * @param name its name
+	 * @return the family, or {@code null} if there is none
+	 */
+	public @Nullable MetricFamily gather(String name) {
+		Source source = this.families.get(name);
+		return (source != null) ? source.gather(name) : null;
+	}
+
+	private record Source(MetricType type, String help, Consumer<SampleSink> numbers) {
+
+		MetricFamily gather(String name) {
+			SampleSink sink = new SampleSink();
+			this.numbers.accept(sink);
+			return new MetricFamily(name, this.type, this.help, sink.samples());
+		}
+
+	}
+
+}

@@ -1,0 +1,60 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Histograms by name and outcome. They are created in advance, so that a lookup only
+ * reads an array. Histograms without values are not reported.
+ */
+public final class OutcomeHistograms {
+
+	private final List<String> names;
+
+	private final Histogram[] succeeded;
+
+	private final Histogram[] failed;
+
+	OutcomeHistograms(List<String> names, Supplier<Histogram> maker) {
+		this.names = List.copyOf(names);
+		this.succeeded = new Histogram[names.size()];
+		this.failed = new Histogram[names.size()];
+		for (int i = 0; i < this.succeeded.length; i++) {
+			this.succeeded[i] = maker.get();
+			this.failed[i] = maker.get();
+		}
+	}
+
+	/**
+	 * The histogram of a name and an outcome.
+	 * @param name the position of the name
+	 * @param success the outcome
+	 * @return the histogram
+	 */
+	public Histogram of(int name, boolean success) {
+		return success ? this.succeeded[name] : this.failed[name];
+	}
+
+	/** Passes each histogram with values to a consumer, with its name and outcome. */
+	void forEach(Each each) {
+		for (int i = 0; i < this.succeeded.length; i++) {
+			pass(each, i, this.failed[i], "false");
+			pass(each, i, this.succeeded[i], "true");
+		}
+	}
+
+	private void pass(Each each, int name, Histogram histogram, String success) {
+		if (histogram.count() > 0) {
+			each.take(this.names.get(name), success, histogram);
+		}
+	}
+
+	/** Consumes one histogram. */
+	@FunctionalInterface
+	interface Each {
+
+		void take(String name, String success, Histogram histogram);
+
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.List;
+
+import dev.kvserver.server.report.MetricType;
+
+/**
+ * Metrics of requests that are logged.
+ *
+ * @param requests how long each kind took from the proposal to the response
+ * @param pending how many are pending
+ * @param failed how many were not logged, because the server had stopped
+ */
+public record ProposalMetrics(OutcomeHistograms requests, Counter pending, Counter failed) {
+
+	/**
+	 * Creates the metrics of a log loop.
+	 * @param kinds the names of the kinds of requests, in the order of their numbers
+	 * @return all at 0
+	 */
+	public static ProposalMetrics create(List<String> kinds) {
+		return new ProposalMetrics(Durations.ofRequests(kinds), new Counter(), new Counter());
+	}
+
+	void register(MetricRegistry registry, StoreMetrics store) {
+		registry.add("etcd_server_request_duration_seconds", MetricType.HISTOGRAM,
+				"Response latency distribution in seconds for each type.", (sink) -> {
+					OutcomeHistograms.Each each = (name, success, histogram) -> sink.add(histogram, "success", success,
+							"type", name);
+					this.requests.forEach(each);
+					store.reads().forEach(each);
+				});
+		registry.gauge("etcd_server_proposals_pending", "The current number of pending proposals to commit.",
+				this.pending::value);
+		registry.counter("etcd_server_proposals_failed_total", "The total number of failed proposals seen.",
+				this.failed);
+	}
+
+}

@@ -1,0 +1,354 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.PendingReply;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A gRPC call that was received over HTTP. The listener is called by one thread at a
+ * time; the service can respond on any thread.
+ *
+ * @param <Q> the request
+ * @param <S> the response
+ */
+abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
+
+	/** Larger messages are not converted from or to JSON on an event loop. */
+	static final int LARGE_BYTES = 64 << 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(GatewayCall.class);
+
+	private static final FailureLog FAILURES = new FailureLog(logger);
+
+	private static final Status DISCONNECTED = Status.CANCELLED.withDescription("context canceled");
+
+	private static final Status TIMED_OUT = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+
+	static final Status UNEXPECTED = Status.UNKNOWN.withDescription("unexpected error, see the log of the server");
+
+	private final GatewayMethod<Q, S> method;
+
+	private final PendingReply reply = new PendingReply(() -> cancel(DISCONNECTED));
+
+	/** Completed when the service has closed the call, or the call was canceled. */
+	private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+	/** Runs all tasks that use the listener. Replaced once, before the call begins. */
+	private volatile Executor executor = Runnable::run;
+
+	private ServerCall.@Nullable Listener<Q> listener;
+
+	private final GatewayRequests requests;
+
+	private final HttpQuery query;
+
+	/** The size of the body so far, if the method has a single request. */
+	private long requestBytes;
+
+	/** The request of a method with a single one, until it is delivered. */
+	private @Nullable Message one;
+
+	/** The number of requests that the service is ready to receive. */
+	private int wanted;
+
+	private boolean halfClosed;
+
+	/** Whether a check for a stalled request is scheduled. */
+	private boolean checkScheduled;
+
+	private final AtomicBoolean cancelled = new AtomicBoolean();
+
+	/**
+	 * Creates a call.
+	 * @param method the method
+	 * @param query the HTTP request
+	 */
+	GatewayCall(GatewayMethod<Q, S> method, HttpQuery query) {
+		this.method = method;
+		this.query = query;
+		this.requests = method.requests(query);
+	}
+
+	/**
+	 * Creates the executor for tasks that use the listener, which runs them one at a
+	 * time. Called once. Returns null if there are too many calls.
+	 */
+	abstract @Nullable Executor newExecutor();
+
+	/** Begins the call, for a single request after it was received. */
+	final void start() {
+		if (this.requests.isStream() || this.requests.hasSingle()) {
+			begin();
+		}
+		else {
+			this.requests.read(this::process, this::start);
+		}
+	}
+
+	/** Processes a part of the body. Large bodies are not processed on the event loop. */
+	private void process(int bytes, Runnable task) {
+		this.requestBytes += bytes;
+		if (this.requestBytes < LARGE_BYTES) {
+			task.run();
+		}
+		else if (!this.method.jobs().tryLarge(this.requestBytes, () -> run(task))) {
+			complete(GatewayErrors.reply(overloaded()));
+		}
+	}
+
+	private void begin() {
+		Message first = null;
+		long timeoutNanos = 0;
+		try {
+			timeoutNanos = GatewayTimeout.nanos(this.query.header("grpc-timeout"));
+			first = this.requests.isStream() ? null : this.requests.single();
+		}
+		catch (StatusRuntimeException ex) {
+			complete(GatewayErrors.reply(ex.getStatus()));
+			return;
+		}
+		if (timeoutNanos != 0) {
+			limit(timeoutNanos);
+		}
+		begin(GatewayMetadata.of(this.query.headers()), first);
+	}
+
+	private void begin(Metadata headers, @Nullable Message first) {
+		Executor admitted = newExecutor();
+		this.executor = (admitted != null) ? admitted : this.executor;
+		boolean begun = admitted != null && execute(() -> {
+			if (isCancelled()) {
+				return;
+			}
+			this.listener = this.method.definition().getServerCallHandler().startCall(this, headers);
+			this.one = first;
+			deliver();
+			onStarted(this.listener);
+		});
+		if (this.requests.isStream()) {
+			ended().whenComplete((nothing, failure) -> execute(this.requests::close));
+		}
+		if (!begun) {
+			this.ended.complete(null);
+			complete(GatewayErrors.reply(overloaded()));
+		}
+	}
+
+	/** The timer is canceled when the call ends. */
+	@SuppressWarnings("FutureReturnValueIgnored") // cancel() handles the timeout
+	private void limit(long timeoutNanos) {
+		this.ended.orTimeout(timeoutNanos, TimeUnit.NANOSECONDS).whenComplete((nothing, late) -> {
+			if (late != null) {
+				cancel(TIMED_OUT);
+			}
+		});
+	}
+
+	final GatewayJobs jobs() {
+		return this.method.jobs();
+	}
+
+	/** Completed when the call has ended. */
+	final CompletionStage<Void> ended() {
+		return this.ended;
+	}
+
+	final CompletionStage<HttpReply> reply() {
+		return this.reply;
+	}
+
+	/**
+	 * Runs a task after all previous ones. Does not throw an exception if the gateway is
+	 * overloaded or closed, since it is called on threads of the server.
+	 * @return {@code false} if the task was rejected
+	 */
+	final boolean execute(Runnable task) {
+		try {
+			this.executor.execute(() -> run(task));
+			return true;
+		}
+		catch (RejectedExecutionException ex) {
+			logger.debug("A task of the call {} was rejected", this.method.definition().getMethodDescriptor(), ex);
+			return false;
+		}
+	}
+
+	/** Runs a task. A failure only cancels this call. */
+	final void run(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			FAILURES.report("A call of " + getMethodDescriptor().getFullMethodName() + " failed", ex);
+			cancel(UNEXPECTED);
+		}
+	}
+
+	/** Called when the service has started the call. */
+	void onStarted(ServerCall.Listener<Q> started) {
+	}
+
+	/** Calls the listener, if the service has started the call. */
+	final void notifyListener(Consumer<ServerCall.Listener<Q>> event) {
+		execute(() -> {
+			ServerCall.Listener<Q> started = this.listener;
+			if (started != null) {
+				event.accept(started);
+			}
+		});
+	}
+
+	private void deliver() {
+		if (isCancelled()) {
+			// The listener may have been notified, after which it expects no request.
+			return;
+		}
+		ServerCall.Listener<Q> target = requireNonNull(this.listener);
+		while (this.wanted > 0) {
+			Message request = nextRequest();
+			if (request == null) {
+				break;
+			}
+			this.wanted--;
+			target.onMessage(this.method.request(request));
+		}
+		if (this.requests.isTooLarge()) {
+			cancel(EtcdError.REQUEST_TOO_LARGE.status());
+		}
+		else if (this.requests.isOutOfMemory()) {
+			cancel(overloaded());
+		}
+		else if (this.one == null && this.requests.isComplete() && !this.halfClosed) {
+			this.halfClosed = true;
+			target.onHalfClose();
+		}
+		else if (this.wanted > 0 && !this.halfClosed) {
+			this.requests.read((bytes, task) -> execute(task), this::deliver);
+		}
+		scheduleCheck();
+	}
+
+	/** A large part that waits must not block memory that other requests wait for. */
+	private void scheduleCheck() {
+		if (!this.checkScheduled && this.requests.hasLargePart()) {
+			this.checkScheduled = true;
+			CompletableFuture.delayedExecutor(GatewayRequests.STALLED_SECONDS_MAX, TimeUnit.SECONDS, this.executor)
+				.execute(() -> run(this::checkStalled));
+		}
+	}
+
+	private void checkStalled() {
+		this.checkScheduled = false;
+		if (this.requests.isStalled()) {
+			cancel(overloaded());
+		}
+		else {
+			scheduleCheck();
+		}
+	}
+
+	private @Nullable Message nextRequest() {
+		Message only = this.one;
+		this.one = null;
+		return (only != null || !this.requests.isStream()) ? only : this.requests.next();
+	}
+
+	@Override
+	public final void request(int count) {
+		execute(() -> {
+			this.wanted += count;
+			if (this.listener != null) {
+				deliver();
+			}
+		});
+	}
+
+	@Override
+	public final void sendHeaders(Metadata headers) {
+		// The response has fixed headers.
+	}
+
+	/** Cancels the call, unless it was canceled. Any thread. */
+	final void cancel(Status why) {
+		if (this.cancelled.compareAndSet(false, true)) {
+			this.ended.complete(null);
+			end(why);
+			notifyListener(ServerCall.Listener::onCancel);
+		}
+	}
+
+	/** Cancels the call, since the client has disconnected. */
+	final void disconnect() {
+		cancel(DISCONNECTED);
+	}
+
+	/** Ends the response, unless it has ended. Any thread. */
+	abstract void end(Status status);
+
+	@Override
+	public final void close(Status status, Metadata trailers) {
+		this.ended.complete(null);
+		if (!this.cancelled.get()) {
+			end(status);
+		}
+	}
+
+	@Override
+	public final boolean isCancelled() {
+		return this.cancelled.get();
+	}
+
+	/** As for a call over gRPC, but without a client certificate. */
+	@Override
+	public final Attributes getAttributes() {
+		SocketAddress client = this.query.client();
+		return (client != null) ? Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client).build()
+				: Attributes.EMPTY;
+	}
+
+	@Override
+	public final MethodDescriptor<Q, S> getMethodDescriptor() {
+		return this.method.definition().getMethodDescriptor();
+	}
+
+	final void complete(HttpReply with) {
+		this.reply.complete(with);
+	}
+
+	final int size(S response) {
+		return this.method.size(response);
+	}
+
+	final Message message(S response) {
+		return this.method.message(response);
+	}
+
+	static Status overloaded() {
+		return EtcdError.TOO_MANY_REQUESTS.status();
+	}
+
+}

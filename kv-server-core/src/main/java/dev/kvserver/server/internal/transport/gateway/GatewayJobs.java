@@ -1,0 +1,96 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the work of the gateway that would take too long for an event loop. The number of
+ * streams is limited, and each has at most one job in the queue of the executor, so that
+ * no message of an accepted stream is rejected. Thread-safe.
+ */
+public final class GatewayJobs {
+
+	private static final int STREAMS_MAX = 20_000;
+
+	private static final int LARGE_MAX = 1_000;
+
+	/**
+	 * The required capacity of the executor's queue. Streams that have ended can still
+	 * have a job in it.
+	 */
+	public static final int WAITING_MAX = 2 * STREAMS_MAX + LARGE_MAX;
+
+	private final Executor executor;
+
+	private final MemoryBudget memory;
+
+	private final Semaphore streams = new Semaphore(STREAMS_MAX);
+
+	private final Semaphore large = new Semaphore(LARGE_MAX);
+
+	/**
+	 * Creates an instance.
+	 * @param executor runs the jobs; must accept at least {@link #WAITING_MAX} of them
+	 * until it is shut down
+	 * @param memory counts the memory of large jobs
+	 */
+	public GatewayJobs(Executor executor, MemoryBudget memory) {
+		this.executor = executor;
+		this.memory = memory;
+	}
+
+	MemoryBudget memory() {
+		return this.memory;
+	}
+
+	/**
+	 * Accepts a stream, unless there are too many.
+	 * @param ended completed when the stream has ended
+	 * @return an executor that runs the jobs of the stream one at a time, or {@code null}
+	 * if there are too many streams
+	 */
+	@Nullable Executor tryStream(CompletionStage<?> ended) {
+		if (!this.streams.tryAcquire()) {
+			return null;
+		}
+		ended.whenComplete((nothing, failure) -> this.streams.release());
+		return MoreExecutors.newSequentialExecutor(this.executor);
+	}
+
+	/**
+	 * Runs a job, unless there are too many.
+	 * @param bytes the memory that it needs until it has run
+	 * @param job the job
+	 * @return {@code false} if the job was rejected
+	 */
+	boolean tryLarge(long bytes, Runnable job) {
+		if (!this.large.tryAcquire()) {
+			return false;
+		}
+		try {
+			this.memory.take(bytes);
+			this.executor.execute(() -> {
+				this.large.release();
+				try {
+					job.run();
+				}
+				finally {
+					this.memory.release(bytes);
+				}
+			});
+			return true;
+		}
+		catch (RejectedExecutionException ex) {
+			this.memory.release(bytes);
+			this.large.release();
+			return false;
+		}
+	}
+
+}

@@ -1,0 +1,124 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.transport.http.HttpHandler;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Serves a gRPC method over HTTP.
+ *
+ * @param <Q> its request
+ * @param <S> its response
+ */
+final class GatewayMethod<Q, S> implements HttpHandler {
+
+	/**
+	 * With this type and the header X-HTTP-Method-Override, Go's gateway ignores the
+	 * body.
+	 */
+	private static final String FORM = "application/x-www-form-urlencoded";
+
+	private final ServerMethodDefinition<Q, S> method;
+
+	private final Descriptors.MethodDescriptor descriptor;
+
+	private final Message requestPrototype;
+
+	private final int maxBodyBytes;
+
+	private final GatewayJobs jobs;
+
+	GatewayMethod(ServerMethodDefinition<Q, S> method, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
+			GatewayJobs jobs) {
+		this.method = method;
+		this.descriptor = descriptor;
+		this.maxBodyBytes = maxBodyBytes;
+		this.jobs = jobs;
+		MethodDescriptor.PrototypeMarshaller<Q> marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method
+			.getMethodDescriptor()
+			.getRequestMarshaller();
+		this.requestPrototype = (Message) requireNonNull(marshaller.getMessagePrototype());
+	}
+
+	@Override
+	public CompletionStage<HttpReply> handle(HttpQuery sent) {
+		HttpQuery query = sent;
+		String otherMethod = query.header("x-http-method-override");
+		if (!otherMethod.isEmpty() && query.header("content-type").equals(FORM)) {
+			if (!otherMethod.equalsIgnoreCase("POST")) {
+				return CompletableFuture.completedFuture(GatewayErrors.reply(GatewayRoutes.NO_METHOD));
+			}
+			query = sent.withoutBody();
+		}
+		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query) : new GatewayUnary<>(this, query);
+		call.start();
+		return call.reply();
+	}
+
+	HttpRoute route(String path) {
+		return new HttpRoute("POST", path, this.maxBodyBytes, this.descriptor.isClientStreaming(), this);
+	}
+
+	boolean isStreaming() {
+		return this.descriptor.isClientStreaming() || this.descriptor.isServerStreaming();
+	}
+
+	ServerMethodDefinition<Q, S> definition() {
+		return this.method;
+	}
+
+	GatewayJobs jobs() {
+		return this.jobs;
+	}
+
+	/** Creates the reader for the requests in a body. */
+	GatewayRequests requests(HttpQuery query) {
+		return new GatewayRequests(query.content(), this.requestPrototype, this.maxBodyBytes,
+				this.descriptor.isClientStreaming(), this.jobs.memory());
+	}
+
+	@SuppressWarnings("unchecked") // it was created from the request's prototype
+	Q request(Message message) {
+		return (Q) message;
+	}
+
+	/** The size of a response in protobuf's encoding. */
+	int size(S response) {
+		if (response instanceof Message message) {
+			return message.getSerializedSize();
+		}
+		try {
+			return this.method.getMethodDescriptor().streamResponse(response).available();
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("a response of " + this.descriptor.getFullName(), ex);
+		}
+	}
+
+	/** Converts a response to a message, since some methods return encoded ones. */
+	Message message(S response) {
+		if (response instanceof Message message) {
+			return message;
+		}
+		try {
+			return DynamicMessage.parseFrom(this.descriptor.getOutputType(),
+					this.method.getMethodDescriptor().streamResponse(response));
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException("a response of " + this.descriptor.getFullName(), ex);
+		}
+	}
+
+}

@@ -1,0 +1,54 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.HttpSink;
+import dev.kvserver.server.internal.transport.http.HttpStream;
+
+/** Creates successful responses. */
+final class GatewayReplies {
+
+	private static final Map<String, String> HEADERS = new LinkedHashMap<>();
+
+	static {
+		HEADERS.put("Content-Type", "application/json");
+		HEADERS.put("Grpc-Metadata-Content-Type", "application/grpc");
+	}
+
+	private GatewayReplies() {
+	}
+
+	/** The response of a stream that ended without messages. */
+	static HttpReply empty() {
+		return new HttpReply(200, Map.of(), ByteString.EMPTY, new HttpStream() {
+
+			@Override
+			public void start(HttpSink sink) {
+				sink.end();
+			}
+
+			@Override
+			public void ready() {
+				// There is nothing to send.
+			}
+
+			@Override
+			public void abandon() {
+				// There is nothing to cancel.
+			}
+
+		});
+	}
+
+	static HttpReply stream(HttpStream stream) {
+		return new HttpReply(200, HEADERS, ByteString.EMPTY, stream);
+	}
+
+	static HttpReply ok(ByteString json) {
+		return new HttpReply(200, HEADERS, json);
+	}
+
+}

@@ -1,0 +1,166 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.HttpSink;
+import dev.kvserver.server.internal.transport.http.HttpStream;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with streaming of requests or responses. Each message is sent immediately as a
+ * line and as a chunk of its own, since some clients expect a message per chunk. The HTTP
+ * response starts with the first message, so that a call that fails before has an HTTP
+ * status for the error. All tasks run one at a time on threads of the gateway.
+ *
+ * @param <Q> the request
+ * @param <S> the response
+ */
+final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
+
+	/**
+	 * The call is not ready while more bytes than this wait for the conversion to JSON.
+	 */
+	private static final int WAITING_BYTES_MAX = 64 << 10;
+
+	private final AtomicInteger waitingBytes = new AtomicInteger();
+
+	private volatile @Nullable HttpSink sink;
+
+	// The fields below are only used by tasks of the executor.
+
+	/** Lines that were sent before the connection was ready. */
+	private final ArrayDeque<ByteString> early = new ArrayDeque<>();
+
+	private boolean begun;
+
+	private boolean closed;
+
+	GatewayStream(GatewayMethod<Q, S> method, HttpQuery query) {
+		super(method, query);
+	}
+
+	@Override
+	@Nullable Executor newExecutor() {
+		return jobs().tryStream(ended());
+	}
+
+	@Override
+	void onStarted(ServerCall.Listener<Q> started) {
+		started.onReady();
+	}
+
+	@Override
+	public boolean isReady() {
+		HttpSink current = this.sink;
+		return this.waitingBytes.get() < WAITING_BYTES_MAX && (current == null || current.isWritable());
+	}
+
+	@Override
+	public void sendMessage(S message) {
+		if (isCancelled()) {
+			return;
+		}
+		int bytes = size(message);
+		this.waitingBytes.addAndGet(bytes);
+		execute(() -> {
+			if (!this.closed) {
+				send(message);
+			}
+			int before = this.waitingBytes.getAndAdd(-bytes);
+			if (before >= WAITING_BYTES_MAX && before - bytes < WAITING_BYTES_MAX) {
+				ready();
+			}
+		});
+	}
+
+	private void send(S message) {
+		try {
+			line(JsonText.of("{\"result\":", message(message), "}\n"));
+		}
+		catch (Throwable ex) {
+			// The service may have closed the call with a successful status.
+			finish(UNEXPECTED);
+			throw ex;
+		}
+	}
+
+	private void line(ByteString bytes) {
+		HttpSink current = this.sink;
+		if (current != null) {
+			current.write(bytes);
+			return;
+		}
+		this.early.add(bytes);
+		if (!this.begun) {
+			this.begun = true;
+			complete(GatewayReplies.stream(this));
+		}
+	}
+
+	@Override
+	void end(Status status) {
+		execute(() -> finish(status));
+	}
+
+	private void finish(Status status) {
+		if (this.closed) {
+			return;
+		}
+		this.closed = true;
+		if (!this.begun) {
+			complete(notBegun(status));
+			return;
+		}
+		if (!status.isOk()) {
+			line(ByteString.copyFromUtf8(error(status)));
+		}
+		HttpSink current = this.sink;
+		if (current != null) {
+			current.end();
+		}
+	}
+
+	private static HttpReply notBegun(Status status) {
+		if (status.isOk()) {
+			return GatewayReplies.empty();
+		}
+		HttpReply plain = GatewayErrors.reply(status);
+		return new HttpReply(plain.status(), plain.headers(), ByteString.copyFromUtf8(error(status)));
+	}
+
+	private static String error(Status status) {
+		return "{\"error\":" + GatewayErrors.json(status) + "}\n";
+	}
+
+	@Override
+	public void start(HttpSink target) {
+		execute(() -> {
+			this.sink = target;
+			this.early.forEach(target::write);
+			this.early.clear();
+			if (this.closed) {
+				target.end();
+			}
+		});
+	}
+
+	@Override
+	public void ready() {
+		if (isReady()) {
+			notifyListener(ServerCall.Listener::onReady);
+		}
+	}
+
+	@Override
+	public void abandon() {
+		disconnect();
+	}
+
+}

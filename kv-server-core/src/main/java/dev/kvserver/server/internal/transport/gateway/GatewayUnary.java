@@ -1,0 +1,59 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.concurrent.Executor;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call with one request and one response. It runs on the threads of the connection and
+ * of the service. Only large messages are converted on threads of the gateway.
+ *
+ * @param <Q> the request
+ * @param <S> the response
+ */
+final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
+
+	/** The memory for a message and its JSON, relative to the encoded message. */
+	private static final long JSON_FACTOR = 3;
+
+	private volatile @Nullable Message response;
+
+	GatewayUnary(GatewayMethod<Q, S> method, HttpQuery query) {
+		super(method, query);
+	}
+
+	@Override
+	Executor newExecutor() {
+		return MoreExecutors.newSequentialExecutor(Runnable::run);
+	}
+
+	@Override
+	public void sendMessage(S message) {
+		this.response = message(message);
+	}
+
+	@Override
+	void end(Status status) {
+		Message message = this.response;
+		if (!status.isOk() || message == null) {
+			complete(GatewayErrors.reply(status.isOk() ? Status.INTERNAL : status));
+		}
+		else if (message.getSerializedSize() < LARGE_BYTES) {
+			complete(reply(message));
+		}
+		else if (!jobs().tryLarge(JSON_FACTOR * message.getSerializedSize(),
+				() -> run(() -> complete(reply(message))))) {
+			complete(GatewayErrors.reply(overloaded()));
+		}
+	}
+
+	private static HttpReply reply(Message message) {
+		return GatewayReplies.ok(JsonText.of("", message, ""));
+	}
+
+}

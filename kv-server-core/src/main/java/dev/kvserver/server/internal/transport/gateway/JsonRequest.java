@@ -1,0 +1,152 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.Strictness;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Parses requests in JSON. {@link JsonFormat} also accepts input that etcd rejects, for
+ * example a number as a key, so each request is checked before it is parsed.
+ */
+final class JsonRequest {
+
+	/** The error for a body that does not start with a complete object. */
+	static final Status NO_OBJECT = Status.INVALID_ARGUMENT.withDescription("the request is not a JSON object");
+
+	private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+
+	private static final TypeAdapter<JsonElement> ANY = new Gson().getAdapter(JsonElement.class);
+
+	/** Numbers of any type. The length is limited, since parsing long ones is slow. */
+	private static final Pattern NUMBER = Pattern
+		.compile("-?(0|[1-9][0-9]{0,99})(\\.[0-9]{1,99})?([eE][+-]?[0-9]{1,9})?");
+
+	private final JsonReader json;
+
+	private JsonRequest(String text) {
+		this.json = new JsonReader(new StringReader(text));
+		this.json.setStrictness(Strictness.STRICT);
+	}
+
+	/**
+	 * Parses a request.
+	 * @param json the text
+	 * @param prototype an empty request
+	 * @return the request
+	 * @throws StatusRuntimeException if it is invalid
+	 */
+	static Message read(ByteString json, Message prototype) {
+		String text = json.toStringUtf8();
+		JsonRequest request = new JsonRequest(text);
+		try {
+			require(json.isValidUtf8());
+			request.check(prototype.getDescriptorForType());
+			Message.Builder builder = prototype.newBuilderForType();
+			PARSER.merge(text, builder);
+			return builder.build();
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw refused(": " + ex.getMessage());
+		}
+		catch (IOException | IllegalArgumentException | IllegalStateException ex) {
+			throw refused(" at " + request.json.getPath());
+		}
+	}
+
+	private static StatusRuntimeException refused(String why) {
+		return Status.INVALID_ARGUMENT.withDescription("invalid request" + why).asRuntimeException();
+	}
+
+	private static void require(boolean valid) {
+		if (!valid) {
+			throw new IllegalArgumentException();
+		}
+	}
+
+	/** Rejects unpaired surrogates, which escapes can contain. */
+	private static void requireText(String text) {
+		require(UTF_8.newEncoder().canEncode(text));
+	}
+
+	private void check(Descriptor type) throws IOException {
+		Set<FieldDescriptor> seen = new HashSet<>();
+		this.json.beginObject();
+		while (this.json.hasNext()) {
+			FieldDescriptor field = field(type, this.json.nextName());
+			require(field == null || seen.add(field));
+			if (field == null || this.json.peek() == JsonToken.NULL) {
+				requireText(ANY.read(this.json).toString());
+			}
+			else if (field.isRepeated()) {
+				this.json.beginArray();
+				while (this.json.hasNext()) {
+					check(field);
+				}
+				this.json.endArray();
+			}
+			else {
+				check(field);
+			}
+		}
+		this.json.endObject();
+	}
+
+	private static @Nullable FieldDescriptor field(Descriptor type, String name) {
+		for (FieldDescriptor field : type.getFields()) {
+			if (field.getJsonName().equals(name)) {
+				return field;
+			}
+		}
+		return type.findFieldByName(name);
+	}
+
+	/** Checks a value of a field, or one element of a repeated field. */
+	private void check(FieldDescriptor field) throws IOException {
+		JsonToken token = this.json.peek();
+		switch (field.getType()) {
+			case MESSAGE -> check(field.getMessageType());
+			case BOOL -> {
+				require(token == JsonToken.BOOLEAN);
+				this.json.skipValue();
+			}
+			case BYTES -> {
+				require(token == JsonToken.STRING);
+				this.json.skipValue();
+			}
+			case STRING -> {
+				require(token == JsonToken.STRING);
+				requireText(this.json.nextString());
+			}
+			case ENUM -> {
+				if (token == JsonToken.STRING) {
+					requireText(this.json.nextString());
+				}
+				else {
+					int unused = this.json.nextInt();
+				}
+			}
+			default -> require(NUMBER.matcher(this.json.nextString()).matches());
+		}
+	}
+
+}

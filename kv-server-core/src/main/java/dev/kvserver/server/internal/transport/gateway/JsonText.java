@@ -1,0 +1,76 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+
+/**
+ * Converts responses to JSON. The result is written as bytes, since a string would need
+ * much more memory for a large response.
+ */
+final class JsonText implements Appendable {
+
+	private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
+		.preservingProtoFieldNames()
+		.omittingInsignificantWhitespace();
+
+	/**
+	 * Any escape. The group has the digits of those that only HTML and old JavaScript
+	 * need.
+	 */
+	private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(002[67]|003[c-e]|202[89])|.)");
+
+	private final Writer writer;
+
+	private JsonText(Writer writer) {
+		this.writer = writer;
+	}
+
+	/** Converts a message, and adds a text before and after it. */
+	static ByteString of(String before, Message message, String after) {
+		ByteString.Output bytes = ByteString.newOutput();
+		try (Writer writer = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+			writer.write(before);
+			PRINTER.appendTo(message, new JsonText(writer));
+			writer.write(after);
+		}
+		catch (IOException ex) {
+			throw new IllegalStateException(message.getDescriptorForType().getFullName(), ex);
+		}
+		return bytes.toByteString();
+	}
+
+	/** Protobuf appends each value in one call, so an escape is never split. */
+	@Override
+	public Appendable append(CharSequence text) throws IOException {
+		String json = text.toString();
+		this.writer.write(json.contains("\\u") ? ESCAPE.matcher(json).replaceAll(JsonText::plain) : json);
+		return this;
+	}
+
+	private static String plain(MatchResult escape) {
+		String digits = escape.group(1);
+		return (digits != null) ? Character.toString(Integer.parseInt(digits, 16))
+				: Matcher.quoteReplacement(escape.group());
+	}
+
+	@Override
+	public Appendable append(CharSequence text, int start, int end) throws IOException {
+		return append(text.subSequence(start, end));
+	}
+
+	@Override
+	public Appendable append(char letter) throws IOException {
+		this.writer.write(letter);
+		return this;
+	}
+
+}

@@ -1,0 +1,132 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.Set;
+
+import dev.kvserver.server.options.HttpAccess;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.AsciiString;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link HttpAccess} to requests (etcd-contract section 4.1, access controller).
+ * <p>
+ * The origin of a page only contains a host name, and the owner of {@code evil.example}
+ * can resolve it to 127.0.0.1 ("DNS rebinding"). The server's own pages are therefore
+ * recognized by an IP address, {@code localhost}, TLS, or a configured name.
+ */
+final class AccessCheck {
+
+	private static final AsciiString FETCH_SITE = AsciiString.cached("sec-fetch-site");
+
+	private static final AsciiString FETCH_DESTINATION = AsciiString.cached("sec-fetch-dest");
+
+	private final Set<String> origins;
+
+	private final Set<String> hosts;
+
+	AccessCheck(HttpAccess access) {
+		this.origins = access.origins();
+		this.hosts = access.hosts();
+	}
+
+	/**
+	 * The response to a request for an unknown host; {@code null} if the host is allowed.
+	 */
+	@Nullable HttpReply misdirected(HttpRequest head) {
+		String host = host(authority(head));
+		if (this.hosts.isEmpty() || this.hosts.contains(HttpAccess.ALL) || this.hosts.contains(host)) {
+			return null;
+		}
+		return HttpReply.error(421, """
+
+				etcd received your request, but the Host header was unrecognized.
+
+				To fix this, choose one of the following options:
+				- Enable TLS, then any HTTPS request will be allowed.
+				- Add the hostname you want to use to the whitelist in settings.
+				  - e.g. etcd --host-whitelist "%s"
+
+				This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-2018-5702).
+				""".formatted(host));
+	}
+
+	/**
+	 * The response to a request from a web page that is not allowed; {@code null} if it
+	 * is allowed, or if the client is not a browser.
+	 * @param head the request
+	 * @param secure whether the request was received over TLS
+	 */
+	@Nullable HttpReply crossOrigin(HttpRequest head, boolean secure) {
+		String origin = head.headers().get(HttpHeaderNames.ORIGIN);
+		if (allowedOrigin(head) != null || isNavigation(head) || isSameOrigin(head, origin, secure)) {
+			return null;
+		}
+		return HttpReply.error(403, """
+				Refused: the request was made by a web page of another origin%s.
+
+				To allow this origin, add it to 'kv.server.http.cors' (etcd: --cors).\
+				""".formatted((origin != null) ? ", " + origin : ""));
+	}
+
+	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
+	@Nullable String allowedOrigin(HttpRequest head) {
+		if (this.origins.contains(HttpAccess.ALL)) {
+			return HttpAccess.ALL;
+		}
+		String origin = head.headers().get(HttpHeaderNames.ORIGIN, "");
+		return this.origins.contains(origin) ? origin : null;
+	}
+
+	/**
+	 * Whether the user follows a link to this server. The browser then shows the response
+	 * in a page of its own, and the page with the link cannot read it.
+	 */
+	private static boolean isNavigation(HttpRequest head) {
+		return head.method().equals(HttpMethod.GET) && !head.headers().contains(HttpHeaderNames.ORIGIN)
+				&& head.headers().contains(FETCH_DESTINATION, "document", false);
+	}
+
+	private boolean isSameOrigin(HttpRequest head, @Nullable String origin, boolean secure) {
+		String site = head.headers().get(FETCH_SITE);
+		String authority = authority(head);
+		if (site != null && !site.equals("same-origin") && !site.equals("none")) {
+			return false;
+		}
+		if (origin == null) {
+			return true;
+		}
+		// As seen by the browser; there may be a proxy in between.
+		boolean encrypted = origin.startsWith("https://");
+		boolean same = site != null || origin.equalsIgnoreCase((encrypted ? "https://" : "http://") + authority);
+		return same && (encrypted || (secure ? site != null : isOwnHost(host(authority))));
+	}
+
+	/**
+	 * Whether the host is configured, or is one that others cannot resolve to this
+	 * server.
+	 */
+	private boolean isOwnHost(String host) {
+		return host.equals("localhost") || host.endsWith(".localhost") || NetUtil.isValidIpV4Address(host)
+				|| NetUtil.isValidIpV6Address(host) || this.hosts.contains(host);
+	}
+
+	/** The host that the client has addressed, with the port unless it is the default. */
+	private static String authority(HttpRequest head) {
+		String authority = RequestTarget.authority(head.uri());
+		return (authority != null) ? authority : head.headers().get(HttpHeaderNames.HOST, "");
+	}
+
+	/** The host without the port. */
+	private static String host(String host) {
+		int colon = host.lastIndexOf(':');
+		if (host.startsWith("[")) {
+			int end = host.indexOf("]:");
+			return (end > 0 && end + 1 == colon) ? host.substring(1, end) : host;
+		}
+		return (colon >= 0 && host.indexOf(':') == colon) ? host.substring(0, colon) : host;
+	}
+
+}

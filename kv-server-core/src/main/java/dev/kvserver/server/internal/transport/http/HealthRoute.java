@@ -1,0 +1,63 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+
+/**
+ * {@code GET /health} (etcd-contract section 4.3).
+ */
+public final class HealthRoute {
+
+	private HealthRoute() {
+	}
+
+	/**
+	 * Creates the route.
+	 * @param check provides the state for each request
+	 * @param metrics counts the responses
+	 * @return the route
+	 */
+	public static HttpRoute of(HealthCheck check, HealthMetrics metrics) {
+		return HttpRoute.get("/health", (query) -> respond(check, query).thenApply((reply) -> {
+			metrics.health(reply.status() == 200);
+			return reply;
+		}));
+	}
+
+	private static CompletionStage<HttpReply> respond(HealthCheck check, HttpQuery query) {
+		List<String> excluded = query.all("exclude");
+		for (AlarmType alarm : check.alarms()) {
+			if (!excluded.contains(alarm.name())) {
+				return CompletableFuture.completedFuture(unhealthy(reason(alarm)));
+			}
+		}
+		boolean serializable = query.first("serializable").equals("true");
+		if (!serializable && !check.hasLeader()) {
+			return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER"));
+		}
+		return check.readError(serializable)
+			.thenApply((error) -> error.isEmpty() ? HttpReply.text(200, body("true", ""))
+					: unhealthy("RANGE ERROR:" + error));
+	}
+
+	private static String reason(AlarmType alarm) {
+		return switch (alarm) {
+			case NOSPACE -> "ALARM NOSPACE";
+			case CORRUPT -> "ALARM CORRUPT";
+			case NONE, UNRECOGNIZED -> "ALARM UNKNOWN";
+		};
+	}
+
+	private static HttpReply unhealthy(String reason) {
+		return HttpReply.error(503, body("false", reason));
+	}
+
+	private static String body(String health, String reason) {
+		return "{\"health\":\"" + health + "\",\"reason\":" + Json.quote(reason) + '}';
+	}
+
+}

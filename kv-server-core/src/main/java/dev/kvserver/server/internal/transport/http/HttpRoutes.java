@@ -1,0 +1,248 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.options.HttpAccess;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of an HTTP server. Thread-safe.
+ */
+public final class HttpRoutes {
+
+	private static final HttpReply NO_CONTENT = new HttpReply(200, Map.of(), ByteString.EMPTY);
+
+	private static final HttpReply NOT_FOUND = HttpReply.error(404, "404 page not found");
+
+	private static final HttpReply STARTING = HttpReply.error(503, "the application is starting");
+
+	private static final String OLD_PREFIX = "/v3beta/";
+
+	private static final String GATEWAY = "/v3/";
+
+	private static final HttpReply NAME_IGNORED = HttpReply.error(400,
+			"CommonName of client sending a request against gateway will be ignored and not used as expected");
+
+	private static final Pattern METRICS = Pattern.compile("/metrics|/health|/(livez|readyz)(/.*)?");
+
+	/** Replaced as a whole when routes are added. */
+	private volatile Table table;
+
+	private final BooleanSupplier authEnabled;
+
+	private final boolean forBrowsers;
+
+	/**
+	 * Creates the table.
+	 * @param routes the routes, no two for the same method and path
+	 */
+	public HttpRoutes(List<HttpRoute> routes) {
+		this(routes, List.of());
+	}
+
+	/**
+	 * Creates the table.
+	 * @param routes the routes, no two for the same method and path
+	 * @param trees the routes below prefixes, for paths that have no route; no two for
+	 * the same prefix
+	 */
+	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees) {
+		this(routes, trees, () -> false);
+	}
+
+	/**
+	 * Creates the table.
+	 * @param routes the routes, no two for the same method and path
+	 * @param trees the routes below prefixes, for paths that have no route; no two for
+	 * the same prefix
+	 * @param authEnabled whether authentication is enabled. The gateway then refuses
+	 * clients with a common name in their certificate, since it ignores certificates
+	 */
+	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled) {
+		this(routes, trees, authEnabled, true);
+	}
+
+	/**
+	 * An empty table that is not for browsers, so {@link HttpAccess} does not apply.
+	 * @return the table, to be {@linkplain #complete completed}
+	 */
+	public static HttpRoutes withoutBrowsers() {
+		HttpRoutes routes = new HttpRoutes(List.of(), List.of(), () -> false, false);
+		routes.expectMore();
+		return routes;
+	}
+
+	private HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled, boolean forBrowsers) {
+		this.authEnabled = authEnabled;
+		this.forBrowsers = forBrowsers;
+		this.table = Table.of(routes, trees);
+	}
+
+	/**
+	 * Responds to unknown paths with status 503 instead of 404 until {@link #complete} is
+	 * called.
+	 */
+	public void expectMore() {
+		this.table = new Table(this.table.routes(), this.table.trees(), true);
+	}
+
+	/**
+	 * Adds the missing routes.
+	 * @param routes the routes, no two for the same method and path
+	 * @param trees as for the constructor
+	 * @throws IllegalArgumentException if a route already exists
+	 */
+	public void complete(List<HttpRoute> routes, List<HttpTree> trees) {
+		Table before = this.table;
+		List<HttpRoute> allRoutes = new ArrayList<>(routes);
+		before.routes().values().forEach((byMethod) -> allRoutes.addAll(byMethod.values()));
+		List<HttpTree> allTrees = new ArrayList<>(before.trees());
+		allTrees.addAll(trees);
+		this.table = Table.of(allRoutes, allTrees);
+	}
+
+	/**
+	 * Returns the routes for monitoring: metrics and health. As in etcd,
+	 * {@link HttpAccess} does not apply to them, since scrapers use any host name.
+	 * @return a smaller table
+	 */
+	public HttpRoutes forMetrics() {
+		List<HttpRoute> kept = this.table.routes()
+			.values()
+			.stream()
+			.flatMap((byMethod) -> byMethod.values().stream())
+			.filter((route) -> METRICS.matcher(route.path()).matches())
+			.toList();
+		return new HttpRoutes(kept, List.of(), () -> false, false);
+	}
+
+	/** Whether web pages may send requests, as far as {@link HttpAccess} allows it. */
+	boolean areForBrowsers() {
+		return this.forBrowsers;
+	}
+
+	/**
+	 * Finds the route of a request, or one that reports why there is none. OPTIONS is
+	 * allowed for every path if browsers are.
+	 * @param method the request's method
+	 * @param target the request's target
+	 * @return the route
+	 */
+	HttpRoute find(String method, RequestTarget target) {
+		if (this.forBrowsers && method.equals("OPTIONS")) {
+			return HttpRoute.always(NO_CONTENT);
+		}
+		String redirect = target.redirect();
+		if (redirect != null) {
+			return HttpRoute.always(redirect(method, redirect));
+		}
+		String path = current(target.routed());
+		Table now = this.table;
+		TreeMap<String, HttpRoute> byMethod = now.routes().get(path);
+		if (byMethod == null) {
+			HttpTree tree = now.tree(path);
+			if (tree != null) {
+				return tree.find(method, current(target.path()));
+			}
+			// As Go's router does if only the path with a slash exists.
+			return HttpRoute
+				.always((now.tree(path + '/') != null) ? redirect(method, target.withSlash()) : now.nothing());
+		}
+		HttpRoute route = byMethod.getOrDefault(method, byMethod.get(HttpRoute.ANY));
+		return (route != null) ? route : HttpRoute.always(methodNotAllowed(byMethod));
+	}
+
+	/**
+	 * Checks a client that has presented a certificate.
+	 * @param target the target of its request
+	 * @param commonName the common name of the certificate, {@code null} without a
+	 * certificate
+	 * @return the response if the client is refused, {@code null} otherwise
+	 */
+	@Nullable HttpReply refusal(RequestTarget target, @Nullable String commonName) {
+		boolean refused = commonName != null && !commonName.isEmpty() && current(target.routed()).startsWith(GATEWAY)
+				&& this.table.tree(GATEWAY) != null && this.authEnabled.getAsBoolean();
+		return refused ? NAME_IGNORED : null;
+	}
+
+	private static String current(String path) {
+		return path.startsWith(OLD_PREFIX) ? GATEWAY + path.substring(OLD_PREFIX.length()) : path;
+	}
+
+	/**
+	 * Finds the route of a request that comes over a WebSocket.
+	 * @param target the request's target
+	 * @return the route, or {@code null} if there is no WebSocket at the path
+	 */
+	@Nullable HttpRoute findForWebSocket(RequestTarget target) {
+		HttpTree tree = (target.redirect() == null) ? this.table.tree(current(target.routed())) : null;
+		return (tree != null && tree.speaksWebSocket()) ? tree.find("POST", current(target.path())) : null;
+	}
+
+	private static HttpReply redirect(String method, String location) {
+		HttpReply bare = new HttpReply(307, Map.of(), ByteString.EMPTY).with("Location", location);
+		if (!method.equals("GET") && !method.equals("HEAD")) {
+			return bare;
+		}
+		String escaped = location.replace("&", "&amp;")
+			.replace("<", "&lt;")
+			.replace(">", "&gt;")
+			.replace("\"", "&#34;")
+			.replace("'", "&#39;");
+		return new HttpReply(307, bare.headers(),
+				ByteString.copyFromUtf8("<a href=\"" + escaped + "\">Temporary Redirect</a>.\n\n"))
+			.with("Content-Type", "text/html; charset=utf-8");
+	}
+
+	private static HttpReply methodNotAllowed(Map<String, HttpRoute> byMethod) {
+		return HttpReply.error(405, "Method Not Allowed").with("Allow", String.join(", ", byMethod.keySet()));
+	}
+
+	/**
+	 * An immutable set of routes.
+	 *
+	 * @param routes by path, then by method, sorted for the Allow header
+	 * @param trees those with the longest prefix first
+	 * @param expectsMore whether routes will be added
+	 */
+	private record Table(Map<String, TreeMap<String, HttpRoute>> routes, List<HttpTree> trees, boolean expectsMore) {
+
+		static Table of(List<HttpRoute> routes, List<HttpTree> trees) {
+			Map<String, TreeMap<String, HttpRoute>> table = new HashMap<>();
+			for (HttpRoute route : routes) {
+				HttpRoute other = table.computeIfAbsent(route.path(), (path) -> new TreeMap<>())
+					.put(route.method(), route);
+				if (other != null) {
+					throw new IllegalArgumentException("Two routes for " + route.method() + ' ' + route.path());
+				}
+			}
+			List<HttpTree> sorted = trees.stream()
+				.sorted(Comparator.comparing((HttpTree tree) -> tree.prefix().length()).reversed())
+				.toList();
+			return new Table(table, sorted, false);
+		}
+
+		@Nullable HttpTree tree(String path) {
+			for (HttpTree tree : this.trees) {
+				if (path.startsWith(tree.prefix())) {
+					return tree;
+				}
+			}
+			return null;
+		}
+
+		HttpReply nothing() {
+			return this.expectsMore ? STARTING : NOT_FOUND;
+		}
+
+	}
+
+}

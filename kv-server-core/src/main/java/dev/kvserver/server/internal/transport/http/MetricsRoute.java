@@ -1,0 +1,100 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.zip.GZIPOutputStream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
+import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
+import dev.kvserver.server.internal.support.metrics.TextFormat;
+
+/**
+ * {@code /metrics}, for all methods (etcd-contract section 4.4).
+ */
+public final class MetricsRoute {
+
+	private final MetricRegistry registry;
+
+	private final ScrapeMetrics scrapes;
+
+	private final boolean openMetrics;
+
+	private final Executor executor;
+
+	private MetricsRoute(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
+		this.registry = registry;
+		this.scrapes = scrapes;
+		this.openMetrics = openMetrics;
+		this.executor = executor;
+	}
+
+	/**
+	 * Creates the route.
+	 * @param registry the metrics
+	 * @param scrapes counts the requests
+	 * @param openMetrics whether OpenMetrics is supported
+	 * @param executor creates the responses; may reject tasks with {@code
+	 * RejectedExecutionException}
+	 * @return the route
+	 */
+	public static HttpRoute of(MetricRegistry registry, ScrapeMetrics scrapes, boolean openMetrics, Executor executor) {
+		return HttpRoute.any("/metrics", new MetricsRoute(registry, scrapes, openMetrics, executor)::respond);
+	}
+
+	private CompletionStage<HttpReply> respond(HttpQuery query) {
+		this.scrapes.inFlight().increment();
+		try {
+			return CompletableFuture.supplyAsync(() -> gather(query), this.executor).whenComplete(this::ended);
+		}
+		catch (RejectedExecutionException ex) {
+			this.scrapes.inFlight().add(-1);
+			this.scrapes.refused().increment();
+			return CompletableFuture.completedFuture(HttpReply.error(503, "too many requests"));
+		}
+	}
+
+	private void ended(HttpReply reply, Throwable failure) {
+		this.scrapes.inFlight().add(-1);
+		((failure == null) ? this.scrapes.answered() : this.scrapes.failed()).increment();
+	}
+
+	private HttpReply gather(HttpQuery query) {
+		boolean open = this.openMetrics && query.header("accept").contains("application/openmetrics-text");
+		TextFormat format = open ? TextFormat.OPEN_METRICS : TextFormat.PROMETHEUS;
+		ByteString text = ByteString.copyFromUtf8(format.write(this.registry.gather()));
+		HttpReply plain = new HttpReply(200, Map.of("Content-Type", format.contentType()), text);
+		if (!takesGzip(query.header("accept-encoding"))) {
+			return plain;
+		}
+		return new HttpReply(200, plain.headers(), zipped(text)).with("Content-Encoding", "gzip");
+	}
+
+	private static boolean takesGzip(String accepted) {
+		for (String coding : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
+			String[] parts = coding.trim().split("\\s*;\\s*", -1);
+			if (parts[0].equals("gzip")) {
+				return parts.length == 1 || !parts[1].matches("q=0(\\.0*)?");
+			}
+		}
+		return false;
+	}
+
+	private static ByteString zipped(ByteString text) {
+		ByteString.Output zipped = ByteString.newOutput();
+		try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
+			text.writeTo(zip);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+		return zipped.toByteString();
+	}
+
+}

@@ -1,0 +1,25 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A response that may take long, and is not needed if the client disconnects.
+ */
+public final class PendingReply extends CompletableFuture<HttpReply> {
+
+	private final Runnable onAbandoned;
+
+	/**
+	 * Creates a response that is completed later.
+	 * @param onAbandoned called on an event loop when the client has disconnected,
+	 * possibly more than once
+	 */
+	public PendingReply(Runnable onAbandoned) {
+		this.onAbandoned = onAbandoned;
+	}
+
+	void abandon() {
+		this.onAbandoned.run();
+	}
+
+}

@@ -1,0 +1,117 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+
+/**
+ * {@code GET /livez} and {@code GET /readyz}, with a path for each of their checks
+ * (etcd-contract section 4.3).
+ */
+public final class ProbeRoutes {
+
+	private static final String SERIALIZABLE_READ = "serializable_read";
+
+	private static final CompletionStage<String> PASSED = CompletableFuture.completedFuture("");
+
+	/** Not a check of etcd, so it is only mentioned when it fails. */
+	private static final HttpReply STARTING = HttpReply.error(503,
+			"[-]application failed: the application is starting\n");
+
+	private final List<HttpRoute> routes = new ArrayList<>();
+
+	private final HealthMetrics metrics;
+
+	private ProbeRoutes(HealthMetrics metrics) {
+		this.metrics = metrics;
+	}
+
+	/**
+	 * Creates the routes.
+	 * @param health provides the state for each request
+	 * @param metrics counts the results of the checks
+	 * @return the routes
+	 */
+	public static List<HttpRoute> of(HealthCheck health, HealthMetrics metrics) {
+		ProbeRoutes probes = new ProbeRoutes(metrics);
+		probes.add("/livez", Map.of(SERIALIZABLE_READ, () -> health.readError(true)), () -> false);
+		Map<String, Check> ready = new LinkedHashMap<>();
+		ready.put("data_corruption", () -> corruption(health));
+		ready.put(SERIALIZABLE_READ, () -> health.readError(true));
+		ready.put("linearizable_read", () -> health.readError(false));
+		ready.put("non_learner", () -> learner(health));
+		probes.add("/readyz", ready, health::isStarting);
+		return List.copyOf(probes.routes);
+	}
+
+	private static CompletionStage<String> corruption(HealthCheck health) {
+		return health.alarms().contains(AlarmType.CORRUPT)
+				? CompletableFuture.completedFuture("alarm activated: CORRUPT") : PASSED;
+	}
+
+	private static CompletionStage<String> learner(HealthCheck health) {
+		return health.isLearner() ? CompletableFuture.completedFuture("not supported for learner") : PASSED;
+	}
+
+	private void add(String path, Map<String, Check> checks, BooleanSupplier starting) {
+		Map<String, Check> counted = new LinkedHashMap<>();
+		checks.forEach((name, check) -> counted.put(name, () -> check.error().thenApply((error) -> {
+			this.metrics.check(path.substring(1), name, error.isEmpty());
+			return error;
+		})));
+		this.routes.add(HttpRoute.get(path, (query) -> {
+			if (starting.getAsBoolean() && !query.all("exclude").contains("application")) {
+				return CompletableFuture.completedFuture(STARTING);
+			}
+			Map<String, Check> included = new LinkedHashMap<>(counted);
+			query.all("exclude").forEach(included::remove);
+			return respond(included, query);
+		}));
+		counted.forEach((name, check) -> this.routes
+			.add(HttpRoute.get(path + '/' + name, (query) -> respond(Map.of(name, check), query))));
+	}
+
+	private static CompletionStage<HttpReply> respond(Map<String, Check> checks, HttpQuery query) {
+		boolean verbose = query.parameters().containsKey("verbose");
+		CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome("", false));
+		for (Map.Entry<String, Check> check : checks.entrySet()) {
+			outcome = outcome.thenCompose(
+					(before) -> check.getValue().error().thenApply((error) -> before.and(check.getKey(), error)));
+		}
+		return outcome.thenApply((all) -> all.respond(verbose));
+	}
+
+	/** One check. */
+	private interface Check {
+
+		/** The text of the error, empty if the check has passed. */
+		CompletionStage<String> error();
+
+	}
+
+	/** The results so far, one line per check. */
+	private record Outcome(String lines, boolean failed) {
+
+		Outcome and(String name, String error) {
+			String line = error.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + error + '\n';
+			return new Outcome(this.lines + line, this.failed || !error.isEmpty());
+		}
+
+		HttpReply respond(boolean verbose) {
+			if (this.failed) {
+				return HttpReply.error(503, this.lines);
+			}
+			// Go's http.Error writes plain text with a newline, for any status.
+			return HttpReply.error(200, (verbose ? this.lines : "") + "ok");
+		}
+
+	}
+
+}

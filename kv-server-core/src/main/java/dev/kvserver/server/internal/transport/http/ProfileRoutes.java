@@ -1,0 +1,189 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.ParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+import com.google.protobuf.ByteString;
+import jdk.jfr.Configuration;
+import jdk.jfr.Recording;
+
+/**
+ * The JVM's equivalents of Go's pages below {@code /debug/pprof/}: a thread dump, a
+ * histogram of the heap, and a recording of Java Flight Recorder. They are expensive and
+ * reveal much about the application. So they have to be enabled, and only one is created
+ * at a time.
+ */
+public final class ProfileRoutes {
+
+	private static final String PREFIX = "/debug/pprof/";
+
+	private static final int SECONDS_DEFAULT = 30;
+
+	private static final int SECONDS_MAX = 300;
+
+	/** Only the newest part of a recording is kept, since the response is in memory. */
+	private static final long RECORDING_BYTES_MAX = 64L << 20;
+
+	/**
+	 * They contain command lines, also of other processes, and all environment variables.
+	 */
+	private static final List<String> EVENTS_WITH_SECRETS = List.of("jdk.JVMInformation", "jdk.InitialSystemProperty",
+			"jdk.InitialEnvironmentVariable", "jdk.SystemProcess", "jdk.StringFlag");
+
+	private static final String INDEX = """
+			<html><head><title>/debug/pprof/</title></head><body>
+			<ul>
+			<li><a href="goroutine">goroutine</a>: all threads</li>
+			<li><a href="heap">heap</a>: a histogram of the heap</li>
+			<li><a href="profile">profile</a>: a recording of Java Flight Recorder, ?seconds=30</li>
+			<li><a href="cmdline">cmdline</a>: the command line of the process</li>
+			</ul></body></html>
+			""";
+
+	private final Executor executor;
+
+	private final AtomicBoolean busy = new AtomicBoolean();
+
+	private ProfileRoutes(Executor executor) {
+		this.executor = executor;
+	}
+
+	/**
+	 * Creates the routes.
+	 * @param executor creates the responses; may reject tasks with {@code
+	 * RejectedExecutionException}
+	 * @return the routes
+	 */
+	public static List<HttpRoute> of(Executor executor) {
+		ProfileRoutes routes = new ProfileRoutes(executor);
+		return List.of(HttpRoute.any(PREFIX, (query) -> completed(typed("text/html; charset=utf-8", INDEX))),
+				HttpRoute.any(PREFIX + "cmdline",
+						(query) -> completed(HttpReply.text(200, String.join("\0", CommandLine.ofThisProcess())))),
+				HttpRoute.any(PREFIX + "goroutine", (query) -> routes.diagnose("threadPrint")),
+				HttpRoute.any(PREFIX + "heap", routes::heap), HttpRoute.any(PREFIX + "profile", routes::profile));
+	}
+
+	private static CompletionStage<HttpReply> completed(HttpReply reply) {
+		return CompletableFuture.completedFuture(reply);
+	}
+
+	private static HttpReply typed(String type, String body) {
+		return new HttpReply(200, Map.of("Content-Type", type), ByteString.copyFromUtf8(body));
+	}
+
+	/** Includes garbage, unless it is collected first. */
+	private CompletionStage<HttpReply> heap(HttpQuery query) {
+		boolean collect = query.first("gc").equals("1");
+		return collect ? diagnose("gcClassHistogram") : diagnose("gcClassHistogram", "-all");
+	}
+
+	private CompletionStage<HttpReply> diagnose(String command, String... options) {
+		return exclusively(
+				() -> CompletableFuture.supplyAsync(() -> HttpReply.text(200, run(command, options)), this.executor));
+	}
+
+	private static String run(String command, String[] options) {
+		try {
+			Object[] arguments = { options };
+			String[] signature = { String[].class.getName() };
+			return (String) ManagementFactory.getPlatformMBeanServer()
+				.invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), command, arguments, signature);
+		}
+		catch (JMException ex) {
+			throw new IllegalStateException("Unsupported diagnostic command " + command, ex);
+		}
+	}
+
+	private CompletionStage<HttpReply> profile(HttpQuery query) {
+		int seconds = seconds(query.first("seconds"));
+		if (seconds < 0) {
+			return completed(HttpReply.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
+		}
+		return exclusively(() -> CompletableFuture.supplyAsync(ProfileRoutes::startRecording, this.executor)
+			.thenCompose((recording) -> CompletableFuture.supplyAsync(() -> end(recording),
+					CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, this::executeInAnyCase))));
+	}
+
+	/** A recording has to be ended even if the executor is busy or was shut down. */
+	private void executeInAnyCase(Runnable task) {
+		try {
+			this.executor.execute(task);
+		}
+		catch (RejectedExecutionException ex) {
+			task.run();
+		}
+	}
+
+	private static int seconds(String text) {
+		if (text.isEmpty()) {
+			return SECONDS_DEFAULT;
+		}
+		boolean valid = text.matches("[1-9]\\d{0,2}") && Integer.parseInt(text) <= SECONDS_MAX;
+		return valid ? Integer.parseInt(text) : -1;
+	}
+
+	/** Refuses further requests until the work is done. */
+	private CompletionStage<HttpReply> exclusively(Supplier<CompletableFuture<HttpReply>> work) {
+		if (!this.busy.compareAndSet(false, true)) {
+			return completed(HttpReply.error(503, "another profile is being created"));
+		}
+		try {
+			return work.get().whenComplete((reply, failure) -> this.busy.set(false));
+		}
+		catch (RejectedExecutionException ex) {
+			this.busy.set(false);
+			return completed(HttpReply.error(503, "too many requests"));
+		}
+	}
+
+	private static Recording startRecording() {
+		try {
+			Recording recording = new Recording(Configuration.getConfiguration("profile"));
+			recording.setMaxSize(RECORDING_BYTES_MAX);
+			EVENTS_WITH_SECRETS.forEach(recording::disable);
+			recording.start();
+			return recording;
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		catch (ParseException ex) {
+			throw new IllegalStateException("Invalid configuration of the JDK", ex);
+		}
+	}
+
+	private static HttpReply end(Recording recording) {
+		try (recording) {
+			recording.stop();
+			Path file = Files.createTempFile("profile", ".jfr");
+			try {
+				recording.dump(file);
+				return new HttpReply(200, Map.of("Content-Type", "application/octet-stream", "Content-Disposition",
+						"attachment; filename=\"profile.jfr\""), ByteString.copyFrom(Files.readAllBytes(file)));
+			}
+			finally {
+				Files.delete(file);
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.kvserver.server.internal.transport.http;
+
+import dev.kvserver.server.options.HttpAccess;
+import dev.kvserver.server.tls.TlsContext;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.ssl.SslHandler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which requests of a connection are served. Immutable.
+ */
+final class RequestFilter {
+
+	private final HttpRoutes routes;
+
+	private final AccessCheck access;
+
+	/** Whether the connection uses TLS. */
+	private final boolean secure;
+
+	/**
+	 * The common name of the client's certificate, {@code null} without a certificate.
+	 */
+	private final @Nullable String commonName;
+
+	RequestFilter(Channel channel, HttpRoutes routes, HttpAccess access) {
+		SslHandler handler = channel.pipeline().get(SslHandler.class);
+		this.routes = routes;
+		this.access = new AccessCheck(access);
+		this.secure = handler != null;
+		this.commonName = (handler != null) ? TlsContext.commonName(handler.engine().getSession()) : null;
+	}
+
+	HttpRoutes routes() {
+		return this.routes;
+	}
+
+	/** The response to a refused request, {@code null} if the request is accepted. */
+	@Nullable HttpReply refusal(HttpRequest head, RequestTarget target) {
+		if (!this.routes.areForBrowsers()) {
+			return null;
+		}
+		HttpReply refused = this.secure ? this.routes.refusal(target, this.commonName) : this.access.misdirected(head);
+		return (refused != null) ? refused : this.access.crossOrigin(head, this.secure);
+	}
+
+	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
+	@Nullable String origin(HttpRequest head) {
+		return this.routes.areForBrowsers() ? this.access.allowedOrigin(head) : null;
+	}
+
+}

@@ -1,0 +1,134 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the HTTP messages for responses. The names of headers have the same case as in
+ * Go. Confined to the connection's event loop.
+ */
+final class ResponseEncoder {
+
+	private static final DateTimeFormatter DATE = DateTimeFormatter
+		.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ROOT)
+		.withZone(ZoneOffset.UTC);
+
+	private static final AsciiString CONTENT_TYPE = AsciiString.of("Content-Type");
+
+	private static final AsciiString CONTENT_LENGTH = AsciiString.of("Content-Length");
+
+	private static final AsciiString TRANSFER_ENCODING = AsciiString.of("Transfer-Encoding");
+
+	private static final AsciiString CONNECTION = AsciiString.of("Connection");
+
+	private final InstantSource clock;
+
+	ResponseEncoder(InstantSource clock) {
+		this.clock = clock;
+	}
+
+	/**
+	 * Creates the head of a response with a streamed body: in chunks, or up to the end of
+	 * the connection for HTTP/1.0.
+	 * @param request the request
+	 * @param reply the response
+	 * @param origin the value of {@code Access-Control-Allow-Origin}, {@code null} for
+	 * none
+	 * @param keepAlive whether the connection stays open
+	 * @return the message
+	 */
+	HttpResponse head(HttpRequest request, HttpReply reply, @Nullable String origin, boolean keepAlive) {
+		boolean old = isOld(request);
+		HttpResponse response = new DefaultHttpResponse(old ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
+				HttpResponseStatus.valueOf(reply.status()));
+		addHeaders(response.headers(), origin, reply);
+		if (!old) {
+			response.headers().set(TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+		}
+		addConnection(response.headers(), keepAlive, old);
+		return response;
+	}
+
+	private static boolean isOld(HttpRequest request) {
+		return request.protocolVersion().minorVersion() == 0;
+	}
+
+	private void addHeaders(HttpHeaders headers, @Nullable String origin, HttpReply reply) {
+		if (origin != null) {
+			headers.set("Access-Control-Allow-Headers", "accept, content-type, authorization");
+			headers.set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
+			headers.set("Access-Control-Allow-Origin", origin);
+		}
+		reply.headers().forEach(headers::set);
+		headers.set("Date", DATE.format(this.clock.instant()));
+	}
+
+	private static void addConnection(HttpHeaders headers, boolean keepAlive, boolean old) {
+		if (keepAlive && old) {
+			headers.set(CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+		}
+		if (!keepAlive && !old) {
+			headers.set(CONNECTION, HttpHeaderValues.CLOSE);
+		}
+	}
+
+	/**
+	 * Creates the response to a well-formed request.
+	 * @param request the request
+	 * @param reply the response
+	 * @param origin the value of {@code Access-Control-Allow-Origin}, {@code null} for
+	 * none
+	 * @param keepAlive whether the connection stays open
+	 * @return the message
+	 */
+	FullHttpResponse complete(HttpRequest request, HttpReply reply, @Nullable String origin, boolean keepAlive) {
+		boolean old = isOld(request);
+		ByteBuf body = request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : wrap(reply.body());
+		FullHttpResponse response = new DefaultFullHttpResponse(old ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
+				HttpResponseStatus.valueOf(reply.status()), body);
+		addHeaders(response.headers(), origin, reply);
+		response.headers().setInt(CONTENT_LENGTH, reply.body().size());
+		addConnection(response.headers(), keepAlive, old);
+		return response;
+	}
+
+	/**
+	 * Creates the response to a malformed request.
+	 * @param refusal the reason
+	 * @return the message
+	 */
+	FullHttpResponse refusal(HeadCheck.Refusal refusal) {
+		FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
+				HttpResponseStatus.valueOf(refusal.status()), wrap(ByteString.copyFromUtf8(refusal.text())));
+		HttpHeaders headers = response.headers();
+		if (!refusal.text().isEmpty()) {
+			headers.set(CONTENT_TYPE, "text/plain; charset=utf-8");
+		}
+		headers.setInt(CONTENT_LENGTH, refusal.text().length());
+		headers.set(CONNECTION, HttpHeaderValues.CLOSE);
+		return response;
+	}
+
+	private static ByteBuf wrap(ByteString body) {
+		return Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer());
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.server.internal.transport.http;
+
+import com.google.protobuf.ByteString;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A body that is read while it arrives. Confined to the connection's event loop, except
+ * for {@link #read(Reader)}.
+ */
+final class StreamedBody implements HttpBody {
+
+	private final Channel channel;
+
+	private final Runnable onWanted;
+
+	/** Waits for a part, {@code null} if no part is requested. */
+	private @Nullable Reader reader;
+
+	/** Whether the reader is being called. The caller then delivers the next part. */
+	private boolean giving;
+
+	StreamedBody(Channel channel, Runnable onWanted) {
+		this.channel = channel;
+		this.onWanted = onWanted;
+	}
+
+	/** Does nothing if the connection is closed. */
+	@Override
+	public void read(Reader next) {
+		if (this.channel.eventLoop().inEventLoop()) {
+			want(next);
+		}
+		else if (this.channel.isActive()) {
+			this.channel.eventLoop().execute(() -> want(next));
+		}
+	}
+
+	private void want(Reader next) {
+		this.reader = next;
+		if (!this.giving) {
+			this.onWanted.run();
+		}
+	}
+
+	boolean isWanted() {
+		return this.reader != null;
+	}
+
+	void give(ByteString piece, boolean last) {
+		Reader waiting = requireNonNull(this.reader);
+		this.reader = null;
+		this.giving = true;
+		try {
+			waiting.onPiece(piece, last);
+		}
+		finally {
+			this.giving = false;
+		}
+	}
+
+}

@@ -1,0 +1,398 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A request with a body and a response that are sent over a WebSocket: each message of
+ * the client is a line of the body, and each line of the response is a message to the
+ * client. Confined to its event loop, except for the methods of {@link HttpSink}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
+final class WebSocketConnection extends ChannelInboundHandlerAdapter implements HttpSink {
+
+	private static final Logger logger = LoggerFactory.getLogger(WebSocketConnection.class);
+
+	private static final FailureLog FAILURES = new FailureLog(logger);
+
+	private static final ByteString NEWLINE = ByteString.copyFromUtf8("\n");
+
+	/** Messages up to this size are received even if there is no memory left. */
+	private static final int SMALL_BYTES = 64 << 10;
+
+	private final Channel channel;
+
+	private final int maxBytes;
+
+	private final long idleNanos;
+
+	private final MemoryBudget memory;
+
+	private final Frames frames;
+
+	private final StreamedBody body;
+
+	/** The complete frames of an incomplete message. */
+	private ByteString message = ByteString.EMPTY;
+
+	/**
+	 * Lines of the body that the handler has not requested yet, at most the content of
+	 * one read.
+	 */
+	private final ArrayDeque<ByteString> received = new ArrayDeque<>();
+
+	/** The size of the message and of the lines. */
+	private long receivedBytes;
+
+	/** Memory taken for them, and for an incomplete frame. */
+	private long takenBytes;
+
+	/** When memory was taken first, or the last line was passed to the handler. */
+	private long heldNanos;
+
+	private @Nullable Future<?> idleCheck;
+
+	/** The start of a line of the response. Only used by the thread that sends. */
+	private ByteString line = ByteString.EMPTY;
+
+	private @Nullable HttpStream stream;
+
+	/** Cancels the response if the client disconnects. */
+	private @Nullable Runnable onDisconnect;
+
+	/** Whether the client has disconnected. */
+	private volatile boolean disconnected;
+
+	/** Whether the client has not sent a message yet. */
+	private boolean silent = true;
+
+	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, MemoryBudget memory) {
+		this.channel = channel;
+		this.maxBytes = maxBytes;
+		this.idleNanos = idleNanos;
+		this.memory = memory;
+		this.frames = new Frames(maxBytes);
+		this.body = new StreamedBody(channel, this::giveLines);
+	}
+
+	/**
+	 * Switches a connection to WebSocket, and calls the handler. Called on its event
+	 * loop.
+	 * @param http the last handler, which is removed with the others for HTTP
+	 * @param upgrade a valid request
+	 * @param route the route
+	 * @param target the target of the request
+	 * @param idleNanos how long the client may take to send its first message, and to
+	 * complete a message
+	 * @param memory counts messages that the handler has not read yet
+	 */
+	static void takeOver(ChannelHandlerContext http, WebSocketUpgrade upgrade, HttpRoute route, RequestTarget target,
+			long idleNanos, MemoryBudget memory) {
+		http.writeAndFlush(upgrade.response());
+		WebSocketConnection connection = new WebSocketConnection(http.channel(), Math.max(1, route.maxBodyBytes()),
+				idleNanos, memory);
+		ChannelPipeline pipeline = http.pipeline();
+		pipeline.addLast(new WebSocket13FrameEncoder(false), connection.frames, connection);
+		pipeline.remove(http.handler());
+		pipeline.remove(HttpResponseEncoder.class);
+		pipeline.remove(RequestDecoder.class);
+		connection.handle(route, new HttpQuery(route.method(), target.path(), target.parameters(), upgrade.headers(),
+				ByteString.EMPTY, connection.body, http.channel().remoteAddress()));
+	}
+
+	@Override
+	public void handlerAdded(ChannelHandlerContext context) {
+		this.heldNanos = now();
+		checkIdleLater(this.idleNanos);
+	}
+
+	@Override
+	public void handlerRemoved(ChannelHandlerContext context) {
+		this.memory.release(this.takenBytes);
+		this.takenBytes = 0;
+		if (this.idleCheck != null) {
+			this.idleCheck.cancel(false);
+		}
+	}
+
+	private void handle(HttpRoute route, HttpQuery query) {
+		CompletionStage<HttpReply> result = route.handler().handle(query);
+		this.onDisconnect = (result instanceof PendingReply pending) ? pending::abandon : null;
+		result.whenComplete((reply, failure) -> {
+			if (this.channel.eventLoop().inEventLoop()) {
+				onReply(reply, failure);
+			}
+			else {
+				this.channel.eventLoop().execute(() -> onReply(reply, failure));
+			}
+		});
+		this.channel.read();
+	}
+
+	private void onReply(@Nullable HttpReply reply, @Nullable Throwable failure) {
+		this.onDisconnect = null;
+		this.silent = false;
+		if (reply == null) {
+			FAILURES.report("Failed to respond to a WebSocket", requireNonNull(failure));
+			close(WebSocketCloseStatus.INTERNAL_SERVER_ERROR);
+			return;
+		}
+		HttpStream streamed = reply.stream();
+		if (streamed == null) {
+			write(reply.body());
+			end();
+			return;
+		}
+		this.stream = streamed;
+		this.onDisconnect = streamed::abandon;
+		streamed.start(this);
+		if (!this.channel.isActive()) {
+			disconnected();
+		}
+	}
+
+	@Override
+	public void channelRead(ChannelHandlerContext context, Object frame) {
+		try {
+			if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame
+					|| frame instanceof ContinuationWebSocketFrame) {
+				collect((WebSocketFrame) frame);
+			}
+			else if (frame instanceof PingWebSocketFrame ping) {
+				context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
+			}
+			else if (frame instanceof CloseWebSocketFrame) {
+				disconnected();
+				close(WebSocketCloseStatus.NORMAL_CLOSURE);
+			}
+		}
+		finally {
+			ReferenceCountUtil.release(frame);
+		}
+		giveLines();
+	}
+
+	/** Ignores what arrives after the end. */
+	private void collect(WebSocketFrame frame) {
+		if (this.disconnected) {
+			return;
+		}
+		int bytes = frame.content().readableBytes();
+		if (bytes > this.maxBytes - this.message.size()) {
+			throw new TooLongFrameException("a message has more than " + this.maxBytes + " bytes");
+		}
+		this.receivedBytes += bytes;
+		this.message = this.message.concat(ByteString.copyFrom(frame.content().nioBuffer()));
+		if (frame.isFinalFragment()) {
+			this.silent = false;
+			this.received.add(this.message.concat(NEWLINE));
+			this.message = ByteString.EMPTY;
+		}
+	}
+
+	@Override
+	public void channelReadComplete(ChannelHandlerContext context) {
+		count();
+		readMore();
+	}
+
+	/** Counts what has arrived and was not passed to the handler. */
+	private void count() {
+		long bytes = this.receivedBytes + this.frames.bytes();
+		long more = bytes - this.takenBytes;
+		if (more <= 0) {
+			this.memory.release(-more);
+		}
+		else if (bytes <= SMALL_BYTES) {
+			this.memory.take(more);
+		}
+		else if (!this.memory.tryTake(more)) {
+			cutOff(WebSocketCloseStatus.TRY_AGAIN_LATER);
+			return;
+		}
+		if (this.takenBytes == 0 && !this.silent) {
+			this.heldNanos = now();
+		}
+		this.takenBytes = bytes;
+	}
+
+	/**
+	 * Stops reading from a client that does not read, even if it would only get pongs.
+	 */
+	private void readMore() {
+		if (this.received.isEmpty() && this.channel.isWritable()) {
+			this.channel.read();
+		}
+	}
+
+	private void giveLines() {
+		if (this.received.isEmpty()) {
+			return;
+		}
+		while (this.body.isWanted() && !this.received.isEmpty()) {
+			ByteString next = this.received.remove();
+			this.receivedBytes -= next.size() - NEWLINE.size();
+			this.heldNanos = now();
+			this.body.give(next, false);
+		}
+		count();
+		readMore();
+	}
+
+	@Override
+	public void channelWritabilityChanged(ChannelHandlerContext context) {
+		readMore();
+		HttpStream current = this.stream;
+		if (current != null && context.channel().isWritable()) {
+			current.ready();
+		}
+	}
+
+	/**
+	 * A client may be idle between messages, but not before the first one or within one.
+	 */
+	private void checkIdle() {
+		boolean isAwaited = this.silent || this.takenBytes > 0;
+		long leftNanos = isAwaited ? this.heldNanos + this.idleNanos - now() : this.idleNanos;
+		if (leftNanos > 0) {
+			checkIdleLater(leftNanos);
+		}
+		else {
+			cutOff(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE);
+		}
+	}
+
+	private void checkIdleLater(long delayNanos) {
+		this.idleCheck = this.channel.eventLoop().schedule(this::checkIdle, delayNanos, TimeUnit.NANOSECONDS);
+	}
+
+	private long now() {
+		return this.channel.eventLoop().ticker().nanoTime();
+	}
+
+	/** On shutdown, closes the connection if the client has not sent a message yet. */
+	@Override
+	public void userEventTriggered(ChannelHandlerContext context, Object event) {
+		if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
+			context.close();
+		}
+		else if (event == HttpConnection.DRAIN && this.silent) {
+			close(WebSocketCloseStatus.ENDPOINT_UNAVAILABLE);
+		}
+	}
+
+	@Override
+	public void channelInactive(ChannelHandlerContext context) {
+		this.received.clear();
+		disconnected();
+	}
+
+	private void disconnected() {
+		this.disconnected = true;
+		Runnable callback = this.onDisconnect;
+		if (callback != null) {
+			this.onDisconnect = null;
+			callback.run();
+		}
+	}
+
+	@Override
+	public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+		logger.debug("WebSocket {} failed", context.channel(), cause);
+		disconnected();
+		close((cause instanceof TooLongFrameException) ? WebSocketCloseStatus.MESSAGE_TOO_BIG
+				: WebSocketCloseStatus.PROTOCOL_ERROR);
+	}
+
+	/** Closes the connection at once, even if the client does not read. */
+	private void cutOff(WebSocketCloseStatus status) {
+		disconnected();
+		this.channel.writeAndFlush(new CloseWebSocketFrame(status));
+		this.channel.close();
+	}
+
+	private void close(WebSocketCloseStatus status) {
+		this.channel.writeAndFlush(new CloseWebSocketFrame(status)).addListener(ChannelFutureListener.CLOSE);
+	}
+
+	@Override
+	public boolean isWritable() {
+		return this.channel.isWritable();
+	}
+
+	@Override
+	public void write(ByteString piece) {
+		int start = 0;
+		for (int i = 0; i < piece.size(); i++) {
+			if (piece.byteAt(i) == '\n') {
+				writeLine(this.line.concat(piece.substring(start, i)));
+				this.line = ByteString.EMPTY;
+				start = i + 1;
+			}
+		}
+		this.line = this.line.concat(piece.substring(start));
+	}
+
+	private void writeLine(ByteString complete) {
+		if (!complete.isEmpty() && !this.disconnected) {
+			this.channel.writeAndFlush(new TextWebSocketFrame(Unpooled.wrappedBuffer(complete.asReadOnlyByteBuffer())));
+		}
+	}
+
+	@Override
+	public void end() {
+		writeLine(this.line);
+		this.line = ByteString.EMPTY;
+		if (!this.disconnected) {
+			close(WebSocketCloseStatus.NORMAL_CLOSURE);
+		}
+	}
+
+	/** Splits what the client sends into frames. */
+	private static final class Frames extends WebSocket13FrameDecoder {
+
+		Frames(int maxBytes) {
+			super(WebSocketDecoderConfig.newBuilder().allowExtensions(false).maxFramePayloadLength(maxBytes).build());
+		}
+
+		/** The memory of an incomplete frame. */
+		int bytes() {
+			return internalBuffer().capacity();
+		}
+
+	}
+
+}

@@ -1,0 +1,10 @@
+/**
+ * The HTTP endpoints of a port: version, health, metrics and debug pages, and the routes
+ * for the JSON gateway.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.transport.http;
+
+import org.jspecify.annotations.NullMarked;

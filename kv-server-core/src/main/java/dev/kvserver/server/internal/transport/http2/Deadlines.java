@@ -1,0 +1,67 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.concurrent.TimeUnit;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the streams of a connection when their deadlines pass. There is one timer, set for
+ * the earliest known deadline, so many calls with the same timeout rarely need a new one.
+ * Confined to the connection's event loop.
+ */
+final class Deadlines {
+
+	private final EventExecutor executor;
+
+	private final Http2Streams streams;
+
+	private @Nullable Future<?> timer;
+
+	private long timerNanos;
+
+	Deadlines(EventExecutor executor, Http2Streams streams) {
+		this.executor = executor;
+		this.streams = streams;
+	}
+
+	void add(long nanos) {
+		if (this.timer == null || nanos - this.timerNanos < 0) {
+			set(nanos);
+		}
+	}
+
+	private void set(long nanos) {
+		close();
+		this.timerNanos = nanos;
+		this.timer = this.executor.schedule(this::pass, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+	}
+
+	private void pass() {
+		this.timer = null;
+		long now = System.nanoTime();
+		for (Http2Stream stream : this.streams.all()) {
+			if (stream.deadlineNanos == 0 || stream.isOver()) {
+				continue;
+			}
+			if (stream.deadlineNanos - now <= 0) {
+				stream.fire(Http2Stream.Event.DEADLINE);
+				if (!stream.isOver()) {
+					this.streams.reset(stream, Http2Error.CANCEL);
+				}
+			}
+			else {
+				add(stream.deadlineNanos);
+			}
+		}
+	}
+
+	void close() {
+		if (this.timer != null) {
+			this.timer.cancel(false);
+			this.timer = null;
+		}
+	}
+
+}

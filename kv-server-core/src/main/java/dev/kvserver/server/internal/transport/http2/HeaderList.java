@@ -1,0 +1,93 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.Arrays;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a header block. Reused for later blocks. Not thread-safe.
+ */
+final class HeaderList {
+
+	private HeaderField[] fields = new HeaderField[16];
+
+	private int count;
+
+	private long sizeBytes;
+
+	private int sizeBytesMax;
+
+	private boolean valid;
+
+	private @Nullable String perRequest;
+
+	/**
+	 * Clears the list.
+	 * @param bytesMax the maximum size of the list; further fields are counted but not
+	 * stored
+	 */
+	void begin(int bytesMax) {
+		this.count = 0;
+		this.sizeBytes = 0;
+		this.sizeBytesMax = bytesMax;
+		this.valid = true;
+		this.perRequest = null;
+	}
+
+	void add(HeaderField field) {
+		this.sizeBytes += field.sizeBytes();
+		if (this.sizeBytes > this.sizeBytesMax) {
+			return;
+		}
+		this.valid &= field.isValid();
+		if (field.isPerRequest()) {
+			this.perRequest = field.value();
+			return;
+		}
+		if (this.count == this.fields.length) {
+			this.fields = Arrays.copyOf(this.fields, 2 * this.count);
+		}
+		this.fields[this.count++] = field;
+	}
+
+	/** All fields except {@link #perRequest()}. */
+	HeaderField[] toArray() {
+		return Arrays.copyOf(this.fields, this.count);
+	}
+
+	int count() {
+		return this.count;
+	}
+
+	HeaderField get(int index) {
+		return this.fields[index];
+	}
+
+	long sizeBytes() {
+		return this.sizeBytes;
+	}
+
+	boolean isTooLarge() {
+		return this.sizeBytes > this.sizeBytesMax;
+	}
+
+	/** Whether all names and values are valid. */
+	boolean isValid() {
+		return this.valid;
+	}
+
+	/** The value of the field that changes from request to request. */
+	@Nullable String perRequest() {
+		return this.perRequest;
+	}
+
+	/** Whether the fields are valid as trailers. */
+	boolean isTrailers() {
+		boolean trailers = this.valid;
+		for (int i = 0; i < this.count; i++) {
+			trailers &= !this.fields[i].isPseudo();
+		}
+		return trailers;
+	}
+
+}

@@ -1,0 +1,191 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Decodes header blocks (RFC 7541). A field that is in the header table is the same
+ * object in each block, so repeated requests are recognized without comparing text.
+ * Confined to the connection's event loop.
+ */
+final class HpackDecoder {
+
+	/** The default of HTTP/2, which this server does not change. */
+	private static final int TABLE_BYTES_MAX = 4096;
+
+	private static final HeaderField[] NONE = {};
+
+	private static final byte[] NO_BYTES = {};
+
+	/** A ring buffer; the newest field is at {@link #newest}. */
+	private HeaderField[] table = NONE;
+
+	private int newest;
+
+	private int count;
+
+	private int tableBytes;
+
+	private int tableBytesMax = TABLE_BYTES_MAX;
+
+	private final RecentBlocks recent = new RecentBlocks();
+
+	/* The block that is being decoded. */
+
+	private byte[] in = NO_BYTES;
+
+	private int at;
+
+	private int end;
+
+	/**
+	 * Decodes a block.
+	 * @param block the buffer, only read during the call
+	 * @param from the index of the first byte
+	 * @param to the end index, exclusive
+	 * @param fields receives the fields
+	 * @throws ConnectionError if the block is malformed; no other block can be decoded
+	 * then
+	 */
+	void decode(byte[] block, int from, int to, HeaderList fields) {
+		if (this.recent.add(block, from, to, fields)) {
+			return;
+		}
+		boolean changing = false;
+		this.in = block;
+		this.at = from;
+		this.end = to;
+		boolean started = false;
+		while (this.at < this.end) {
+			int first = this.in[this.at];
+			if (first < 0) {
+				fields.add(field(integer(7)));
+			}
+			else if ((first & 0x40) != 0) {
+				HeaderField field = literal(6);
+				add(field);
+				fields.add(field);
+				changing = true;
+			}
+			else if ((first & 0x20) == 0) {
+				fields.add(literal(4));
+			}
+			else if (started) {
+				throw malformed("table size update within a block");
+			}
+			else {
+				resize(integer(5));
+				changing = true;
+				continue;
+			}
+			started = true;
+		}
+		this.in = NO_BYTES;
+		if (changing) {
+			this.recent.clear();
+		}
+		else {
+			this.recent.decoded(block, from, to, fields);
+		}
+	}
+
+	private HeaderField literal(int prefixBits) {
+		int index = integer(prefixBits);
+		String name = (index == 0) ? string() : field(index).name();
+		return new HeaderField(name, string());
+	}
+
+	private HeaderField field(int index) {
+		if (index > 0 && index <= StaticTable.SIZE) {
+			return StaticTable.get(index);
+		}
+		int age = index - StaticTable.SIZE - 1;
+		if (age < 0 || age >= this.count) {
+			throw malformed("invalid index");
+		}
+		return this.table[(this.newest - age) & (this.table.length - 1)];
+	}
+
+	/** Decodes an integer that starts in the last bits of the next byte. */
+	private int integer(int prefixBits) {
+		int mask = (1 << prefixBits) - 1;
+		int value = next() & mask;
+		if (value < mask) {
+			return value;
+		}
+		for (int shift = 0; shift <= 21; shift += 7) {
+			int more = next();
+			value += (more & 0x7f) << shift;
+			if (more >= 0) {
+				return value;
+			}
+		}
+		throw malformed("integer too large");
+	}
+
+	private byte next() {
+		if (this.at == this.end) {
+			throw malformed("the block ends within a field");
+		}
+		return this.in[this.at++];
+	}
+
+	private String string() {
+		boolean packed = this.at < this.end && this.in[this.at] < 0;
+		int length = integer(7);
+		int from = this.at;
+		if (length > this.end - from) {
+			throw malformed("the block ends within a string");
+		}
+		this.at += length;
+		return packed ? Huffman.decode(this.in, from, this.at)
+				: new String(this.in, from, length, StandardCharsets.ISO_8859_1);
+	}
+
+	/** A field that is larger than the table empties it. */
+	private void add(HeaderField field) {
+		int bytes = field.sizeBytes();
+		shrink(this.tableBytesMax - bytes);
+		if (bytes > this.tableBytesMax) {
+			return;
+		}
+		if (this.count == this.table.length) {
+			grow();
+		}
+		this.newest = (this.newest + 1) & (this.table.length - 1);
+		this.table[this.newest] = field;
+		this.count++;
+		this.tableBytes += bytes;
+	}
+
+	private void grow() {
+		HeaderField[] larger = new HeaderField[Math.max(8, 2 * this.table.length)];
+		for (int i = 0; i < this.count; i++) {
+			larger[i] = this.table[(this.newest - this.count + 1 + i) & (this.table.length - 1)];
+		}
+		this.table = larger;
+		this.newest = (this.count - 1) & (larger.length - 1);
+	}
+
+	private void resize(int bytesMax) {
+		if (bytesMax > TABLE_BYTES_MAX) {
+			throw malformed("table size exceeds the limit");
+		}
+		this.tableBytesMax = bytesMax;
+		shrink(bytesMax);
+	}
+
+	@SuppressWarnings("NullAway") // unused elements are never read
+	private void shrink(int bytesMax) {
+		while (this.count > 0 && this.tableBytes > bytesMax) {
+			int oldest = (this.newest - this.count + 1) & (this.table.length - 1);
+			this.tableBytes -= this.table[oldest].sizeBytes();
+			this.table[oldest] = null;
+			this.count--;
+		}
+	}
+
+	private static ConnectionError malformed(String why) {
+		return new ConnectionError(Http2Error.COMPRESSION_ERROR, why);
+	}
+
+}

@@ -1,0 +1,493 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.http.HttpConnection;
+import dev.kvserver.server.internal.transport.http.LingeringClose;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An HTTP/2 connection. All its state is confined to its event loop, and the output of a
+ * turn is sent at the end of the turn.
+ * <p>
+ * A turn takes at most half a millisecond. Then the other connections of the event loop
+ * are served, and the rest of the input is processed in a later turn. Nothing more is
+ * read until then.
+ * <p>
+ * For a graceful shutdown, the server first sends a GOAWAY that still allows all streams,
+ * and a PING. Requests that the client has sent before it received the GOAWAY arrive
+ * before the response to the PING. After that, no more requests are accepted.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
+public final class Http2Connection extends ChannelInboundHandlerAdapter {
+
+	private static final Logger logger = LoggerFactory.getLogger(Http2Connection.class);
+
+	private static final long TURN_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+	private static final int LINGER_MILLIS = 500;
+
+	private static final byte[] NONE = {};
+
+	/** The payload of the PING that follows the first GOAWAY. */
+	private static final long DRAIN_PING = 0x6b762d647261696eL;
+
+	private final Http2Worker worker;
+
+	private final Http2Limits limits;
+
+	private final FrameReader reader;
+
+	private final Http2Streams streams;
+
+	private final HeldMemory memory;
+
+	private final ReceiveWindow window;
+
+	private final PingPolicy pings;
+
+	private final FloodGuard guard;
+
+	/** Whether the worker has the connection in its list of those with unsent output. */
+	boolean isUnsent;
+
+	@Nullable Http2Connection nextUnsent;
+
+	private @Nullable ChannelHandlerContext context;
+
+	private @Nullable Http2Output output;
+
+	private @Nullable Deadlines deadlines;
+
+	private final Watchdog watchdog;
+
+	/** Input that was read and not processed yet. */
+	private byte[] rest = NONE;
+
+	private long turnNanos;
+
+	private boolean inTurn;
+
+	private boolean suspended;
+
+	private boolean congested;
+
+	private boolean acknowledged;
+
+	private boolean draining;
+
+	private boolean stopped;
+
+	private boolean over;
+
+	/**
+	 * Creates a connection.
+	 * @param worker shared by the connections of the event loop
+	 * @param limits the limits
+	 * @param requests handles the requests
+	 */
+	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests) {
+		this.worker = worker;
+		this.limits = limits;
+		this.reader = new FrameReader(this, limits.headerBytesMax());
+		this.streams = new Http2Streams(this, requests, limits);
+		this.memory = new HeldMemory(this, limits.memory());
+		this.window = new ReceiveWindow(this, limits);
+		this.pings = new PingPolicy(limits);
+		this.guard = new FloodGuard(this, limits.resetsMax());
+		this.watchdog = new Watchdog(this, limits);
+	}
+
+	Http2Worker worker() {
+		return this.worker;
+	}
+
+	Http2Streams streams() {
+		return this.streams;
+	}
+
+	HeldMemory memory() {
+		return this.memory;
+	}
+
+	ReceiveWindow window() {
+		return this.window;
+	}
+
+	Watchdog watchdog() {
+		return this.watchdog;
+	}
+
+	PingPolicy pings() {
+		return this.pings;
+	}
+
+	FloodGuard guard() {
+		return this.guard;
+	}
+
+	@SuppressWarnings("NullAway") // set when the handler is added
+	Http2Output output() {
+		return this.output;
+	}
+
+	@SuppressWarnings("NullAway") // as above
+	Deadlines deadlines() {
+		return this.deadlines;
+	}
+
+	@SuppressWarnings("NullAway") // as above
+	private ChannelHandlerContext context() {
+		return this.context;
+	}
+
+	/**
+	 * The channel of the connection. Thread-safe, but only available after the first
+	 * request.
+	 */
+	public Channel channel() {
+		return context().channel();
+	}
+
+	/** Counts the memory that is used for all clients. Thread-safe. */
+	public MemoryBudget budget() {
+		return this.limits.memory().budget();
+	}
+
+	/**
+	 * When the input that is being processed was read.
+	 * @return the value of {@code System.nanoTime()}
+	 */
+	public long readNanos() {
+		return this.turnNanos;
+	}
+
+	/* Setup. */
+
+	@Override
+	public void handlerAdded(ChannelHandlerContext added) {
+		this.context = added;
+		this.output = new Http2Output(this, added, this.worker);
+		this.deadlines = new Deadlines(added.executor(), this.streams);
+		writeSettings();
+		this.watchdog.begin(added);
+	}
+
+	private void writeSettings() {
+		int count = (this.limits.streamsMax() > 0) ? 3 : 2;
+		int at = output().frame(Frames.SETTINGS, 0, 0, 6 * count);
+		writeSetting(at, 4, Frames.FIRST_WINDOW);
+		writeSetting(at + 6, 6, this.limits.headerBytesMax());
+		if (count == 3) {
+			writeSetting(at + 12, 3, this.limits.streamsMax());
+		}
+	}
+
+	private void writeSetting(int at, int name, int value) {
+		byte[] target = output().buffer();
+		target[at] = 0;
+		target[at + 1] = (byte) name;
+		Frames.writeInt(target, at + 2, value);
+	}
+
+	/** Whether the client has sent its settings. */
+	boolean hasSettings() {
+		return this.reader.hasSettings();
+	}
+
+	/* Turns. */
+
+	@Override
+	public void channelRead(ChannelHandlerContext reading, Object message) {
+		ByteBuf bytes = (ByteBuf) message;
+		try {
+			beginTurn();
+			read(bytes);
+		}
+		finally {
+			bytes.release();
+		}
+	}
+
+	private void beginTurn() {
+		if (!this.inTurn) {
+			this.inTurn = true;
+			this.turnNanos = System.nanoTime();
+			this.watchdog.onReceived(this.turnNanos);
+		}
+	}
+
+	private void read(ByteBuf bytes) {
+		int before = this.rest.length;
+		int length = before + bytes.readableBytes();
+		byte[] in = this.worker.takeInput(length);
+		System.arraycopy(this.rest, 0, in, 0, before);
+		bytes.readBytes(in, before, length - before);
+		this.rest = NONE;
+		int at = this.suspended ? 0 : read(in, 0, length);
+		if (at < length && !this.over) {
+			this.rest = Arrays.copyOfRange(in, at, length);
+		}
+		this.worker.returnInput(in);
+	}
+
+	private int read(byte[] in, int from, int to) {
+		try {
+			return this.over ? to : this.reader.read(in, from, to);
+		}
+		catch (ConnectionError ex) {
+			fail(ex);
+			return to;
+		}
+	}
+
+	/**
+	 * Whether the time of the turn is used up. The rest of the input is then processed in
+	 * a later turn.
+	 */
+	boolean isTurnOver() {
+		if (System.nanoTime() - this.turnNanos < TURN_NANOS) {
+			return false;
+		}
+		this.suspended = true;
+		context().channel().config().setAutoRead(false);
+		// A timer instead of a task: the event loop runs all tasks, including new ones,
+		// before it serves its other connections.
+		context().executor().schedule(this::resume, 1, TimeUnit.NANOSECONDS);
+		return true;
+	}
+
+	private void resume() {
+		if (this.over || context().isRemoved()) {
+			return;
+		}
+		this.suspended = false;
+		beginTurn();
+		byte[] waiting = this.rest;
+		this.rest = NONE;
+		int at = read(waiting, 0, waiting.length);
+		if (at < waiting.length && !this.over) {
+			this.rest = Arrays.copyOfRange(waiting, at, waiting.length);
+		}
+		endTurn();
+	}
+
+	@Override
+	public void channelReadComplete(ChannelHandlerContext reading) {
+		endTurn();
+	}
+
+	private void endTurn() {
+		this.inTurn = false;
+		output().flush();
+		this.congested = output().isCongested();
+		updateAutoRead();
+	}
+
+	/** Stops reading from a client that does not read its responses. */
+	private void updateAutoRead() {
+		boolean wanted = !this.suspended && !this.congested && !this.over;
+		if (context().channel().config().isAutoRead() != wanted && !context().isRemoved()) {
+			context().channel().config().setAutoRead(wanted);
+		}
+	}
+
+	/** Schedules a flush if output was written outside of a turn. */
+	void hasWritten() {
+		if (!this.inTurn) {
+			this.worker.sendLater(this);
+		}
+	}
+
+	/** Sends output that was written outside of a turn. */
+	void sendNow() {
+		if (!this.inTurn) {
+			output().flush();
+		}
+	}
+
+	@Override
+	public void channelWritabilityChanged(ChannelHandlerContext changed) {
+		if (changed.channel().isWritable()) {
+			output().onWritable();
+			if (this.congested) {
+				this.congested = false;
+				updateAutoRead();
+			}
+		}
+	}
+
+	/* Frames that concern the connection. */
+
+	void setting(int name, long value) {
+		switch (name) {
+			case 1 -> output().fields().setTableBytesMax(value);
+			case 2 -> require(value <= 1, Http2Error.PROTOCOL_ERROR);
+			case 4 -> {
+				require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
+				this.streams.setWindow((int) value);
+			}
+			case 5 -> require(value >= Frames.PAYLOAD_BYTES_MAX && value < 1 << 24, Http2Error.PROTOCOL_ERROR);
+			default -> {
+				// Does not concern servers.
+			}
+		}
+	}
+
+	private static void require(boolean valid, Http2Error error) {
+		if (!valid) {
+			throw new ConnectionError(error, "invalid value of a setting");
+		}
+	}
+
+	void settingsAcknowledged() {
+		this.acknowledged = true;
+	}
+
+	boolean isAcknowledged() {
+		return this.acknowledged;
+	}
+
+	void ping(byte[] in, int from, boolean ack) {
+		if (ack) {
+			if (this.draining && Frames.readInt(in, from) == (int) (DRAIN_PING >>> 32)) {
+				stop();
+			}
+			return;
+		}
+		int at = output().frame(Frames.PING, Frames.ACK, 0, Long.BYTES);
+		System.arraycopy(in, from, output().buffer(), at, Long.BYTES);
+		if (this.pings.isTooMany(this.turnNanos, this.streams.count() > 0)) {
+			fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"));
+		}
+	}
+
+	void writePing(long data) {
+		int at = output().frame(Frames.PING, 0, 0, Long.BYTES);
+		Frames.writeInt(output().buffer(), at, (int) (data >>> 32));
+		Frames.writeInt(output().buffer(), at + 4, (int) data);
+	}
+
+	/* Shutdown. */
+
+	@Override
+	public void userEventTriggered(ChannelHandlerContext triggered, Object event) {
+		if (event == HttpConnection.DRAIN) {
+			drain();
+		}
+	}
+
+	private void drain() {
+		if (!this.draining && !this.over) {
+			this.draining = true;
+			goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "");
+			writePing(DRAIN_PING);
+			context().executor().schedule(this::stop, this.limits.keepAliveTimeoutNanos(), TimeUnit.NANOSECONDS);
+		}
+	}
+
+	/** Accepts no further requests. */
+	private void stop() {
+		if (!this.stopped && !this.over) {
+			this.stopped = true;
+			this.streams.stop();
+			goAway(this.streams.lastId(), Http2Error.NO_ERROR, "");
+			onStreamEnd();
+		}
+	}
+
+	void onStreamEnd() {
+		if (this.stopped && !this.over && this.streams.count() == 0) {
+			end();
+		}
+	}
+
+	private void goAway(int lastId, Http2Error error, String text) {
+		byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+		int at = output().frame(Frames.GOAWAY, 0, 0, 8 + bytes.length);
+		byte[] target = output().buffer();
+		Frames.writeInt(target, at, lastId);
+		Frames.writeInt(target, at + 4, error.code());
+		System.arraycopy(bytes, 0, target, at + 8, bytes.length);
+	}
+
+	/** Closes the connection because the client has violated the protocol. */
+	void fail(ConnectionError error) {
+		if (!this.over) {
+			logger.debug("Connection {} is closed: {}", context().channel(), error.getMessage());
+			goAway(this.streams.lastId(), error.error(), String.valueOf(error.getMessage()));
+			end();
+		}
+	}
+
+	/**
+	 * Sends the remaining output, and closes the connection after the client had time to
+	 * read it.
+	 */
+	private void end() {
+		this.over = true;
+		this.rest = NONE;
+		output().flush();
+		output().close();
+		this.streams.cancelAll();
+		ChannelHandlerContext ending = context();
+		ending.channel().config().setAutoRead(false);
+		ending.executor().schedule(() -> ending.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+		ending.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((written) -> LingeringClose.begin(ending));
+	}
+
+	boolean isOver() {
+		return this.over;
+	}
+
+	@Override
+	public void channelInactive(ChannelHandlerContext left) {
+		this.over = true;
+		close();
+	}
+
+	@Override
+	public void handlerRemoved(ChannelHandlerContext removed) {
+		this.over = true;
+		close();
+	}
+
+	private void close() {
+		this.streams.cancelAll();
+		deadlines().close();
+		output().close();
+		this.memory.close();
+		this.window.close();
+		this.watchdog.close();
+	}
+
+	@Override
+	public void exceptionCaught(ChannelHandlerContext failed, Throwable failure) {
+		if (failure instanceof IOException || failure instanceof DecoderException) {
+			logger.debug("Connection {} failed", failed.channel(), failure);
+			failed.close();
+		}
+		else {
+			abort(failure);
+		}
+	}
+
+	/** Closes the connection because of a failure that does not belong to a stream. */
+	void abort(Throwable failure) {
+		logger.error("Connection {} is closed because of an unexpected error", context().channel(), failure);
+		context().close();
+	}
+
+}

@@ -1,0 +1,187 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The head of a request, with an object that its handler has derived from it. Equal
+ * requests of a connection share one instance, so they are only analyzed once. Confined
+ * to the connection's event loop.
+ */
+public final class Http2Head {
+
+	/** Connection-specific fields, which HTTP/2 forbids. */
+	private static final Set<String> CONNECTION_FIELDS = Set.of("connection", "keep-alive", "proxy-connection",
+			"transfer-encoding", "upgrade");
+
+	private static final Pattern TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+	private final HeaderField[] fields;
+
+	private String method = "";
+
+	private String scheme = "";
+
+	private String path = "";
+
+	private String authority = "";
+
+	private long contentLength = -1;
+
+	private @Nullable Object attachment;
+
+	private Http2Head(HeaderField[] fields) {
+		this.fields = fields;
+	}
+
+	/**
+	 * Creates a head from its fields.
+	 * @param list the fields
+	 * @return the head, or {@code null} if it is malformed (RFC 9113, section 8)
+	 */
+	static @Nullable Http2Head of(HeaderList list) {
+		HeaderField[] fields = new HeaderField[list.count()];
+		Http2Head head = new Http2Head(fields);
+		boolean valid = list.isValid();
+		boolean regular = false;
+		for (int i = 0; i < fields.length && valid; i++) {
+			HeaderField field = list.get(i);
+			fields[i] = field;
+			if (field.isPseudo()) {
+				valid = !regular && head.setPseudo(field);
+			}
+			else {
+				regular = true;
+				valid = head.isAllowed(field);
+			}
+		}
+		return (valid && head.isComplete()) ? head : null;
+	}
+
+	/** Each pseudo-header field must be unique and not empty. */
+	private boolean setPseudo(HeaderField field) {
+		String value = field.value();
+		String before;
+		switch (field.name()) {
+			case ":method" -> {
+				before = this.method;
+				this.method = value;
+			}
+			case ":scheme" -> {
+				before = this.scheme;
+				this.scheme = value;
+			}
+			case ":path" -> {
+				before = this.path;
+				this.path = value;
+			}
+			case ":authority" -> {
+				before = this.authority;
+				this.authority = value;
+			}
+			default -> {
+				return false;
+			}
+		}
+		return before.isEmpty() && !value.isEmpty();
+	}
+
+	private boolean isAllowed(HeaderField field) {
+		if (field.name().equals("content-length")) {
+			this.contentLength = length(field.value());
+			return this.contentLength >= 0;
+		}
+		return !CONNECTION_FIELDS.contains(field.name())
+				&& (!field.name().equals("te") || field.value().equalsIgnoreCase("trailers"));
+	}
+
+	private static long length(String value) {
+		long length = value.isEmpty() ? -1 : 0;
+		for (int i = 0; i < value.length() && length >= 0; i++) {
+			int digit = value.charAt(i) - '0';
+			length = (digit >= 0 && digit <= 9 && length < Long.MAX_VALUE / 20) ? 10 * length + digit : -1;
+		}
+		return length;
+	}
+
+	private boolean isComplete() {
+		return TOKEN.matcher(this.method).matches()
+				&& (this.method.equals("CONNECT") || (!this.scheme.isEmpty() && !this.path.isEmpty()));
+	}
+
+	boolean matches(HeaderList list) {
+		if (list.count() != this.fields.length) {
+			return false;
+		}
+		for (int i = 0; i < this.fields.length; i++) {
+			if (!this.fields[i].isSame(list.get(i))) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	/**
+	 * The number of fields, including pseudo-header fields but not {@code grpc-timeout}.
+	 */
+	public int fieldCount() {
+		return this.fields.length;
+	}
+
+	/**
+	 * A field.
+	 * @param index the index, from 0
+	 * @return the field
+	 */
+	public HeaderField field(int index) {
+		return this.fields[index];
+	}
+
+	/**
+	 * The method.
+	 * @return such as {@code POST}
+	 */
+	public String method() {
+		return this.method;
+	}
+
+	/**
+	 * The target of the request.
+	 * @return the path with the query, empty for CONNECT
+	 */
+	public String path() {
+		return this.path;
+	}
+
+	/**
+	 * The authority, which is the client's name for the server.
+	 * @return the name, empty if the request has none
+	 */
+	public String authority() {
+		return this.authority;
+	}
+
+	/** The declared length of the body, -1 if there is none. */
+	long contentLength() {
+		return this.contentLength;
+	}
+
+	/**
+	 * The object that was attached to the head.
+	 * @return {@code null} at first
+	 */
+	public @Nullable Object attachment() {
+		return this.attachment;
+	}
+
+	/**
+	 * Attaches an object to the head.
+	 * @param attached the object, see {@link #attachment()}
+	 */
+	public void setAttachment(Object attached) {
+		this.attachment = attached;
+	}
+
+}

@@ -1,0 +1,419 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.Arrays;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of a connection. Frames are written into one buffer, which is passed to the
+ * socket at the end of the connection's turn.
+ * <p>
+ * Bodies are only encoded when the client's flow-control windows and the socket have room
+ * for them. Streams with more data wait in a queue, and send one frame each in turn.
+ * Confined to the connection's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
+final class Http2Output {
+
+	/** More than the acknowledgements that a client can cause in one turn. */
+	private static final int CONGESTED_BYTES = 256 << 10;
+
+	private final ChannelHandlerContext context;
+
+	private final Http2Worker worker;
+
+	private final Http2Connection connection;
+
+	private final HpackEncoder fields = new HpackEncoder();
+
+	private byte @Nullable [] chunk;
+
+	private int length;
+
+	/** The client's flow-control window for the connection. */
+	private int window = Frames.FIRST_WINDOW;
+
+	/** The initial window of streams. */
+	private int streamWindow = Frames.FIRST_WINDOW;
+
+	/* The queue of streams that have data and room in their own windows. */
+
+	private @Nullable Http2Stream first;
+
+	private @Nullable Http2Stream last;
+
+	/** The number of streams with data that was not sent yet. */
+	private int waitingStreams;
+
+	/** How much of bodies was sent, which shows whether the client reads. */
+	private long bodyBytes;
+
+	/** The size of the socket's queue when it was last checked. */
+	private int pendingBytes;
+
+	private boolean pendingIsWatched;
+
+	private boolean pumping;
+
+	private boolean closed;
+
+	Http2Output(Http2Connection connection, ChannelHandlerContext context, Http2Worker worker) {
+		this.connection = connection;
+		this.context = context;
+		this.worker = worker;
+	}
+
+	HpackEncoder fields() {
+		return this.fields;
+	}
+
+	long bodyBytes() {
+		return this.bodyBytes;
+	}
+
+	/** Whether output waits for the client. */
+	boolean isWaiting() {
+		return this.pendingBytes > 0 || this.waitingStreams > 0;
+	}
+
+	/** Whether so much output is pending that no more input should be read. */
+	boolean isCongested() {
+		return this.pendingBytes > CONGESTED_BYTES && !isWritable();
+	}
+
+	private boolean isWritable() {
+		return this.context.channel().isWritable();
+	}
+
+	int streamWindow() {
+		return this.streamWindow;
+	}
+
+	/* Frames. */
+
+	/** Starts a frame; returns the index of its payload in {@link #buffer()}. */
+	int frame(int type, int flags, int id, int payloadBytes) {
+		int bytes = Frames.HEAD_BYTES + payloadBytes;
+		byte[] target = this.chunk;
+		if (target == null) {
+			target = this.worker.takeChunk();
+			this.chunk = target;
+			this.connection.hasWritten();
+		}
+		else if (this.length + bytes > target.length) {
+			overflow(target);
+		}
+		int at = this.length;
+		target[at] = (byte) (payloadBytes >>> 16);
+		target[at + 1] = (byte) (payloadBytes >>> 8);
+		target[at + 2] = (byte) payloadBytes;
+		target[at + 3] = (byte) type;
+		target[at + 4] = (byte) flags;
+		Frames.writeInt(target, at + 5, id);
+		this.length = at + bytes;
+		return at + Frames.HEAD_BYTES;
+	}
+
+	/** The buffer to write to after {@link #frame} or {@link #beginData}. */
+	@SuppressWarnings("NullAway") // set by these methods
+	byte[] buffer() {
+		return this.chunk;
+	}
+
+	/** Writes a frame with an integer as its payload. */
+	void frame(int type, int id, int value) {
+		int at = frame(type, 0, id, Integer.BYTES);
+		Frames.writeInt(buffer(), at, value);
+	}
+
+	HpackEncoder beginHeaders() {
+		this.fields.begin();
+		return this.fields;
+	}
+
+	/** Sends the fields that were added since {@link #beginHeaders()}. */
+	void headers(int id, boolean end) {
+		this.connection.pings().clear();
+		int type = Frames.HEADERS;
+		int flags = end ? Frames.END_STREAM : 0;
+		int total = this.fields.length();
+		int from = 0;
+		do {
+			int bytes = Math.min(total - from, Frames.PAYLOAD_BYTES_MAX);
+			boolean complete = from + bytes == total;
+			int at = frame(type, complete ? flags | Frames.END_HEADERS : flags, id, bytes);
+			System.arraycopy(this.fields.block(), from, buffer(), at, bytes);
+			from += bytes;
+			type = Frames.CONTINUATION;
+			flags = 0;
+		}
+		while (from < total);
+		this.fields.sent();
+	}
+
+	/* Bodies. */
+
+	int beginData(Http2Stream stream, int bytes) {
+		boolean room = this.first == null && stream.firstPayload == null && bytes <= this.window
+				&& bytes <= stream.sendWindow && bytes <= Frames.PAYLOAD_BYTES_MAX && isWritable();
+		return room ? data(stream, bytes) : -1;
+	}
+
+	private int data(Http2Stream stream, int bytes) {
+		int at = frame(Frames.DATA, 0, stream.id(), bytes);
+		this.window -= bytes;
+		stream.sendWindow -= bytes;
+		this.bodyBytes += bytes;
+		this.connection.pings().clear();
+		return at;
+	}
+
+	void endBody(Http2Stream stream) {
+		frame(Frames.DATA, Frames.END_STREAM, stream.id(), 0);
+	}
+
+	void send(Http2Stream stream, Payload payload) {
+		if (stream.isOver()) {
+			return;
+		}
+		payload.heldBytes = payload.heapBytes();
+		stream.hold(payload.heldBytes);
+		if (stream.lastPayload == null) {
+			stream.firstPayload = payload;
+			this.waitingStreams++;
+		}
+		else {
+			stream.lastPayload.next = payload;
+		}
+		stream.lastPayload = payload;
+		queue(stream);
+		pump();
+	}
+
+	/** Adds a stream to the queue if it has data and room in its window. */
+	private void queue(Http2Stream stream) {
+		if (stream.queued || stream.firstPayload == null || stream.sendWindow <= 0) {
+			return;
+		}
+		stream.queued = true;
+		if (this.last == null) {
+			this.first = stream;
+		}
+		else {
+			this.last.nextQueued = stream;
+		}
+		this.last = stream;
+	}
+
+	/** Sends as much as there is room for, one frame per stream in turn. */
+	void pump() {
+		if (this.pumping) {
+			return;
+		}
+		this.pumping = true;
+		while (this.first != null && this.window > 0 && isWritable()) {
+			Http2Stream stream = this.first;
+			this.first = stream.nextQueued;
+			if (this.first == null) {
+				this.last = null;
+			}
+			stream.nextQueued = null;
+			stream.queued = false;
+			if (stream.firstPayload != null) {
+				sendNext(stream);
+			}
+		}
+		this.pumping = false;
+	}
+
+	private void sendNext(Http2Stream stream) {
+		try {
+			int bytes = sendFrame(stream);
+			queue(stream);
+			stream.onSent(bytes);
+			if (stream.firstPayload == null && stream.finishing) {
+				this.connection.streams().finish(stream);
+			}
+		}
+		catch (Throwable ex) {
+			stream.failWith(ex);
+		}
+	}
+
+	private int sendFrame(Http2Stream stream) {
+		int max = Math.min(Frames.PAYLOAD_BYTES_MAX, Math.min(this.window, stream.sendWindow));
+		int bytes = 0;
+		for (Payload each = stream.firstPayload; each != null && bytes < max; each = each.next) {
+			bytes = (int) Math.min(max, (long) bytes + each.remaining());
+		}
+		int at = data(stream, bytes);
+		try {
+			writeWaiting(stream, at, bytes);
+		}
+		catch (Throwable ex) {
+			// The buffer may contain data of other clients.
+			Arrays.fill(buffer(), at, at + bytes, (byte) 0);
+			throw ex;
+		}
+		return bytes;
+	}
+
+	private void writeWaiting(Http2Stream stream, int from, int bytes) {
+		int at = from;
+		int written = 0;
+		Payload payload = stream.firstPayload;
+		for (int left = bytes; left > 0 && payload != null;) {
+			int part = Math.min(left, payload.remaining());
+			payload.write(buffer(), at, part);
+			at += part;
+			left -= part;
+			if (payload.remaining() == 0) {
+				written += payload.heldBytes;
+				payload = payload.next;
+			}
+		}
+		stream.firstPayload = payload;
+		if (payload == null) {
+			stream.lastPayload = null;
+			this.waitingStreams--;
+		}
+		stream.hold(-written);
+	}
+
+	/** Discards the data of a stream that was not sent. */
+	void discard(Http2Stream stream) {
+		if (stream.firstPayload != null) {
+			stream.firstPayload = null;
+			stream.lastPayload = null;
+			this.waitingStreams--;
+		}
+	}
+
+	/* Flow control. */
+
+	/** Handles a window update for the connection. */
+	void addWindow(int bytes) {
+		if (this.window + (long) bytes > Integer.MAX_VALUE) {
+			throw new ConnectionError(Http2Error.FLOW_CONTROL_ERROR, "flow-control window too large");
+		}
+		this.window += bytes;
+		pump();
+	}
+
+	/** Handles a window update for a stream; returns whether the new window is valid. */
+	boolean addWindow(Http2Stream stream, int bytes) {
+		long sum = stream.sendWindow + (long) bytes;
+		if (sum > Integer.MAX_VALUE) {
+			return false;
+		}
+		stream.sendWindow = (int) sum;
+		queue(stream);
+		pump();
+		return true;
+	}
+
+	/**
+	 * Changes the initial window, which also applies to open streams. Data that fits now
+	 * is sent at the end of the turn, after the acknowledgement.
+	 */
+	void setStreamWindow(int bytes, Http2Stream[] open) {
+		int more = bytes - this.streamWindow;
+		this.streamWindow = bytes;
+		for (Http2Stream stream : open) {
+			if (stream.sendWindow + (long) more > Integer.MAX_VALUE) {
+				throw new ConnectionError(Http2Error.FLOW_CONTROL_ERROR, "flow-control window of a stream too large");
+			}
+			stream.sendWindow += more;
+			queue(stream);
+		}
+	}
+
+	/* The socket. */
+
+	/** Called when the socket is writable again. */
+	void onWritable() {
+		if (!this.pumping) {
+			flush();
+		}
+	}
+
+	/** Passes all output that can be sent to the socket. */
+	void flush() {
+		pump();
+		byte[] written = this.chunk;
+		if (written != null && !this.closed) {
+			write(written);
+			this.chunk = null;
+			this.worker.returnChunk(written);
+			this.context.flush();
+			watchPending();
+		}
+	}
+
+	/**
+	 * Passes a full buffer to the socket. It is also flushed, since with TLS the socket
+	 * only counts what was flushed. Nothing else may be written meanwhile.
+	 */
+	private void overflow(byte[] written) {
+		if (this.closed) {
+			this.length = 0;
+			return;
+		}
+		boolean before = this.pumping;
+		this.pumping = true;
+		try {
+			write(written);
+			this.context.flush();
+		}
+		finally {
+			this.pumping = before;
+		}
+	}
+
+	/** Discards all further output. */
+	void close() {
+		this.closed = true;
+		this.first = null;
+		this.last = null;
+		if (this.chunk != null) {
+			this.worker.returnChunk(this.chunk);
+			this.chunk = null;
+		}
+	}
+
+	private void write(byte[] written) {
+		ByteBuf bytes = this.context.alloc().directBuffer(this.length);
+		bytes.writeBytes(written, 0, this.length);
+		this.length = 0;
+		this.context.write(bytes, this.context.voidPromise());
+	}
+
+	/** Counts what the socket has not written yet, until it has. */
+	private void watchPending() {
+		var queue = this.context.channel().unsafe().outboundBuffer();
+		int pending = (queue != null) ? (int) Math.min(Integer.MAX_VALUE, queue.totalPendingWriteBytes()) : 0;
+		if (pending != this.pendingBytes) {
+			int more = pending - this.pendingBytes;
+			this.pendingBytes = pending;
+			this.connection.memory().add(more);
+		}
+		if (pending > 0 && !this.pendingIsWatched) {
+			this.pendingIsWatched = true;
+			this.context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((written) -> watchPendingLater());
+		}
+	}
+
+	/** Netty completes a write before it updates the size of its queue. */
+	private void watchPendingLater() {
+		if (!this.closed) {
+			this.context.executor().execute(() -> {
+				this.pendingIsWatched = false;
+				watchPending();
+			});
+		}
+	}
+
+}

@@ -1,0 +1,356 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A request and its response. Subclasses implement the protocol above HTTP/2. Unless
+ * stated otherwise, all methods are called on the connection's event loop.
+ * <p>
+ * Parts of the body that exceed the client's flow-control window wait here, followed by
+ * the end of the stream.
+ */
+public abstract class Http2Stream extends Handoff {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Stream.class));
+
+	private final Http2Connection connection;
+
+	private final int id;
+
+	/** The client's flow-control window. */
+	int sendWindow;
+
+	/** How much the client may still send. */
+	int receiveWindow;
+
+	/** Received after the response was complete. */
+	int uselessBytes;
+
+	/** The rest of the declared body, -1 if its length was not declared. */
+	long missingBytes;
+
+	/** Counted by the connection's memory. */
+	private int heldBytes;
+
+	/** The deadline by {@code System.nanoTime()}, 0 for none. */
+	long deadlineNanos;
+
+	/** For how long the request has been incomplete while memory was short. */
+	int incompleteSeconds;
+
+	boolean remoteEnded;
+
+	/** Whether the response ends after the waiting data. */
+	boolean finishing;
+
+	/** Volatile, since other threads check it to avoid needless work. */
+	private volatile boolean over;
+
+	/** Whether the client has caused the end of the stream. */
+	private boolean clientFault;
+
+	@Nullable Payload firstPayload;
+
+	@Nullable Payload lastPayload;
+
+	/** Whether the stream is in the connection's queue of those with data to send. */
+	boolean queued;
+
+	@Nullable Http2Stream nextQueued;
+
+	/** The size of large metadata, 0 if it is small. */
+	int headBytes;
+
+	/** Creates a stream, which is not open before {@link #onOpen()}. */
+	protected Http2Stream(Http2Connection connection, int id) {
+		this.connection = connection;
+		this.id = id;
+	}
+
+	final int id() {
+		return this.id;
+	}
+
+	/*
+	 * All callbacks are called by these methods, so that a failure only ends one stream.
+	 */
+
+	final void fire(Event event) {
+		try {
+			switch (event) {
+				case OPEN -> onOpen();
+				case END -> onEnd();
+				case ADMITTED -> onAdmitted();
+				case FINISHED -> onFinished();
+				case DEADLINE -> onDeadline();
+				case CANCELLED -> onCancelled();
+			}
+		}
+		catch (Throwable ex) {
+			abort(ex);
+		}
+	}
+
+	final void receive(byte[] in, int from, int length) {
+		try {
+			onData(in, from, length);
+		}
+		catch (Throwable ex) {
+			abort(ex);
+		}
+	}
+
+	@Override
+	protected final void abort(Throwable failure) {
+		try {
+			onFailure(failure);
+		}
+		catch (Throwable ex) {
+			failWith(ex);
+		}
+	}
+
+	final void failWith(Throwable failure) {
+		try {
+			FAILURES.report("A request failed unexpectedly", failure);
+			reset(Http2Error.INTERNAL_ERROR);
+		}
+		catch (Throwable ex) {
+			// Otherwise the client would wait for a response that never comes.
+			this.connection.abort(ex);
+		}
+	}
+
+	/** Called when the head of the request has arrived. */
+	protected abstract void onOpen();
+
+	/**
+	 * Called when a part of the request's body has arrived.
+	 * @param in the buffer, only valid during the call
+	 * @param from the index of the first byte
+	 * @param length the number of bytes, above 0
+	 */
+	protected abstract void onData(byte[] in, int from, int length);
+
+	/** Called when the request is complete. */
+	protected abstract void onEnd();
+
+	/**
+	 * Called if the stream ends before the response is complete. Nothing can be sent any
+	 * more.
+	 */
+	protected abstract void onCancelled();
+
+	/**
+	 * Called when the deadline has passed. The stream is reset unless this method ends
+	 * it.
+	 */
+	protected void onDeadline() {
+		// The client detects the timeout itself.
+	}
+
+	/**
+	 * Handles an exception of this class or of code that it calls. Ends the stream,
+	 * without affecting others.
+	 * @param failure any exception or error
+	 */
+	protected void onFailure(Throwable failure) {
+		failWith(failure);
+	}
+
+	/** Runs on the event loop after this stream was submitted as a task. */
+	@Override
+	protected void run() {
+		// Never submitted by default.
+	}
+
+	/** Called when the whole response was sent. */
+	protected void onFinished() {
+		// Nothing to do.
+	}
+
+	/** Called when data was sent that had to wait. */
+	protected void onSent(int bytes) {
+		// Nothing to do.
+	}
+
+	/**
+	 * Called when there is memory again, after {@link #isAdmitted()} has returned {@code
+	 * false}.
+	 */
+	protected void onAdmitted() {
+		// Nothing to do.
+	}
+
+	/**
+	 * Whether more of the request's body can be processed. Otherwise the client cannot
+	 * send more than its window allows.
+	 */
+	protected boolean isReading() {
+		return true;
+	}
+
+	/**
+	 * How to reset the stream if it contains an incomplete message.
+	 * @return the error code, {@code null} if there is no incomplete message
+	 */
+	protected @Nullable Http2Error incomplete() {
+		return null;
+	}
+
+	/** Adds the trailers of the response. */
+	protected void writeTrailers(HpackEncoder fields) {
+		// None.
+	}
+
+	/** The connection. Thread-safe. */
+	protected final Http2Connection connection() {
+		return this.connection;
+	}
+
+	/**
+	 * Whether nothing can be sent any more. Thread-safe.
+	 * @return {@code true} after the end of the response or of the stream
+	 */
+	protected final boolean isOver() {
+		return this.over;
+	}
+
+	final void setOver() {
+		this.over = true;
+	}
+
+	/** Whether the calling thread is the connection's event loop. Thread-safe. */
+	protected final boolean isOwnThread() {
+		return this.connection.worker().isOwnThread();
+	}
+
+	/**
+	 * Runs a task on the connection's event loop. Thread-safe.
+	 * @param task the task
+	 * @param bytes the memory that the task uses until it runs
+	 */
+	protected final void submit(Handoff task, int bytes) {
+		this.connection.worker().submit(task, bytes);
+	}
+
+	/**
+	 * Starts the head of the response.
+	 * @return the encoder for its fields, which {@link #sendHeaders()} sends
+	 */
+	protected final HpackEncoder beginHeaders() {
+		return this.connection.output().beginHeaders();
+	}
+
+	/** Sends the fields that were added since {@link #beginHeaders()}. */
+	protected final void sendHeaders() {
+		this.connection.output().headers(this.id, false);
+	}
+
+	/**
+	 * Starts a part of the body that fits into one frame, if it can be sent now.
+	 * @param bytes its size, above 0
+	 * @return the index in {@link #buffer()} where the caller must write the part at
+	 * once, -1 if it cannot be sent now
+	 */
+	protected final int beginData(int bytes) {
+		return this.connection.output().beginData(this, bytes);
+	}
+
+	/** Where to write after {@link #beginData}. */
+	protected final byte[] buffer() {
+		return this.connection.output().buffer();
+	}
+
+	/** Sends a part of the body when there is room for it. */
+	protected final void send(Payload payload) {
+		this.connection.output().send(this, payload);
+	}
+
+	/** Ends the response after the data that waits to be sent. */
+	protected final void finish() {
+		this.connection.streams().finish(this);
+	}
+
+	/**
+	 * Resets the stream at once. Data that waits to be sent is discarded.
+	 * @param error the error code for the client
+	 */
+	protected final void reset(Http2Error error) {
+		if (!this.over) {
+			this.connection.streams().reset(this, error);
+		}
+	}
+
+	/**
+	 * Marks the client as the cause of the stream's end. Too many of them close the
+	 * connection.
+	 */
+	protected final void markClientFault() {
+		this.clientFault = true;
+	}
+
+	final boolean isClientFault() {
+		return this.clientFault;
+	}
+
+	/**
+	 * Sets the deadline of the request.
+	 * @param nanos by {@code System.nanoTime()}
+	 */
+	public final void setDeadline(long nanos) {
+		this.deadlineNanos = (nanos != 0) ? nanos : 1;
+		this.connection.deadlines().add(this.deadlineNanos);
+	}
+
+	/**
+	 * Counts memory that is used for this stream, at most until it ends.
+	 * @param bytes the additional memory, negative if some was released
+	 */
+	protected final void hold(int bytes) {
+		this.heldBytes += bytes;
+		this.connection.memory().add(bytes);
+	}
+
+	final void releaseHeld() {
+		if (this.heldBytes != 0) {
+			this.connection.memory().add(-this.heldBytes);
+			this.heldBytes = 0;
+		}
+	}
+
+	/**
+	 * Whether there is memory to process the request. If not, {@link #onAdmitted()} is
+	 * called later.
+	 * @return {@code true} to proceed
+	 */
+	protected final boolean isAdmitted() {
+		return this.connection.memory().isAdmitted(this);
+	}
+
+	/** Sends a window update if more of the body can be processed. */
+	protected final void updateWindow() {
+		this.connection.streams().returnWindow(this);
+	}
+
+	/** The events of a stream, apart from data. */
+	enum Event {
+
+		/** The head has arrived. */
+		OPEN,
+		/** The request is complete. */
+		END,
+		/** There is memory to process the request. */
+		ADMITTED,
+		/** The response was sent. */
+		FINISHED,
+		/** The deadline has passed. */
+		DEADLINE,
+		/** The stream has ended before its response. */
+		CANCELLED
+
+	}
+
+}

@@ -1,0 +1,486 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The streams of a connection, from their start to their end. Confined to the
+ * connection's event loop.
+ */
+final class Http2Streams {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Streams.class));
+
+	/**
+	 * The limit for a client that has not acknowledged the settings; it may assume at
+	 * least this many.
+	 */
+	private static final int UNACKNOWLEDGED_MAX = 100;
+
+	/**
+	 * How many streams are remembered that were reset by the server and may still receive
+	 * frames.
+	 */
+	private static final int ABANDONED_KEPT = 32;
+
+	/** How many requests may be incomplete after their response was sent. */
+	private static final int RESPONDED_MAX = 100;
+
+	private final Http2Connection connection;
+
+	private final Http2Requests requests;
+
+	private final Http2Limits limits;
+
+	private final StreamMap open = new StreamMap();
+
+	private final RecentHeads heads = new RecentHeads();
+
+	/** How many open streams have a complete response. */
+	private int responded;
+
+	private int lastId;
+
+	/** The last stream that is accepted during a graceful shutdown. */
+	private int lastIdAccepted = Integer.MAX_VALUE;
+
+	/** Whether window updates are withheld until older requests are complete. */
+	private boolean withholding;
+
+	private int @Nullable [] abandoned;
+
+	private int abandonedNext;
+
+	/**
+	 * Whether more streams were reset than are remembered. Then every closed stream may
+	 * be one of them.
+	 */
+	private boolean abandonedMany;
+
+	Http2Streams(Http2Connection connection, Http2Requests requests, Http2Limits limits) {
+		this.connection = connection;
+		this.requests = requests;
+		this.limits = limits;
+	}
+
+	/** The number of requests without a complete response. */
+	int count() {
+		return this.open.size() - this.responded;
+	}
+
+	/** The last stream that was accepted. */
+	int lastId() {
+		return Math.min(this.lastId, this.lastIdAccepted);
+	}
+
+	/** Accepts no further streams. */
+	void stop() {
+		this.lastIdAccepted = this.lastId;
+	}
+
+	/* Frames of the client. */
+
+	/**
+	 * Handles a complete header block, which starts a request or contains its trailers.
+	 */
+	void headers(int id, HeaderList fields, boolean end) {
+		Http2Stream stream = this.open.get(id);
+		if (stream != null) {
+			trailers(stream, fields, end);
+		}
+		else if (id <= this.lastId) {
+			if (!isAbandoned(id) && id <= this.lastIdAccepted) {
+				throw new ConnectionError(Http2Error.STREAM_CLOSED, "headers for a closed stream");
+			}
+		}
+		else if ((id & 1) == 0) {
+			throw ConnectionError.protocol("stream id must be odd");
+		}
+		else {
+			this.lastId = id;
+			if (id <= this.lastIdAccepted) {
+				begin(id, fields, end);
+			}
+		}
+	}
+
+	private void trailers(Http2Stream stream, HeaderList fields, boolean end) {
+		if (stream.remoteEnded) {
+			reset(stream, Http2Error.STREAM_CLOSED);
+		}
+		else if (!end || !fields.isTrailers() || fields.isTooLarge()) {
+			reset(stream, Http2Error.PROTOCOL_ERROR);
+		}
+		else {
+			end(stream);
+		}
+	}
+
+	private void begin(int id, HeaderList fields, boolean end) {
+		int max = this.limits.streamsMax();
+		boolean tooMany = (max > 0 && count() >= max)
+				|| (!this.connection.isAcknowledged() && count() >= UNACKNOWLEDGED_MAX);
+		if (tooMany) {
+			refuse(id, Http2Error.REFUSED_STREAM, end);
+			return;
+		}
+		if (fields.isTooLarge()) {
+			refuseTooLarge(id, end);
+			return;
+		}
+		Http2Head head = this.heads.of(fields);
+		if (head == null || (end && head.contentLength() > 0)) {
+			refuse(id, Http2Error.PROTOCOL_ERROR, end);
+			return;
+		}
+		int headBytes = (fields.sizeBytes() <= RecentHeads.KEPT_BYTES_MAX) ? 0 : (int) fields.sizeBytes();
+		if (headBytes > 0 && !this.limits.memory().heads().tryTake(headBytes)) {
+			refuse(id, Http2Error.REFUSED_STREAM, end);
+			return;
+		}
+		Http2Stream stream = open(id, head, fields.perRequest());
+		if (stream == null) {
+			releaseHead(headBytes);
+			refuse(id, Http2Error.INTERNAL_ERROR, end);
+			return;
+		}
+		stream.headBytes = headBytes;
+		stream.sendWindow = this.connection.output().streamWindow();
+		stream.receiveWindow = Frames.FIRST_WINDOW;
+		stream.missingBytes = head.contentLength();
+		stream.remoteEnded = end;
+		this.connection.guard().useful();
+		this.open.add(stream);
+		stream.fire(Http2Stream.Event.OPEN);
+		if (end) {
+			end(stream);
+		}
+	}
+
+	private @Nullable Http2Stream open(int id, Http2Head head, @Nullable String perRequest) {
+		try {
+			return this.requests.open(this.connection, id, head, perRequest);
+		}
+		catch (Throwable ex) {
+			FAILURES.report("A request could not be processed", ex);
+			return null;
+		}
+	}
+
+	private void refuse(int id, Http2Error error, boolean end) {
+		this.connection.output().frame(Frames.RST_STREAM, id, error.code());
+		if (!end) {
+			abandon(id);
+		}
+		if (error.isFault()) {
+			this.connection.guard().reset();
+		}
+	}
+
+	private void refuseTooLarge(int id, boolean end) {
+		this.connection.output().beginHeaders().status(431);
+		this.connection.output().headers(id, true);
+		if (!end) {
+			refuse(id, Http2Error.NO_ERROR, false);
+		}
+	}
+
+	/**
+	 * Handles a part of a body.
+	 * @param in the buffer
+	 * @param from the index of the first byte
+	 * @param to the end index, exclusive
+	 * @param frameBytes the size for flow control, which includes padding
+	 */
+	void data(int id, byte[] in, int from, int to, int frameBytes, boolean end) {
+		this.connection.window().receive(frameBytes);
+		Http2Stream stream = this.open.get(id);
+		if (stream == null || stream.remoteEnded) {
+			unexpected(id, stream);
+			return;
+		}
+		if (stream.missingBytes >= 0) {
+			stream.missingBytes -= to - from;
+			if (stream.missingBytes < 0 || (end && stream.missingBytes > 0)) {
+				reset(stream, Http2Error.PROTOCOL_ERROR);
+				return;
+			}
+		}
+		if (stream.isOver()) {
+			dataAfterResponse(stream, frameBytes, end);
+			return;
+		}
+		stream.receiveWindow -= frameBytes;
+		if (stream.receiveWindow < 0) {
+			reset(stream, Http2Error.FLOW_CONTROL_ERROR);
+			return;
+		}
+		if (from < to) {
+			this.connection.guard().useful();
+			stream.receive(in, from, to - from);
+		}
+		else if (!end) {
+			this.connection.guard().useless();
+		}
+		if (end) {
+			end(stream);
+		}
+		else {
+			returnWindow(stream);
+		}
+	}
+
+	/** Resets the stream if the client continues to send its body. */
+	private void dataAfterResponse(Http2Stream stream, int frameBytes, boolean end) {
+		stream.uselessBytes += frameBytes;
+		if (end) {
+			forget(stream);
+		}
+		else if (stream.uselessBytes > Frames.FIRST_WINDOW / 2) {
+			reset(stream, Http2Error.NO_ERROR);
+		}
+	}
+
+	/** Sends the window updates that were withheld for lack of memory. */
+	void returnWindows() {
+		if (this.connection.memory().isWithholding()) {
+			this.connection.window().giveBack();
+		}
+		if (this.withholding) {
+			this.withholding = false;
+			for (Http2Stream stream : this.open.all()) {
+				returnWindow(stream);
+			}
+		}
+	}
+
+	/** Whether window updates of streams are withheld. */
+	boolean isWithholding() {
+		return this.withholding;
+	}
+
+	void returnWindow(Http2Stream stream) {
+		if (2 * stream.receiveWindow <= Frames.FIRST_WINDOW && !stream.remoteEnded && !stream.isOver()
+				&& stream.isReading()) {
+			if (this.connection.memory().isFull() && this.open.hasIncompleteBefore(stream)) {
+				this.withholding = true;
+				return;
+			}
+			int more = this.limits.windowBytes() - stream.receiveWindow;
+			this.connection.output().frame(Frames.WINDOW_UPDATE, stream.id(), more);
+			stream.receiveWindow += more;
+		}
+	}
+
+	/**
+	 * More frames may arrive for a stream that the server has reset, but not for other
+	 * closed streams.
+	 */
+	private void unexpected(int id, @Nullable Http2Stream stream) {
+		if (stream != null) {
+			reset(stream, Http2Error.STREAM_CLOSED);
+		}
+		else if (id > this.lastId) {
+			throw ConnectionError.protocol("data for an idle stream");
+		}
+		else {
+			this.connection.guard().useless();
+			if (!isAbandoned(id) && id <= this.lastIdAccepted) {
+				this.connection.output().frame(Frames.RST_STREAM, id, Http2Error.STREAM_CLOSED.code());
+			}
+		}
+	}
+
+	private void end(Http2Stream stream) {
+		stream.remoteEnded = true;
+		if (stream.isOver()) {
+			forget(stream);
+		}
+		else {
+			stream.fire(Http2Stream.Event.END);
+		}
+	}
+
+	/** Removes a stream that has a complete response and receives no more frames. */
+	private void forget(Http2Stream stream) {
+		if (this.open.remove(stream)) {
+			this.responded--;
+		}
+	}
+
+	/** Handles a reset by the client. */
+	void resetByClient(int id) {
+		if (id > this.lastId) {
+			throw ConnectionError.protocol("reset of an idle stream");
+		}
+		Http2Stream stream = this.open.get(id);
+		if (stream == null) {
+			this.connection.guard().useless();
+			return;
+		}
+		if (stream.isOver()) {
+			forget(stream);
+			return;
+		}
+		stream.remoteEnded = true;
+		cancel(stream);
+		this.connection.guard().reset();
+	}
+
+	void addWindow(int id, int bytes) {
+		Http2Stream stream = this.open.get(id);
+		if (stream == null) {
+			if (id > this.lastId) {
+				throw ConnectionError.protocol("WINDOW_UPDATE for an idle stream");
+			}
+			this.connection.guard().useless();
+		}
+		else if (bytes == 0) {
+			reset(stream, Http2Error.PROTOCOL_ERROR);
+		}
+		else if (!this.connection.output().addWindow(stream, bytes)) {
+			reset(stream, Http2Error.FLOW_CONTROL_ERROR);
+		}
+	}
+
+	void setWindow(int bytes) {
+		this.connection.output().setStreamWindow(bytes, this.open.all());
+	}
+
+	/* The end of streams. */
+
+	/** Ends a response as soon as its body was sent. */
+	void finish(Http2Stream stream) {
+		if (stream.isOver()) {
+			return;
+		}
+		if (stream.firstPayload != null) {
+			stream.finishing = true;
+			return;
+		}
+		Http2Output output = this.connection.output();
+		HpackEncoder fields = output.beginHeaders();
+		stream.writeTrailers(fields);
+		if (fields.length() > 0) {
+			output.headers(stream.id(), true);
+		}
+		else {
+			output.endBody(stream);
+		}
+		close(stream);
+		if (!stream.remoteEnded) {
+			endRequest(stream);
+		}
+		stream.fire(Http2Stream.Event.FINISHED);
+		this.connection.onStreamEnd();
+	}
+
+	/**
+	 * Handles a response that is complete before the request. The end of the request may
+	 * be on its way, so the server waits for it, unless the request has caused the end of
+	 * the stream, or has large metadata.
+	 */
+	private void endRequest(Http2Stream stream) {
+		if (stream.isClientFault()) {
+			this.connection.guard().reset();
+		}
+		if (stream.isClientFault() || stream.headBytes > 0 || this.responded >= RESPONDED_MAX) {
+			this.connection.output().frame(Frames.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
+			abandon(stream.id());
+		}
+		else {
+			this.open.add(stream);
+			this.responded++;
+		}
+	}
+
+	/** Ends a stream before request and response are complete. */
+	void reset(Http2Stream stream, Http2Error error) {
+		if (error.isFault()) {
+			this.connection.guard().reset();
+		}
+		this.connection.output().frame(Frames.RST_STREAM, stream.id(), error.code());
+		if (!stream.remoteEnded) {
+			abandon(stream.id());
+		}
+		if (stream.isOver()) {
+			forget(stream);
+		}
+		else {
+			cancel(stream);
+		}
+	}
+
+	/**
+	 * Resets requests that stay incomplete while the memory of this connection blocks
+	 * others. Called once a second.
+	 */
+	void refuseIncomplete(int secondsMax) {
+		for (Http2Stream stream : this.open.all()) {
+			Http2Error error = stream.isOver() ? null : stream.incomplete();
+			if (error == null) {
+				stream.incompleteSeconds = 0;
+			}
+			else if (this.connection.memory().isBlocking() && ++stream.incompleteSeconds > secondsMax) {
+				reset(stream, error);
+			}
+		}
+	}
+
+	private void cancel(Http2Stream stream) {
+		close(stream);
+		stream.fire(Http2Stream.Event.CANCELLED);
+		this.connection.onStreamEnd();
+	}
+
+	private void close(Http2Stream stream) {
+		stream.setOver();
+		this.connection.output().discard(stream);
+		this.open.remove(stream);
+		stream.releaseHeld();
+		releaseHead(stream.headBytes);
+	}
+
+	/** Most streams have small metadata, and must not touch the shared budget. */
+	private void releaseHead(int bytes) {
+		if (bytes > 0) {
+			this.limits.memory().heads().release(bytes);
+		}
+	}
+
+	/** Cancels all streams when the connection ends. */
+	void cancelAll() {
+		for (Http2Stream stream : this.open.all()) {
+			if (!stream.isOver()) {
+				close(stream);
+				stream.fire(Http2Stream.Event.CANCELLED);
+			}
+		}
+	}
+
+	Http2Stream[] all() {
+		return this.open.all();
+	}
+
+	private void abandon(int id) {
+		if (this.abandoned == null) {
+			this.abandoned = new int[ABANDONED_KEPT];
+		}
+		this.abandonedMany |= this.abandoned[this.abandonedNext] != 0;
+		this.abandoned[this.abandonedNext] = id;
+		this.abandonedNext = (this.abandonedNext + 1) % ABANDONED_KEPT;
+	}
+
+	private boolean isAbandoned(int id) {
+		if (this.abandoned != null) {
+			for (int each : this.abandoned) {
+				if (each == id) {
+					return true;
+				}
+			}
+		}
+		return this.abandonedMany;
+	}
+
+}

@@ -1,0 +1,219 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.netty.util.concurrent.EventExecutor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state that the connections of an event loop share: tasks of other threads, and
+ * buffers that are only needed during a turn.
+ * <p>
+ * Other threads push their tasks on a lock-free stack. Only a thread that finds it empty
+ * wakes the event loop, which then runs all tasks and sends their output with one write
+ * per connection. A batch of responses therefore costs one wake-up.
+ */
+public final class Http2Worker {
+
+	/** The size of an output buffer, in which every frame fits. */
+	static final int CHUNK_BYTES = 64 << 10;
+
+	private static final int INPUT_BYTES_MIN = 64 << 10;
+
+	private static final int CHUNKS_KEPT = 8;
+
+	/** Smaller tasks are not counted in the memory budget. */
+	private static final int FREE_BYTES = 16 << 10;
+
+	private static final Logger logger = LoggerFactory.getLogger(Http2Worker.class);
+
+	private final EventExecutor executor;
+
+	private final MemoryBudget memory;
+
+	private final AtomicReference<@Nullable Handoff> newest = new AtomicReference<>();
+
+	private final Runnable work = this::work;
+
+	/** Whether tasks wait although the event loop was not woken, for lack of memory. */
+	private volatile boolean missedWakeUp;
+
+	/* Confined to the event loop. */
+
+	final HeaderList fields = new HeaderList();
+
+	private byte @Nullable [] input;
+
+	private final byte[][] chunks = new byte[CHUNKS_KEPT][];
+
+	private int chunkCount;
+
+	private boolean working;
+
+	/** A linked list of the connections with unsent output. */
+	private @Nullable Http2Connection unsent;
+
+	/**
+	 * Creates the state of an event loop.
+	 * @param executor the event loop
+	 * @param memory counts the memory of waiting tasks
+	 */
+	public Http2Worker(EventExecutor executor, MemoryBudget memory) {
+		this.executor = executor;
+		this.memory = memory;
+	}
+
+	/** Whether the calling thread is the event loop. */
+	boolean isOwnThread() {
+		return this.executor.inEventLoop();
+	}
+
+	/**
+	 * Runs a task on the event loop, in the order of submission. It is dropped if the
+	 * port was closed. Thread-safe.
+	 * @param task the task
+	 * @param bytes the memory that the task uses until it runs
+	 */
+	void submit(Handoff task, int bytes) {
+		if (bytes > FREE_BYTES) {
+			task.countedBytes = bytes;
+			this.memory.take(bytes);
+		}
+		Handoff before;
+		do {
+			before = this.newest.get();
+			task.next = before;
+		}
+		while (!this.newest.compareAndSet(before, task));
+		if (before == null || this.missedWakeUp) {
+			wake();
+		}
+	}
+
+	private void wake() {
+		this.missedWakeUp = false;
+		try {
+			this.executor.execute(this.work);
+		}
+		catch (RejectedExecutionException ex) {
+			logger.debug("Tasks were dropped because the port is closed", ex);
+			Handoff dropped = inOrder(this.newest.getAndSet(null));
+			while (dropped != null) {
+				dropped.onDropped();
+				this.memory.release(dropped.countedBytes);
+				dropped = dropped.next;
+			}
+		}
+		catch (Throwable ex) {
+			// The task is in the queue, so the caller must not handle a failure.
+			this.missedWakeUp = true;
+		}
+	}
+
+	private void work() {
+		this.working = true;
+		Handoff task = inOrder(this.newest.getAndSet(null));
+		while (task != null) {
+			Handoff next = task.next;
+			task.next = null;
+			run(task);
+			task = next;
+		}
+		this.working = false;
+		sendAll();
+	}
+
+	private static @Nullable Handoff inOrder(@Nullable Handoff newest) {
+		Handoff first = null;
+		Handoff each = newest;
+		while (each != null) {
+			Handoff older = each.next;
+			each.next = first;
+			first = each;
+			each = older;
+		}
+		return first;
+	}
+
+	/** Runs a task. Its failure must not affect others. */
+	private void run(Handoff task) {
+		int bytes = task.countedBytes;
+		task.countedBytes = 0;
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			abort(task, ex);
+		}
+		if (bytes > 0) {
+			this.memory.release(bytes);
+		}
+	}
+
+	/** Without memory, even handling the failure can fail. */
+	private static void abort(Handoff task, Throwable failure) {
+		try {
+			task.abort(failure);
+		}
+		catch (Throwable ex) {
+			logger.error("A task could not be aborted", ex);
+		}
+	}
+
+	/** Schedules a flush for a connection that has written outside of its own turn. */
+	void sendLater(Http2Connection connection) {
+		if (connection.isUnsent) {
+			return;
+		}
+		connection.isUnsent = true;
+		if (this.missedWakeUp || (this.unsent == null && !this.working)) {
+			wake();
+		}
+		connection.nextUnsent = this.unsent;
+		this.unsent = connection;
+	}
+
+	private void sendAll() {
+		while (this.unsent != null) {
+			Http2Connection connection = this.unsent;
+			this.unsent = connection.nextUnsent;
+			connection.nextUnsent = null;
+			connection.isUnsent = false;
+			try {
+				connection.sendNow();
+			}
+			catch (Throwable ex) {
+				connection.abort(ex);
+			}
+		}
+	}
+
+	/** Borrows a buffer for input; a nested call gets a new one. */
+	byte[] takeInput(int bytes) {
+		byte[] lent = this.input;
+		this.input = null;
+		return (lent != null && lent.length >= bytes) ? lent : new byte[Math.max(INPUT_BYTES_MIN, bytes)];
+	}
+
+	void returnInput(byte[] lent) {
+		if (lent.length <= 4 * INPUT_BYTES_MIN) {
+			this.input = lent;
+		}
+	}
+
+	/** Borrows a buffer for output. */
+	byte[] takeChunk() {
+		return (this.chunkCount > 0) ? this.chunks[--this.chunkCount] : new byte[CHUNK_BYTES];
+	}
+
+	void returnChunk(byte[] lent) {
+		if (this.chunkCount < CHUNKS_KEPT) {
+			this.chunks[this.chunkCount++] = lent;
+		}
+	}
+
+}

@@ -1,0 +1,55 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of a body that waits until the client has room for it. It is encoded when it is
+ * sent, in one or more steps. Confined to the connection's event loop.
+ */
+public abstract class Payload {
+
+	/**
+	 * From this size on, an array can be alone in regions of the heap, and leave up to
+	 * half of them unused.
+	 */
+	private static final int LARGE_BYTES = 512 << 10;
+
+	@Nullable Payload next;
+
+	/** The memory that was counted for this payload. */
+	int heldBytes;
+
+	/** For subclasses. */
+	protected Payload() {
+	}
+
+	/** The number of bytes that were not written yet. */
+	protected abstract int remaining();
+
+	/**
+	 * Returns the memory of an array.
+	 * @param bytes its length
+	 * @return the number of bytes on the heap
+	 */
+	protected static int heapBytes(int bytes) {
+		return (bytes < LARGE_BYTES) ? bytes : (int) Math.min(Integer.MAX_VALUE, 2L * bytes);
+	}
+
+	/**
+	 * Returns how much memory the payload uses. It is counted until the last byte was
+	 * written, since a client can leave any part unread.
+	 * @return the number of bytes; called once, before the first byte is written
+	 */
+	protected int heapBytes() {
+		return remaining();
+	}
+
+	/**
+	 * Writes the next bytes.
+	 * @param target the buffer
+	 * @param offset the index for the first byte
+	 * @param length the number of bytes, from 1 to {@link #remaining()}
+	 */
+	protected abstract void write(byte[] target, int offset, int length);
+
+}

@@ -1,0 +1,57 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the pings of a client in the same way as grpc-go: a ping that comes too early is
+ * a strike, the third strike closes the connection, and headers or data that are sent
+ * reset the count.
+ */
+final class PingPolicy {
+
+	private static final int STRIKES_MAX = 2;
+
+	/** The minimum time between two pings while no stream is open. */
+	private static final long IDLE_NANOS_MIN = TimeUnit.HOURS.toNanos(2);
+
+	private final Http2Limits limits;
+
+	private boolean pinged;
+
+	private long lastNanos;
+
+	private int strikes;
+
+	private boolean cleared;
+
+	PingPolicy(Http2Limits limits) {
+		this.limits = limits;
+	}
+
+	/** Called when headers or data are sent. */
+	void clear() {
+		this.cleared = true;
+	}
+
+	/**
+	 * Counts a ping.
+	 * @param nowNanos when it arrived
+	 * @param hasStreams whether a stream is open
+	 * @return whether the connection has to be closed
+	 */
+	boolean isTooMany(long nowNanos, boolean hasStreams) {
+		boolean idle = !hasStreams && !this.limits.pingsWithoutStream();
+		long min = idle ? IDLE_NANOS_MIN : this.limits.pingNanosMin();
+		if (this.cleared) {
+			this.cleared = false;
+			this.strikes = 0;
+		}
+		else if (this.pinged && nowNanos - this.lastNanos < min) {
+			this.strikes++;
+		}
+		this.pinged = true;
+		this.lastNanos = nowNanos;
+		return this.strikes > STRIKES_MAX;
+	}
+
+}

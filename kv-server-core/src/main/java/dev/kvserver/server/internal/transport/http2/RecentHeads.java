@@ -1,0 +1,49 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes repeated requests of a connection. Confined to its event loop.
+ */
+final class RecentHeads {
+
+	/** Most clients call few methods. */
+	private static final int KEPT = 8;
+
+	/** Larger heads are not stored, to limit the memory of many connections. */
+	static final int KEPT_BYTES_MAX = 4096;
+
+	private @Nullable Http2Head @Nullable [] heads;
+
+	private int next;
+
+	/**
+	 * Finds or creates a head.
+	 * @param fields its fields
+	 * @return the head, or {@code null} if it is malformed
+	 */
+	@Nullable Http2Head of(HeaderList fields) {
+		@Nullable Http2Head[] known = this.heads;
+		if (known != null) {
+			for (Http2Head head : known) {
+				if (head != null && head.matches(fields)) {
+					return head;
+				}
+			}
+		}
+		Http2Head made = Http2Head.of(fields);
+		if (made != null && fields.sizeBytes() <= KEPT_BYTES_MAX) {
+			keep(made);
+		}
+		return made;
+	}
+
+	private void keep(Http2Head head) {
+		if (this.heads == null) {
+			this.heads = new Http2Head[KEPT];
+		}
+		this.heads[this.next] = head;
+		this.next = (this.next + 1) % KEPT;
+	}
+
+}

@@ -1,0 +1,125 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open streams of a connection by id, as a hash table with linear probing. Confined
+ * to the connection's event loop.
+ */
+final class StreamMap {
+
+	private static final int CAPACITY_MIN = 8;
+
+	private @Nullable Http2Stream[] places = {};
+
+	private int size;
+
+	int size() {
+		return this.size;
+	}
+
+	@Nullable Http2Stream get(int id) {
+		if (this.size == 0) {
+			return null;
+		}
+		int mask = this.places.length - 1;
+		int place = place(id, mask);
+		Http2Stream found = this.places[place];
+		while (found != null && found.id() != id) {
+			place = (place + 1) & mask;
+			found = this.places[place];
+		}
+		return found;
+	}
+
+	/** Adds a stream with a new id. */
+	void add(Http2Stream stream) {
+		if (2 * (this.size + 1) > this.places.length) {
+			resize(Math.max(CAPACITY_MIN, 2 * this.places.length));
+		}
+		put(stream);
+		this.size++;
+	}
+
+	private void put(Http2Stream stream) {
+		int mask = this.places.length - 1;
+		int place = place(stream.id(), mask);
+		while (this.places[place] != null) {
+			place = (place + 1) & mask;
+		}
+		this.places[place] = stream;
+	}
+
+	/**
+	 * Removes a stream, and moves up later ones that could not be found any more.
+	 * @param stream the stream
+	 * @return {@code false} if the stream is not in the map
+	 */
+	boolean remove(Http2Stream stream) {
+		if (this.size == 0) {
+			return false;
+		}
+		int mask = this.places.length - 1;
+		int gap = place(stream.id(), mask);
+		while (this.places[gap] != stream) {
+			if (this.places[gap] == null) {
+				return false;
+			}
+			gap = (gap + 1) & mask;
+		}
+		int place = (gap + 1) & mask;
+		for (Http2Stream next = this.places[place]; next != null; next = this.places[place]) {
+			int home = place(next.id(), mask);
+			if (((place - home) & mask) >= ((place - gap) & mask)) {
+				this.places[gap] = next;
+				gap = place;
+			}
+			place = (place + 1) & mask;
+		}
+		this.places[gap] = null;
+		this.size--;
+		if (this.size == 0 && this.places.length > 16 * CAPACITY_MIN) {
+			this.places = new Http2Stream[0];
+		}
+		return true;
+	}
+
+	/** Whether an older request is also incomplete, and should be completed first. */
+	boolean hasIncompleteBefore(Http2Stream stream) {
+		for (Http2Stream other : this.places) {
+			if (other != null && other.id() < stream.id() && !other.remoteEnded && !other.isOver()
+					&& other.incomplete() != null && other.isReading()) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	/** All streams, in no particular order. */
+	Http2Stream[] all() {
+		Http2Stream[] all = new Http2Stream[this.size];
+		int count = 0;
+		for (Http2Stream stream : this.places) {
+			if (stream != null) {
+				all[count++] = stream;
+			}
+		}
+		return all;
+	}
+
+	private void resize(int capacity) {
+		@Nullable Http2Stream[] old = this.places;
+		this.places = new Http2Stream[capacity];
+		for (Http2Stream stream : old) {
+			if (stream != null) {
+				put(stream);
+			}
+		}
+	}
+
+	/** Clients use increasing odd ids. */
+	private static int place(int id, int mask) {
+		return (id >>> 1) & mask;
+	}
+
+}

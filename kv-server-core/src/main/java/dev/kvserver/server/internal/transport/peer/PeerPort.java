@@ -1,0 +1,96 @@
+package dev.kvserver.server.internal.transport.peer;
+
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
+
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port for other members. It opens before the engine and stays open while a failed
+ * engine is replaced, so that connections between members are kept. Until {@link #serve}
+ * is called, requests are rejected as temporarily unavailable. Thread-safe.
+ */
+public final class PeerPort implements AutoCloseable {
+
+	/** A message between members can contain many requests. */
+	private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+	private final HttpRoutes routes = HttpRoutes.withoutBrowsers();
+
+	private final KvPort port;
+
+	private PeerPort(PortOptions options) {
+		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
+		this.port = KvPort.forPeers(options.withLimits(options.limits().withMaxRequestBytes(bytesMax)), this.routes);
+		this.port.expectMore();
+	}
+
+	/**
+	 * Opens the port. Blocks until it accepts connections.
+	 * @param options the addresses, which may be none, and the limits
+	 * @return the port
+	 * @throws dev.kvserver.server.failure.PortException if it cannot listen; the message
+	 * names the address and the reason
+	 * @throws dev.kvserver.server.tls.TlsException if keys or certificates cannot be used
+	 */
+	public static PeerPort open(PortOptions options) {
+		PeerPort opened = new PeerPort(options);
+		if (!options.places().isEmpty()) {
+			opened.port.start();
+		}
+		return opened;
+	}
+
+	/**
+	 * Starts to serve requests. Must be called once.
+	 * @param member returns the member for each request, or {@code null} while there is
+	 * none
+	 * @param services the gRPC services for other members, which remain the same when the
+	 * engine is replaced
+	 */
+	public void serve(Supplier<@Nullable PeerMember> member, List<ServerServiceDefinition> services) {
+		PeerPages pages = new PeerPages(member);
+		this.routes.complete(pages.routes(), pages.trees());
+		this.port.complete(services);
+	}
+
+	/**
+	 * The addresses that the port listens on.
+	 * @return the addresses in the order of the options, with the actual port numbers
+	 * @throws IllegalStateException if it does not listen
+	 */
+	public List<SocketAddress> addresses() {
+		return this.port.addresses();
+	}
+
+	/**
+	 * Loads keys and certificates again. New connections use them.
+	 * @throws dev.kvserver.server.tls.TlsException if they cannot be used; the port then
+	 * keeps the previous ones
+	 */
+	public void reloadTls() {
+		this.port.reloadTls();
+	}
+
+	/**
+	 * Replaces the TLS options by equal ones, from which keys and certificates are
+	 * reloaded.
+	 * @param same the options
+	 */
+	public void replaceTls(@Nullable TlsOptions same) {
+		this.port.replaceTls(same);
+	}
+
+	/** Closes the port and its connections. Has no effect if it is closed. */
+	@Override
+	public void close() {
+		this.port.close();
+	}
+
+}

@@ -1,0 +1,46 @@
+package dev.kvserver.server.internal.transport.port;
+
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.MethodMetrics;
+import io.grpc.MethodDescriptor;
+
+/**
+ * The metrics of a method.
+ *
+ * @param calls the metrics of all calls
+ * @param method the metrics of the method
+ * @param type the type of the method
+ */
+record CallCounters(CallMetrics calls, MethodMetrics method, MethodDescriptor.MethodType type) {
+
+	/**
+	 * Returns the metrics of a method. Like etcd, reports those of its own services
+	 * before their first call.
+	 */
+	static CallCounters of(CallMetrics calls, MethodDescriptor<?, ?> method) {
+		String service = String.valueOf(method.getServiceName());
+		boolean always = service.startsWith("etcdserverpb.") || service.equals("grpc.health.v1.Health");
+		return new CallCounters(calls,
+				calls.method(service, String.valueOf(method.getBareMethodName()), name(method.getType()), always),
+				method.getType());
+	}
+
+	private static String name(MethodDescriptor.MethodType type) {
+		return switch (type) {
+			case UNARY, UNKNOWN -> "unary";
+			case CLIENT_STREAMING -> "client_stream";
+			case SERVER_STREAMING -> "server_stream";
+			case BIDI_STREAMING -> "bidi_stream";
+		};
+	}
+
+	boolean isUnary() {
+		return this.type == MethodDescriptor.MethodType.UNARY;
+	}
+
+	/** Whether the client may send several messages. */
+	boolean takesStream() {
+		return !this.type.clientSendsOneMessage();
+	}
+
+}

@@ -1,0 +1,149 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.net.StandardSocketOptions;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.options.PortTransport;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+
+/**
+ * The threads of a port: one accepts connections, the others serve them. gRPC's shared
+ * threads are not used, since they end with gRPC's last connection, while HTTP/1
+ * connections may still be open. The accepting thread is not a daemon, so that an
+ * application that only serves requests does not exit.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the termination is awaited
+final class EventLoops {
+
+	private static final int CLOSE_TIMEOUT_SECONDS = 5;
+
+	private final boolean epoll;
+
+	private final EventLoopGroup acceptor;
+
+	private final EventLoopGroup workers;
+
+	private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+
+	private final Runnable onFailure;
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates the threads, which start when they are first needed.
+	 * @param transport the I/O transport
+	 * @param threads the number of serving threads; 0 for one per core
+	 * @param use the use of the port
+	 * @param onFailure run by a thread that ends before the port is closed
+	 * @throws PortException if the transport is not available here
+	 */
+	EventLoops(PortTransport transport, int threads, PortUse use, Runnable onFailure) {
+		this.onFailure = onFailure;
+		this.epoll = useEpoll(transport);
+		IoHandlerFactory io = this.epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+		int cores = Runtime.getRuntime().availableProcessors();
+		this.acceptor = new MultiThreadIoEventLoopGroup(1, new Threads(use.threads() + "accept", false), io);
+		this.workers = new MultiThreadIoEventLoopGroup((threads > 0) ? threads : cores,
+				new Threads(use.threads() + "serve", true), RecoveringIoHandler.factory(io));
+	}
+
+	boolean isEpoll() {
+		return this.epoll;
+	}
+
+	Class<? extends ServerChannel> channelType() {
+		return this.epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+	}
+
+	/** The type of listening unix sockets; only for epoll. */
+	Class<? extends ServerChannel> unixChannelType() {
+		return EpollServerDomainSocketChannel.class;
+	}
+
+	/** The option that lets several processes share an address. */
+	ChannelOption<Boolean> reusePort() {
+		return this.epoll ? EpollChannelOption.SO_REUSEPORT : NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT);
+	}
+
+	EventLoopGroup acceptor() {
+		return this.acceptor;
+	}
+
+	EventLoopGroup workers() {
+		return this.workers;
+	}
+
+	/**
+	 * Ends the threads, and closes the channels that they still serve. Blocks until they
+	 * have ended, so it must not be called by one of them.
+	 */
+	void close() {
+		this.closed = true;
+		this.acceptor.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+		this.workers.shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+		// The termination futures of the groups are not sufficient: they complete on
+		// another thread of Netty, and before the threads have ended.
+		this.threads.forEach(Uninterruptibles::joinUninterruptibly);
+	}
+
+	private static boolean useEpoll(PortTransport transport) {
+		return switch (transport) {
+			case AUTO -> Epoll.isAvailable();
+			case NIO -> false;
+			case EPOLL -> {
+				if (!Epoll.isAvailable()) {
+					throw new PortException("The epoll transport is not available on this machine; use auto or nio",
+							Epoll.unavailabilityCause());
+				}
+				yield true;
+			}
+		};
+	}
+
+	/**
+	 * Creates the threads, and keeps track of them.
+	 */
+	private final class Threads extends DefaultThreadFactory {
+
+		Threads(String name, boolean daemon) {
+			super(name, daemon);
+		}
+
+		@Override
+		protected Thread newThread(Runnable task, String name) {
+			Thread thread = super.newThread(() -> run(task), name);
+			EventLoops.this.threads.add(thread);
+			return thread;
+		}
+
+		private void run(Runnable task) {
+			try {
+				task.run();
+			}
+			finally {
+				if (!EventLoops.this.closed) {
+					EventLoops.this.onFailure.run();
+				}
+			}
+		}
+
+	}
+
+}

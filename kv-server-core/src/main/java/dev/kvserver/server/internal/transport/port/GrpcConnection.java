@@ -1,0 +1,139 @@
+package dev.kvserver.server.internal.transport.port;
+
+import javax.net.ssl.SSLSession;
+
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.transport.http.HttpOptions;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Connection;
+import dev.kvserver.server.internal.transport.http2.Http2Head;
+import dev.kvserver.server.internal.transport.http2.Http2Requests;
+import dev.kvserver.server.internal.transport.http2.Http2Stream;
+import dev.kvserver.server.tls.TlsContext;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the streams for the requests of an HTTP/2 connection. Confined to its event
+ * loop, except for attributes and limits.
+ */
+final class GrpcConnection implements Http2Requests {
+
+	private final GrpcMethods methods;
+
+	private final @Nullable DirectRequests direct;
+
+	private final int messageBytesMax;
+
+	private final Attributes attributes;
+
+	private final SecurityLevel securityLevel;
+
+	private @Nullable HttpRoutes pages;
+
+	private @Nullable HttpOptions pageOptions;
+
+	/**
+	 * Creates the handler for the requests of a connection.
+	 * @param methods the gRPC methods
+	 * @param direct the direct path of KV requests, {@code null} if there is none
+	 * @param messageBytesMax the maximum size of a message
+	 * @param channel the connection
+	 * @param session the TLS session, {@code null} without TLS
+	 */
+	GrpcConnection(GrpcMethods methods, @Nullable DirectRequests direct, int messageBytesMax, Channel channel,
+			@Nullable SSLSession session) {
+		this.methods = methods;
+		this.direct = direct;
+		this.messageBytesMax = messageBytesMax;
+		this.securityLevel = (session != null) ? SecurityLevel.PRIVACY_AND_INTEGRITY : SecurityLevel.NONE;
+		this.attributes = attributes(channel, session);
+	}
+
+	/**
+	 * Also serves HTTP routes, for requests without the content type of gRPC.
+	 * @param routes the routes
+	 * @param options the options of HTTP/1 connections
+	 * @return this
+	 */
+	GrpcConnection withPages(HttpRoutes routes, HttpOptions options) {
+		this.pages = routes;
+		this.pageOptions = options;
+		return this;
+	}
+
+	private static Attributes attributes(Channel channel, @Nullable SSLSession session) {
+		Attributes.Builder attributes = Attributes.newBuilder()
+			.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
+			.set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
+			.set(EncodedMessages.TAKEN, true);
+		if (session != null) {
+			attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
+			String commonName = TlsContext.commonName(session);
+			if (commonName != null) {
+				attributes.set(KvPort.COMMON_NAME, commonName);
+			}
+		}
+		return attributes.build();
+	}
+
+	Attributes attributes() {
+		return this.attributes;
+	}
+
+	SecurityLevel securityLevel() {
+		return this.securityLevel;
+	}
+
+	int messageBytesMax() {
+		return this.messageBytesMax;
+	}
+
+	@Override
+	public Http2Stream open(Http2Connection connection, int id, Http2Head head, @Nullable String timeout) {
+		GrpcHead call = (GrpcHead) head.attachment();
+		if (call == null) {
+			call = new GrpcHead(head, this.methods);
+			if (!call.isRefusedForNow()) {
+				head.setAttachment(call);
+			}
+		}
+		if (this.pages != null && this.pageOptions != null && !call.hasGrpcType()) {
+			return new PageStream(connection, id, head, this.pages, this.pageOptions);
+		}
+		Status refusal = call.refusal();
+		if (refusal != null) {
+			return new RefusedCall(connection, id, call, call.httpStatus(), refusal);
+		}
+		return (timeout != null) ? openLimited(connection, id, call, timeout) : openCall(connection, id, call, null);
+	}
+
+	private Http2Stream openLimited(Http2Connection connection, int id, GrpcHead call, String timeout) {
+		String malformed = CallTimeout.refusal(timeout);
+		if (malformed != null) {
+			return new RefusedCall(connection, id, call, 400, Status.INTERNAL.withDescription(malformed));
+		}
+		long deadline = connection.readNanos() + CallTimeout.nanos(timeout);
+		if (deadline - System.nanoTime() <= 0) {
+			return new RefusedCall(connection, id, call, 200, GrpcStream.DEADLINE_EXCEEDED);
+		}
+		Http2Stream stream = openCall(connection, id, call, timeout);
+		stream.setDeadline(deadline);
+		return stream;
+	}
+
+	private Http2Stream openCall(Http2Connection connection, int id, GrpcHead call, @Nullable String timeout) {
+		GrpcMethod<?, ?> method = call.method();
+		DirectRequests requests = this.direct;
+		if (requests != null && method.direct() != GrpcMethod.Direct.NO && !call.isCompressed() && call.versionIsText()
+				&& requests.open().getAsBoolean()) {
+			return new DirectCall(connection, id, call, requests, this.messageBytesMax);
+		}
+		return new ServiceStream<>(connection, id, call, method, this, timeout);
+	}
+
+}

@@ -1,0 +1,69 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gRPC methods of a port. Thread-safe.
+ */
+final class GrpcMethods {
+
+	private final Map<String, GrpcMethod<?, ?>> byPath = new ConcurrentHashMap<>();
+
+	private final KnownServices services = new KnownServices();
+
+	private final CallMetrics calls;
+
+	/**
+	 * Creates the methods of services.
+	 * @param services the services, including their interceptors
+	 * @param calls the metrics of all calls
+	 * @throws IllegalArgumentException if two services have the same name
+	 */
+	GrpcMethods(List<ServerServiceDefinition> services, CallMetrics calls) {
+		this.calls = calls;
+		complete(services);
+	}
+
+	void expectMore() {
+		this.services.expectMore();
+	}
+
+	void complete(List<ServerServiceDefinition> added) {
+		for (ServerServiceDefinition service : added) {
+			this.services.add(service);
+			service.getMethods().forEach(this::add);
+		}
+		this.services.complete();
+	}
+
+	private void add(ServerMethodDefinition<?, ?> method) {
+		this.byPath.put('/' + method.getMethodDescriptor().getFullMethodName(),
+				GrpcMethod.of(method, CallCounters.of(this.calls, method.getMethodDescriptor())));
+	}
+
+	/** The method of a path, {@code null} if it does not exist. */
+	@Nullable GrpcMethod<?, ?> find(String path) {
+		return this.byPath.get(path);
+	}
+
+	/** Why a method does not exist, with the message of grpc-go. */
+	Status missing(String path) {
+		Status status = path.startsWith("/") ? this.services.missing(path.substring(1))
+				: Status.UNIMPLEMENTED.withDescription("malformed method name: " + GoText.quoted(path));
+		// It may have been added since the lookup.
+		return this.byPath.containsKey(path) ? KnownServices.STARTING : status;
+	}
+
+	CallMetrics calls() {
+		return this.calls;
+	}
+
+}

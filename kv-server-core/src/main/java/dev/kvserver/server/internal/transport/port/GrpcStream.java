@@ -1,0 +1,166 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.internal.transport.http2.HpackEncoder;
+import dev.kvserver.server.internal.transport.http2.Http2Connection;
+import dev.kvserver.server.internal.transport.http2.Http2Stream;
+import dev.kvserver.server.internal.transport.http2.Payload;
+import dev.kvserver.server.internal.transport.http2.RepeatedField;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC call; writes its messages and its status. Confined to the connection's event
+ * loop.
+ */
+abstract class GrpcStream extends Http2Stream {
+
+	/** The status of calls that exceed their deadline. */
+	static final Status DEADLINE_EXCEEDED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+
+	private final GrpcHead head;
+
+	private boolean headersSent;
+
+	private Status status = Status.OK;
+
+	private @Nullable Metadata trailers;
+
+	GrpcStream(Http2Connection connection, int id, GrpcHead head) {
+		super(connection, id);
+		this.head = head;
+	}
+
+	final GrpcHead head() {
+		return this.head;
+	}
+
+	/**
+	 * Sends the headers of the response, unless they were sent before.
+	 * @param encoding the compression of messages, {@code null} for none
+	 * @param headers additional headers, {@code null} for none
+	 */
+	final void sendHeaders(@Nullable String encoding, @Nullable Metadata headers) {
+		if (this.headersSent) {
+			return;
+		}
+		this.headersSent = true;
+		HpackEncoder fields = beginHeaders();
+		writeHead(fields, 200);
+		if (encoding != null) {
+			fields.add("grpc-encoding", encoding);
+		}
+		if (headers != null) {
+			MetadataFields.write(headers, fields);
+		}
+		sendHeaders();
+	}
+
+	/**
+	 * Sends a message. It is encoded when there is room for it.
+	 * @param message the message
+	 * @param bytes its encoded size
+	 */
+	final void sendMessage(MessageLite message, int bytes) {
+		int at = beginData(MessageReader.PREFIX_BYTES + bytes);
+		if (at < 0) {
+			send(payload(message, bytes));
+		}
+		else {
+			writeMessage(message, bytes, buffer(), at);
+		}
+	}
+
+	/** Creates the payload for a message that has to wait. */
+	static Payload payload(MessageLite message, int bytes) {
+		return (message instanceof RangeResponse list && list.getUnknownFields().getSerializedSize() == 0)
+				? new RangePayload(list, bytes) : new MessagePayload(message, bytes);
+	}
+
+	/** Encodes a message with its prefix. */
+	static void writeMessage(MessageLite message, int bytes, byte[] target, int at) {
+		writePrefix(false, bytes, target, at);
+		int from = at + MessageReader.PREFIX_BYTES;
+		try {
+			message.writeTo(CodedOutputStream.newInstance(target, from, bytes));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+		catch (Throwable ex) {
+			// The buffer may contain data of other clients.
+			Arrays.fill(target, from, from + bytes, (byte) 0);
+			throw ex;
+		}
+	}
+
+	static void writePrefix(boolean compressed, int bytes, byte[] target, int at) {
+		target[at] = (byte) (compressed ? 1 : 0);
+		target[at + 1] = (byte) (bytes >>> 24);
+		target[at + 2] = (byte) (bytes >>> 16);
+		target[at + 3] = (byte) (bytes >>> 8);
+		target[at + 4] = (byte) bytes;
+	}
+
+	/**
+	 * Ends the call after the messages that still have to be sent.
+	 * @param end the status
+	 * @param metadata the trailers, {@code null} for none
+	 */
+	final void finish(Status end, @Nullable Metadata metadata) {
+		this.status = end;
+		this.trailers = metadata;
+		finish();
+	}
+
+	@Override
+	protected void writeTrailers(HpackEncoder fields) {
+		if (!this.headersSent) {
+			writeHead(fields, 200);
+		}
+		writeStatus(fields, this.status);
+		if (this.trailers != null) {
+			MetadataFields.write(this.trailers, fields);
+		}
+	}
+
+	final void writeHead(HpackEncoder fields, int httpStatus) {
+		fields.status(httpStatus);
+		this.head.writeType(fields);
+	}
+
+	static void writeStatus(HpackEncoder fields, Status status) {
+		if (status.isOk()) {
+			fields.add(RepeatedField.OK);
+		}
+		else {
+			fields.add("grpc-status", Integer.toString(status.getCode().value()));
+		}
+		String text = status.getDescription();
+		if (text != null && !text.isEmpty()) {
+			fields.add("grpc-message", escaped(text));
+		}
+	}
+
+	private static String escaped(String text) {
+		StringBuilder escaped = new StringBuilder(text.length());
+		for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
+			if (next >= ' ' && next <= '~' && next != '%') {
+				escaped.append((char) next);
+			}
+			else {
+				escaped.append("%%%02X".formatted(next & 0xff));
+			}
+		}
+		return escaped.toString();
+	}
+
+}

@@ -1,0 +1,75 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The methods of an {@link InProcessPort}. Unknown methods fail with the same errors as
+ * on the port. Thread-safe.
+ */
+final class InProcessMethods extends HandlerRegistry {
+
+	private static final MethodDescriptor.Marshaller<InputStream> BYTES = new MethodDescriptor.Marshaller<>() {
+
+		@Override
+		public InputStream stream(InputStream value) {
+			return value;
+		}
+
+		@Override
+		public InputStream parse(InputStream stream) {
+			return new ByteArrayInputStream(new byte[0]);
+		}
+
+	};
+
+	private final Map<String, ServerMethodDefinition<?, ?>> byPath = new ConcurrentHashMap<>();
+
+	private final KnownServices services = new KnownServices();
+
+	void expectMore() {
+		this.services.expectMore();
+	}
+
+	void complete(List<ServerServiceDefinition> added) {
+		for (ServerServiceDefinition service : added) {
+			this.services.add(service);
+			service.getMethods()
+				.forEach((method) -> this.byPath.put(method.getMethodDescriptor().getFullMethodName(), method));
+		}
+		this.services.complete();
+	}
+
+	@Override
+	public ServerMethodDefinition<?, ?> lookupMethod(String path, @Nullable String authority) {
+		ServerMethodDefinition<?, ?> method = this.byPath.get(path);
+		return (method != null) ? method : refusing(path, this.services.missing(path));
+	}
+
+	private static ServerMethodDefinition<?, ?> refusing(String path, Status status) {
+		MethodDescriptor<InputStream, InputStream> descriptor = MethodDescriptor.<InputStream, InputStream>newBuilder()
+			.setType(MethodDescriptor.MethodType.UNKNOWN)
+			.setFullMethodName(path)
+			.setRequestMarshaller(BYTES)
+			.setResponseMarshaller(BYTES)
+			.build();
+		return ServerMethodDefinition.create(descriptor, (call, headers) -> {
+			call.close(status, new Metadata());
+			return new ServerCall.Listener<>() {
+			};
+		});
+	}
+
+}

@@ -1,0 +1,114 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.failure.NameInUseException;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessServerBuilder;
+
+/**
+ * Serves stubs in the same JVM, by name and without a network. The limits of
+ * {@link KvPort} for connections do not apply, since there are none. Calls run on the
+ * threads of the server; a channel passes responses to its own executor, unless it was
+ * configured otherwise. Thread-safe.
+ */
+public final class InProcessPort implements AutoCloseable {
+
+	private final String name;
+
+	private final InProcessMethods methods = new InProcessMethods();
+
+	private final Server server;
+
+	/**
+	 * Creates the port without opening it.
+	 * @param name a name that is unique in the JVM while the port is open
+	 * @param services the services, as returned by {@link #guard}; calls of others fail
+	 * as unknown
+	 */
+	public InProcessPort(String name, List<ServerServiceDefinition> services) {
+		this.name = name;
+		this.methods.complete(services);
+		this.server = InProcessServerBuilder.forName(name)
+			.directExecutor()
+			.fallbackHandlerRegistry(this.methods)
+			.build();
+	}
+
+	/**
+	 * Reports unknown methods as unavailable until {@link #complete} is called.
+	 */
+	public void expectMore() {
+		this.methods.expectMore();
+	}
+
+	/**
+	 * Adds the remaining services.
+	 * @param services the services, as returned by {@link #guard}
+	 * @throws IllegalArgumentException if a service with the same name exists
+	 */
+	public void complete(List<ServerServiceDefinition> services) {
+		this.methods.complete(services);
+	}
+
+	/**
+	 * Prepares services for this port.
+	 * @param services the services
+	 * @param interceptors called in this order for every call of a known method
+	 * @param calls the metrics of all calls
+	 * @return the services with their interceptors
+	 */
+	public static List<ServerServiceDefinition> guard(List<ServerServiceDefinition> services,
+			List<? extends ServerInterceptor> interceptors, CallMetrics calls) {
+		List<ServerInterceptor> all = new ArrayList<>(interceptors);
+		all.add(0, new CallCounting(calls));
+		return services.stream().map((service) -> ServerInterceptors.interceptForward(service, all)).toList();
+	}
+
+	/**
+	 * Opens the port.
+	 * @throws NameInUseException if the name is in use
+	 */
+	public void start() {
+		try {
+			this.server.start();
+		}
+		catch (IOException ex) {
+			throw new NameInUseException(this.name, ex);
+		}
+	}
+
+	/**
+	 * Accepts no further calls, and releases the name. Running calls continue.
+	 */
+	public void shutdown() {
+		this.server.shutdown();
+	}
+
+	/**
+	 * Waits after {@link #shutdown()} until all calls have ended.
+	 * @param timeout the maximum time to wait
+	 * @return {@code false} if some calls are still running
+	 * @throws InterruptedException if interrupted
+	 */
+	public boolean awaitDrained(Duration timeout) throws InterruptedException {
+		return this.server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	/**
+	 * Cancels all calls, and releases the name. Has no effect if called again.
+	 */
+	@Override
+	public void close() {
+		this.server.shutdownNow();
+	}
+
+}

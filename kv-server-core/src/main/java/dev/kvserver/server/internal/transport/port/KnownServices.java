@@ -1,0 +1,62 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+
+/**
+ * The names of a port's services, and the errors for missing methods. Thread-safe.
+ */
+final class KnownServices {
+
+	static final Status STARTING = Status.UNAVAILABLE.withDescription("the application is starting");
+
+	private final Set<String> names = ConcurrentHashMap.newKeySet();
+
+	/** Whether services will be added. */
+	private volatile boolean expectsMore;
+
+	/** Reports missing methods as unavailable until {@link #complete()} is called. */
+	void expectMore() {
+		this.expectsMore = true;
+	}
+
+	/**
+	 * Adds a service.
+	 * @throws IllegalArgumentException if a service with the same name exists
+	 */
+	void add(ServerServiceDefinition service) {
+		String name = service.getServiceDescriptor().getName();
+		if (!this.names.add(name)) {
+			throw new IllegalArgumentException("Two gRPC services of one name: " + name);
+		}
+	}
+
+	/** Called when all services have been added. */
+	void complete() {
+		this.expectsMore = false;
+	}
+
+	/**
+	 * Why a method does not exist, with the message of grpc-go (etcd-contract section
+	 * 3.2).
+	 * @param path service and method, without the first slash
+	 */
+	Status missing(String path) {
+		return this.expectsMore ? STARTING : Status.UNIMPLEMENTED.withDescription(describe(path));
+	}
+
+	private String describe(String path) {
+		int slash = path.lastIndexOf('/');
+		if (slash < 0) {
+			return "malformed method name: \"/" + path + '"';
+		}
+		String service = path.substring(0, slash);
+		String method = path.substring(slash + 1);
+		return this.names.contains(service) ? "unknown method " + method + " for service " + service
+				: "unknown service " + service;
+	}
+
+}

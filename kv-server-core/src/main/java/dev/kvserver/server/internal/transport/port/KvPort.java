@@ -1,0 +1,372 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Limits;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.Attributes;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listening port for gRPC and HTTP/1, on one or more addresses.
+ * <p>
+ * To stop without losing a call: {@link #shutdown()}, end the streams that do not end by
+ * themselves, {@link #awaitDrained(Duration)}, {@link #close()}. Closing alone is safe,
+ * but cancels all calls. Thread-safe, but must not be called on the port's own threads,
+ * on which handlers run, since methods that wait for these threads would never return.
+ */
+public final class KvPort implements AutoCloseable {
+
+	/**
+	 * The common name in the verified certificate of the client, empty if the certificate
+	 * has none; not set without a certificate.
+	 */
+	public static final Attributes.Key<String> COMMON_NAME = Attributes.Key
+		.create("dev.kvserver.server.internal.transport.port.KvPort.COMMON_NAME");
+
+	/** How long closing waits until services know that their calls were cancelled. */
+	private static final int CLOSE_WAIT_MILLIS = 500;
+
+	private final PortUse use;
+
+	private final PortOptions options;
+
+	private final HttpRoutes routes;
+
+	private final GrpcMethods methods;
+
+	private final @Nullable DirectRequests direct;
+
+	private final MemoryBudget memory;
+
+	private volatile Runnable onFailure = () -> {
+	};
+
+	private final Object lock = new Object();
+
+	/** Written under the lock, once by start and once by close. */
+	private volatile @Nullable Running running;
+
+	/** Guarded by the lock. */
+	private boolean started;
+
+	/**
+	 * Creates the port without opening it.
+	 * @param options the addresses and the limits
+	 * @param services the gRPC services; calls of others fail as unknown
+	 * @param routes the HTTP routes
+	 * @param interceptors called in this order for every call of a known method
+	 */
+	public KvPort(PortOptions options, List<ServerServiceDefinition> services, HttpRoutes routes,
+			List<ServerInterceptor> interceptors) {
+		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options), null);
+	}
+
+	/**
+	 * Creates the port without opening it.
+	 * @param options the addresses and the limits
+	 * @param routes the HTTP routes
+	 * @param services the gRPC services, including their interceptors
+	 * @param calls the metrics of all calls
+	 * @param memory counts the memory that is used for clients
+	 * @param direct the direct path of KV requests, {@code null} for none
+	 * @throws IllegalArgumentException if two services have the same name
+	 */
+	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
+			MemoryBudget memory, @Nullable DirectRequests direct) {
+		this(PortUse.CLIENTS, options, routes, services, calls, memory, direct);
+	}
+
+	private KvPort(PortUse use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
+			CallMetrics calls, MemoryBudget memory, @Nullable DirectRequests direct) {
+		this.use = use;
+		this.options = options;
+		this.routes = routes;
+		this.methods = new GrpcMethods(services, calls);
+		this.memory = memory;
+		this.direct = direct;
+	}
+
+	/**
+	 * Creates a port for other members without opening it. Its calls and its memory are
+	 * not counted with those of clients.
+	 * @param options the addresses and the limits
+	 * @param routes the HTTP routes
+	 * @return the port, without gRPC services
+	 */
+	public static KvPort forPeers(PortOptions options, HttpRoutes routes) {
+		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options), null);
+	}
+
+	/**
+	 * Adds interceptors to services.
+	 * @param services the services
+	 * @param interceptors called in this order for every call of a known method
+	 * @return the services with their interceptors
+	 */
+	public static List<ServerServiceDefinition> intercept(List<ServerServiceDefinition> services,
+			List<? extends ServerInterceptor> interceptors) {
+		List<ServerInterceptor> all = List.copyOf(interceptors);
+		return services.stream().map((service) -> ServerInterceptors.interceptForward(service, all)).toList();
+	}
+
+	/** Creates a memory budget with the size that the options define. */
+	public static MemoryBudget memory(PortOptions options) {
+		long configured = options.limits().maxBufferedBytes();
+		return new MemoryBudget((configured > 0) ? configured : Runtime.getRuntime().maxMemory() / 4);
+	}
+
+	/**
+	 * Sets the listener for the unexpected end of a thread that serves connections.
+	 * Called before the port is opened.
+	 * @param listener run on that thread; must not allocate memory
+	 */
+	public void onFailure(Runnable listener) {
+		this.onFailure = listener;
+	}
+
+	/**
+	 * Reports unknown gRPC methods as unavailable until {@link #complete} is called.
+	 */
+	public void expectMore() {
+		this.methods.expectMore();
+	}
+
+	/**
+	 * Adds the remaining gRPC services. The port may be open.
+	 * @param services the services, including their interceptors
+	 * @throws IllegalArgumentException if a service with the same name exists
+	 */
+	public void complete(List<ServerServiceDefinition> services) {
+		this.methods.complete(services);
+	}
+
+	/**
+	 * Opens the port. Blocks until it accepts connections.
+	 * @throws PortException if it cannot be opened; the message contains the address and
+	 * the reason
+	 * @throws dev.kvserver.server.tls.TlsException if keys or certificates cannot be used
+	 * @throws IllegalStateException if it was started before
+	 */
+	public void start() {
+		synchronized (this.lock) {
+			if (this.started) {
+				throw new IllegalStateException("The port was started before");
+			}
+			this.started = true;
+			PortTls tls = tls();
+			EventLoops loops = new EventLoops(this.options.sockets().transport(),
+					this.options.sockets().eventLoopThreads(), this.use, this.onFailure);
+			Connections connections = new Connections(this.options, limits(), this.methods, this.direct,
+					loops.acceptor().next());
+			Sockets sockets = new Sockets();
+			try {
+				open(sockets, new PortServer(loops, connections, this.options, tls), loops);
+				this.running = new Running(sockets, loops, connections, tls);
+			}
+			catch (RuntimeException ex) {
+				sockets.close();
+				close(loops, tls);
+				throw ex;
+			}
+		}
+	}
+
+	private void open(Sockets sockets, PortServer server, EventLoops loops) {
+		HttpRoutes beside = this.options.servesHttpBesideGrpc() ? this.routes : null;
+		HttpRoutes metrics = this.routes.forMetrics();
+		for (PortAddress place : this.options.places()) {
+			if (place.address() instanceof UnixDomainSocketAddress file) {
+				UnixSocket.prepare(file.getPath(), loops);
+			}
+			sockets.add(place, server.open(place, switch (place.serves()) {
+				case ALL -> beside;
+				case HTTP -> this.routes;
+				case METRICS -> metrics;
+			}));
+		}
+	}
+
+	private Http2Limits limits() {
+		PortOptions set = this.options;
+		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
+				set.limits().maxConcurrentStreams(), set.limits().maxResets(), set.keepalive().minTime().toNanos(),
+				set.keepalive().permitWithoutStream(), set.keepalive().interval().toNanos(),
+				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), new Http2Memory(this.memory));
+	}
+
+	private @Nullable PortTls tls() {
+		TlsOptions wanted = this.options.tls();
+		return (wanted != null) ? new PortTls(wanted, this.options.handshakeTimeout().toNanos(), this.use) : null;
+	}
+
+	private static void close(EventLoops loops, @Nullable PortTls tls) {
+		loops.close();
+		if (tls != null) {
+			tls.close();
+		}
+	}
+
+	/**
+	 * Reloads keys and certificates. Open connections keep theirs. Does nothing if the
+	 * port is not open or does not use TLS. Blocks.
+	 * @throws dev.kvserver.server.tls.TlsException if they cannot be used; the previous
+	 * ones are kept
+	 */
+	public void reloadTls() {
+		Running current = this.running;
+		PortTls tls = (current != null) ? current.tls() : null;
+		if (tls != null) {
+			tls.reload();
+		}
+	}
+
+	/**
+	 * Replaces the TLS options by equal ones, from which keys and certificates are
+	 * reloaded. Has no effect without TLS.
+	 * @param same the options
+	 */
+	public void replaceTls(@Nullable TlsOptions same) {
+		Running current = this.running;
+		PortTls tls = (current != null) ? current.tls() : null;
+		if (tls != null && same != null) {
+			tls.replaceOptions(same);
+		}
+	}
+
+	/**
+	 * The addresses on which everything is served.
+	 * @return the addresses in the order of the options, with the actual port numbers
+	 * @throws IllegalStateException if the port is not open
+	 */
+	public List<SocketAddress> addresses() {
+		return addresses(Serves.ALL);
+	}
+
+	/**
+	 * The addresses on which certain protocols are served.
+	 * @param serves what is served
+	 * @return the addresses in the order of the options, with the actual port numbers
+	 * @throws IllegalStateException if the port is not open
+	 */
+	public List<SocketAddress> addresses(Serves serves) {
+		return running().sockets().addresses(serves);
+	}
+
+	/**
+	 * The port number of the first address.
+	 * @return from 1 to 65,535
+	 * @throws IllegalStateException if the port is not open
+	 */
+	public int port() {
+		return ((InetSocketAddress) addresses().get(0)).getPort();
+	}
+
+	/**
+	 * The number of open connections, for all protocols.
+	 * @return the number, 0 if the port is not open
+	 */
+	public int openConnections() {
+		Running current = this.running;
+		return (current != null) ? current.connections().open() : 0;
+	}
+
+	/**
+	 * Closes all connections abruptly, like a failing network, and continues to listen.
+	 * Does not wait. Does nothing if the port is not open.
+	 */
+	public void cutConnections() {
+		Running current = this.running;
+		if (current != null) {
+			current.connections().cut();
+		}
+	}
+
+	/**
+	 * Stops listening, and signals all clients to close their connections. Running calls
+	 * and requests continue. Does nothing if the port is not open.
+	 */
+	public void shutdown() {
+		Running current = this.running;
+		if (current != null) {
+			current.sockets().close();
+			current.connections().drain();
+		}
+	}
+
+	/**
+	 * Waits after {@link #shutdown()} until all connections are closed. This depends on
+	 * the clients, which have to respond and to end their calls.
+	 * @param timeout the maximum time to wait
+	 * @return {@code false} if some connections are still open
+	 * @throws InterruptedException if interrupted
+	 */
+	public boolean awaitDrained(Duration timeout) throws InterruptedException {
+		Running current = this.running;
+		if (current == null) {
+			return true;
+		}
+		return current.connections().awaitClosed(timeout.toNanos());
+	}
+
+	/**
+	 * Closes all connections, cancels their calls, and waits until all threads of the
+	 * port have ended. Does nothing if the port is not open.
+	 */
+	@Override
+	public void close() {
+		synchronized (this.lock) {
+			this.started = true;
+			Running current = this.running;
+			if (current == null) {
+				return;
+			}
+			this.running = null;
+			current.sockets().close();
+			current.connections().close();
+			awaitClosed(current.connections());
+			close(current.loops(), current.tls());
+		}
+	}
+
+	/** Waits until services know that their calls were cancelled. */
+	private static void awaitClosed(Connections connections) {
+		try {
+			connections.awaitClosed(TimeUnit.MILLISECONDS.toNanos(CLOSE_WAIT_MILLIS));
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	private Running running() {
+		Running current = this.running;
+		if (current == null) {
+			throw new IllegalStateException("The port is not open");
+		}
+		return current;
+	}
+
+	/**
+	 * What exists while the port is open.
+	 */
+	private record Running(Sockets sockets, EventLoops loops, Connections connections, @Nullable PortTls tls) {
+	}
+
+}

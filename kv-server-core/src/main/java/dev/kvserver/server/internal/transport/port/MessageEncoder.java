@@ -1,0 +1,122 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+import com.google.protobuf.MessageLite;
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import io.grpc.Codec;
+import io.grpc.Compressor;
+import io.grpc.CompressorRegistry;
+import io.grpc.Drainable;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the responses of a call, with their prefixes. Used by one thread at a time.
+ */
+final class MessageEncoder {
+
+	private volatile @Nullable Compressor compressor;
+
+	private volatile boolean enabled = true;
+
+	/** Uses the compression of the client, as grpc-go does. */
+	MessageEncoder(GrpcHead head) {
+		this.compressor = head.isGzip() ? new Codec.Gzip() : null;
+	}
+
+	void setCompression(String name) {
+		Compressor found = CompressorRegistry.getDefaultInstance().lookupCompressor(name);
+		if (found == null) {
+			throw Status.INTERNAL.withDescription("Unable to find compressor by name " + name).asRuntimeException();
+		}
+		this.compressor = (found == Codec.Identity.NONE) ? null : found;
+	}
+
+	void setEnabled(boolean value) {
+		this.enabled = value;
+	}
+
+	/** The compression of messages, {@code null} for none. */
+	@Nullable String encoding() {
+		Compressor current = this.compressor;
+		return (current != null) ? current.getMessageEncoding() : null;
+	}
+
+	/**
+	 * Encodes a response.
+	 * @return the bytes with prefixes, or the message itself if the event loop can encode
+	 * it
+	 */
+	<S> Object encode(MethodDescriptor<?, S> method, S message) {
+		Compressor current = this.enabled ? this.compressor : null;
+		if (message instanceof MessageLite known && current == null) {
+			return known;
+		}
+		if (message instanceof EncodedMessages many) {
+			return (current != null) ? compressed(many, current) : many.bytes();
+		}
+		ByteArrayOutputStream target = new ByteArrayOutputStream();
+		try (InputStream stream = method.streamResponse(message)) {
+			add(stream, current, target);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+		return target.toByteArray();
+	}
+
+	private static void add(InputStream message, @Nullable Compressor compressor, ByteArrayOutputStream target)
+			throws IOException {
+		Message buffer = new Message();
+		try (OutputStream out = (compressor != null) ? compressor.compress(buffer) : buffer) {
+			if (message instanceof Drainable drainable) {
+				drainable.drainTo(out);
+			}
+			else {
+				message.transferTo(out);
+			}
+		}
+		target.writeBytes(buffer.withPrefix(compressor != null));
+	}
+
+	private static byte[] compressed(EncodedMessages many, Compressor compressor) {
+		ByteArrayOutputStream target = new ByteArrayOutputStream();
+		byte[] bytes = many.bytes();
+		try {
+			for (int at = 0; at < bytes.length;) {
+				int length = ByteBuffer.wrap(bytes, at + 1, Integer.BYTES).getInt();
+				int from = at + EncodedMessages.PREFIX_BYTES;
+				add(new ByteArrayInputStream(bytes, from, length), compressor, target);
+				at = from + length;
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+		return target.toByteArray();
+	}
+
+	/** A buffer with room for the prefix before the message. */
+	private static final class Message extends ByteArrayOutputStream {
+
+		Message() {
+			super(512);
+			this.count = MessageReader.PREFIX_BYTES;
+		}
+
+		byte[] withPrefix(boolean compressed) {
+			GrpcStream.writePrefix(compressed, this.count - MessageReader.PREFIX_BYTES, this.buf, 0);
+			return toByteArray();
+		}
+
+	}
+
+}

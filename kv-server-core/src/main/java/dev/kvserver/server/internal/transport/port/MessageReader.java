@@ -1,0 +1,214 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
+
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the messages in the body of a request:
+ *
+ * <pre>
+ *   | compressed? | length of the message (4 bytes) | message ... | compressed? | ...
+ * </pre>
+ *
+ * Complete messages are read in place. The rest is copied to a buffer, which grows with
+ * what has arrived and not with the declared size. Confined to the connection's event
+ * loop.
+ */
+final class MessageReader {
+
+	static final int PREFIX_BYTES = 5;
+
+	private static final int GZIP_HEAD_BYTES = 10;
+
+	private static final byte[] NONE = {};
+
+	private final GrpcHead head;
+
+	private final int bytesMax;
+
+	private byte[] bytes = NONE;
+
+	private int from;
+
+	private int to;
+
+	/**
+	 * Whether the bytes belong to the caller, and are only valid until {@link #keep()}.
+	 */
+	private boolean borrowed;
+
+	/* The current message. */
+
+	private byte[] message = NONE;
+
+	private int start;
+
+	private int length;
+
+	private @Nullable Status refusal;
+
+	/**
+	 * Creates a reader without data.
+	 * @param head defines the compression
+	 * @param bytesMax the maximum size of a message
+	 */
+	MessageReader(GrpcHead head, int bytesMax) {
+		this.head = head;
+		this.bytesMax = bytesMax;
+	}
+
+	/** Adds data, which must not change until {@link #keep()}. */
+	void add(byte[] in, int first, int count) {
+		if (this.from == this.to) {
+			this.bytes = in;
+			this.from = first;
+			this.to = first + count;
+			this.borrowed = true;
+			return;
+		}
+		int have = this.to - this.from;
+		if (this.to + count > this.bytes.length) {
+			byte[] larger = (have + count > this.bytes.length) ? new byte[capacity(have + count)] : this.bytes;
+			System.arraycopy(this.bytes, this.from, larger, 0, have);
+			this.bytes = larger;
+			this.from = 0;
+			this.to = have;
+		}
+		System.arraycopy(in, first, this.bytes, this.to, count);
+		this.to += count;
+	}
+
+	/** Twice the size that is needed now, but not more than the whole message. */
+	private int capacity(int needed) {
+		int whole = (needed >= PREFIX_BYTES && this.to - this.from >= PREFIX_BYTES)
+				? (int) Math.min(Integer.MAX_VALUE - 8, PREFIX_BYTES + size()) : needed;
+		return Math.max(needed, Math.min(whole, 2 * needed));
+	}
+
+	private long size() {
+		byte[] in = this.bytes;
+		int at = this.from + 1;
+		return ((in[at] & 0xffL) << 24) | ((in[at + 1] & 0xff) << 16) | ((in[at + 2] & 0xff) << 8)
+				| (in[at + 3] & 0xff);
+	}
+
+	/** Copies the data that was not read yet; returns the size of the buffer. */
+	int keep() {
+		if (this.from == this.to) {
+			this.bytes = NONE;
+			this.from = 0;
+			this.to = 0;
+		}
+		else if (this.borrowed) {
+			this.bytes = Arrays.copyOfRange(this.bytes, this.from, this.to);
+			this.to -= this.from;
+			this.from = 0;
+		}
+		this.borrowed = false;
+		return this.bytes.length;
+	}
+
+	/**
+	 * Whether a complete message has arrived, or one that has to be refused.
+	 * @return {@code true} if {@link #next()} can be called
+	 */
+	boolean hasNext() {
+		return this.to - this.from >= PREFIX_BYTES
+				&& (size() > this.bytesMax || this.to - this.from - PREFIX_BYTES >= size());
+	}
+
+	/** Whether a message is incomplete. Like grpc-go, ignores a part of a prefix. */
+	boolean hasRest() {
+		return this.to - this.from >= PREFIX_BYTES;
+	}
+
+	/**
+	 * Reads the next message, for {@link #message()}, {@link #start()} and
+	 * {@link #length()}.
+	 * @return {@code false} if it has to be refused, see {@link #refusal()}
+	 */
+	boolean next() {
+		long size = size();
+		if (size > this.bytesMax) {
+			return refuse(Status.RESOURCE_EXHAUSTED,
+					"grpc: received message larger than max (" + size + " vs. " + this.bytesMax + ")");
+		}
+		int format = this.bytes[this.from];
+		this.message = this.bytes;
+		this.start = this.from + PREFIX_BYTES;
+		this.length = (int) size;
+		this.from = this.start + this.length;
+		if (format == 0) {
+			return true;
+		}
+		if (format != 1) {
+			return refuse(Status.INTERNAL, "grpc: received unexpected payload format " + (format & 0xff));
+		}
+		if (!this.head.isCompressed()) {
+			return refuse(Status.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
+		}
+		return decompress();
+	}
+
+	private boolean decompress() {
+		if (this.length < GZIP_HEAD_BYTES) {
+			return refuse(Status.INTERNAL,
+					"grpc: failed to decompress the message: " + ((this.length == 0) ? "EOF" : "unexpected EOF"));
+		}
+		GZIPInputStream plain;
+		try {
+			plain = new GZIPInputStream(new ByteArrayInputStream(this.message, this.start, this.length));
+		}
+		catch (IOException ex) {
+			return refuse(Status.INTERNAL,
+					"grpc: failed to decompress the message: " + reason(ex, "gzip: invalid header"));
+		}
+		boolean tooLarge;
+		try (plain) {
+			this.message = plain.readNBytes(this.bytesMax);
+			tooLarge = plain.read() >= 0;
+		}
+		catch (IOException ex) {
+			return refuse(Status.INTERNAL,
+					"grpc: failed to read decompressed data: " + reason(ex, "gzip: invalid checksum"));
+		}
+		this.start = 0;
+		this.length = this.message.length;
+		return !tooLarge || refuse(Status.RESOURCE_EXHAUSTED,
+				"grpc: received message after decompression larger than max " + this.bytesMax);
+	}
+
+	private static String reason(IOException failure, String otherwise) {
+		return (failure instanceof EOFException) ? "unexpected EOF" : otherwise;
+	}
+
+	private boolean refuse(Status code, String text) {
+		this.refusal = code.withDescription(text);
+		return false;
+	}
+
+	/** Why the last message is refused. */
+	@SuppressWarnings("NullAway") // only called after next() has returned false
+	Status refusal() {
+		return this.refusal;
+	}
+
+	byte[] message() {
+		return this.message;
+	}
+
+	int start() {
+		return this.start;
+	}
+
+	int length() {
+		return this.length;
+	}
+
+}

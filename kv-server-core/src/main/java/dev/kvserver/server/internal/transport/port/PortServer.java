@@ -1,0 +1,235 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLSession;
+
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.transport.http.HttpConnection;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsContext;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+/**
+ * Opens the listening sockets of a port, and detects the protocol of each connection.
+ * <p>
+ * For each connection: <pre>
+ *   Sniffer -+- 24 bytes of preface           -> HTTP/2
+ *            +- a TLS record, if it may be one -> TlsStage, which uses ALPN
+ *            +- any other byte                -> HTTP/1
+ * </pre> The sniffer waits for the complete preface. As soon as a byte differs, the
+ * connection is treated as HTTP/1, and its handlers get all bytes that were read. If
+ * there is only TLS or only HTTP/1, the sniffer removes itself at once.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
+final class PortServer {
+
+	private static final Logger logger = LoggerFactory.getLogger(PortServer.class);
+
+	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
+
+	private final EventLoops loops;
+
+	private final Connections connections;
+
+	private final PortOptions options;
+
+	private final @Nullable PortTls tls;
+
+	PortServer(EventLoops loops, Connections connections, PortOptions options, @Nullable PortTls tls) {
+		this.loops = loops;
+		this.connections = connections;
+		this.options = options;
+		this.tls = tls;
+	}
+
+	/**
+	 * Starts to listen. Blocks until the socket is open.
+	 * @param place the address, and what is served there
+	 * @param http the HTTP routes, {@code null} for none
+	 * @return the socket, to be closed by the caller
+	 * @throws PortException if the socket cannot be opened
+	 */
+	Channel open(PortAddress place, @Nullable HttpRoutes http) {
+		boolean unix = !place.isInNetwork();
+		SocketAddress address = (place.address() instanceof UnixDomainSocketAddress file)
+				? new DomainSocketAddress(file.getPath().toFile()) : place.address();
+		PortTls settings = this.options.speaksTls(place) ? this.tls : null;
+		boolean plaintext = this.options.speaksPlaintext(place);
+		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
+			.channel(unix ? this.loops.unixChannelType() : this.loops.channelType())
+			.childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+			.childHandler(new ChannelInitializer<>() {
+
+				@Override
+				protected void initChannel(Channel channel) {
+					channel.pipeline().addLast(new Sniffer(settings, plaintext, http, place.serves() == Serves.ALL));
+				}
+
+			});
+		if (!unix) {
+			setSocketOptions(bootstrap);
+		}
+		ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+		Throwable failure = bound.cause();
+		if (failure != null) {
+			throw PortException.of("Failed to bind to address " + address, failure);
+		}
+		return bound.channel();
+	}
+
+	/**
+	 * Sets the TCP user timeout like grpc-go does with its keepalive: a client that
+	 * disappears while data is unacknowledged is detected as early as an idle one.
+	 */
+	private void setSocketOptions(ServerBootstrap bootstrap) {
+		bootstrap.option(ChannelOption.SO_REUSEADDR, this.options.sockets().reuseAddress())
+			.childOption(ChannelOption.TCP_NODELAY, true)
+			.childOption(ChannelOption.SO_KEEPALIVE, true);
+		if (this.options.sockets().reusePort()) {
+			bootstrap.option(this.loops.reusePort(), true);
+		}
+		if (this.loops.isEpoll()) {
+			long millis = Math.min(this.options.keepalive().timeout().toMillis(), Integer.MAX_VALUE);
+			bootstrap.childOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) millis);
+		}
+	}
+
+	/**
+	 * Detects the protocol of a connection by its first bytes. Confined to its event
+	 * loop.
+	 */
+	private final class Sniffer extends ByteToMessageDecoder {
+
+		private final @Nullable PortTls tls;
+
+		private final boolean plaintext;
+
+		private final @Nullable HttpRoutes http;
+
+		private final boolean grpc;
+
+		private @Nullable Future<?> timeout;
+
+		Sniffer(@Nullable PortTls tls, boolean plaintext, @Nullable HttpRoutes http, boolean grpc) {
+			this.tls = tls;
+			this.plaintext = plaintext;
+			this.http = http;
+			this.grpc = grpc;
+		}
+
+		@Override
+		public void channelActive(ChannelHandlerContext context) {
+			PortTls settings = this.tls;
+			if (!PortServer.this.connections.admit(context.channel())) {
+				context.close();
+			}
+			else if (settings != null && !this.plaintext) {
+				toTls(context, settings);
+			}
+			else if (settings == null && !this.grpc) {
+				toHttp1(context);
+			}
+			else {
+				this.timeout = context.executor()
+					.schedule(() -> context.close(), PortServer.this.options.handshakeTimeout().toNanos(),
+							TimeUnit.NANOSECONDS);
+			}
+		}
+
+		@Override
+		public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+			if (event == HttpConnection.DRAIN) {
+				context.close();
+			}
+			super.userEventTriggered(context, event);
+		}
+
+		@Override
+		protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+			PortTls settings = this.tls;
+			if (settings != null && in.getByte(in.readerIndex()) == PortTls.HANDSHAKE_RECORD) {
+				toTls(context, settings);
+				return;
+			}
+			int length = Math.min(in.readableBytes(), PREFACE.length);
+			for (int i = 0; i < length; i++) {
+				if (!this.grpc || in.getByte(in.readerIndex() + i) != PREFACE[i]) {
+					toHttp1(context);
+					return;
+				}
+			}
+			if (length == PREFACE.length) {
+				PortServer.this.connections.serveHttp2(context, null, null);
+				context.pipeline().remove(this);
+			}
+		}
+
+		private void toTls(ChannelHandlerContext context, PortTls settings) {
+			TlsContext.Inside inside = this.grpc ? TlsContext.Inside.GRPC : TlsContext.Inside.HTTP;
+			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Inside.GRPC_AND_HTTP : inside,
+					this::secured);
+			context.pipeline().remove(this);
+		}
+
+		/**
+		 * The calling handler is removed last, since it passes what it has read to its
+		 * successor.
+		 */
+		private void secured(ChannelHandlerContext context, SSLSession session, boolean http2) {
+			if (http2) {
+				PortServer.this.connections.serveHttp2(context, session, this.http);
+				context.pipeline().remove(context.handler());
+			}
+			else {
+				toHttp1(context);
+			}
+		}
+
+		private void toHttp1(ChannelHandlerContext context) {
+			if (this.http == null) {
+				context.close();
+				return;
+			}
+			PortServer.this.connections.serveHttp1(context.channel(), this.http);
+			context.pipeline().remove(context.handler());
+		}
+
+		@Override
+		public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+			logger.debug("Connection {} failed", context.channel(), failure);
+			context.close();
+		}
+
+		@Override
+		protected void handlerRemoved0(ChannelHandlerContext context) {
+			if (this.timeout != null) {
+				this.timeout.cancel(false);
+			}
+		}
+
+	}
+
+}

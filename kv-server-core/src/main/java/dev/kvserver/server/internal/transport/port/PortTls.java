@@ -1,0 +1,96 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.tls.RejectedConnections;
+import dev.kvserver.server.tls.TlsContext;
+import dev.kvserver.server.tls.TlsException;
+import dev.kvserver.server.tls.TlsOptions;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS of a port: the current keys, and the threads that compute handshakes, so that
+ * many handshakes do not delay open connections. The queue of these threads has at most
+ * one task per connection. Thread-safe.
+ */
+final class PortTls implements AutoCloseable {
+
+	/** The first byte of a TLS handshake, with which no text starts. */
+	static final byte HANDSHAKE_RECORD = 0x16;
+
+	private static final Logger logger = LoggerFactory.getLogger(PortTls.class);
+
+	private static final int IDLE_SECONDS = 10;
+
+	private volatile TlsOptions options;
+
+	private final long handshakeNanos;
+
+	private final RejectedConnections rejected;
+
+	private final ThreadPoolExecutor handshakes;
+
+	/** Replaced when keys are reloaded; open connections keep theirs. */
+	private volatile TlsContext context;
+
+	/**
+	 * Loads keys and certificates. Blocks.
+	 * @param options the TLS options
+	 * @param handshakeNanos how long a handshake may take
+	 * @param use the use of the port
+	 * @throws TlsException if they cannot be used
+	 */
+	PortTls(TlsOptions options, long handshakeNanos, PortUse use) {
+		this.rejected = new RejectedConnections(use.endpoint(), System::nanoTime);
+		this.options = options;
+		this.handshakeNanos = handshakeNanos;
+		this.context = TlsContext.open(options);
+		int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+		this.handshakes = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(), new DefaultThreadFactory("kv-handshake", true));
+		this.handshakes.allowCoreThreadTimeOut(true);
+	}
+
+	/** How long a handshake may take. */
+	/**
+	 * Reloads keys and certificates for new connections. Blocks.
+	 * @throws TlsException if they cannot be used; the previous ones are kept
+	 */
+	void reload() {
+		this.context = TlsContext.open(this.options);
+		logger.info("Keys and certificates were reloaded");
+	}
+
+	/** Replaces the options from which keys and certificates are reloaded. */
+	void replaceOptions(TlsOptions same) {
+		this.options = same;
+	}
+
+	/**
+	 * Adds the handlers for TLS to a connection. Called on its event loop.
+	 * @param before the handler after which they are added
+	 * @param inside the protocols that are offered to the client
+	 * @param next called after the handshake
+	 */
+	void addAfter(ChannelHandlerContext before, TlsContext.Inside inside, TlsStage.Secured next) {
+		TlsContext current = this.context;
+		SslHandler handler = current.netty(inside).newHandler(before.alloc(), this.handshakes);
+		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
+		TlsStage stage = new TlsStage(handler, current, this.rejected, next, this.handshakes, this.handshakeNanos);
+		before.pipeline().addAfter(before.name(), null, stage);
+		before.pipeline().addAfter(before.name(), null, handler);
+	}
+
+	/** Ends the threads. No handshake can complete after that. */
+	@Override
+	public void close() {
+		this.handshakes.shutdownNow();
+	}
+
+}

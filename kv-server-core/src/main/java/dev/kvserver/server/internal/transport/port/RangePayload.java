@@ -1,0 +1,129 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.internal.transport.http2.Payload;
+
+/**
+ * A list of keys that waits to be sent. It is encoded step by step while it is sent, so
+ * that a long list does not need its memory twice.
+ */
+final class RangePayload extends Payload {
+
+	private static final int PART_BYTES_MIN = 16 << 10;
+
+	private final RangeResponse response;
+
+	private int remaining;
+
+	/** First the prefix, then the header and some of the keys, and finally the rest. */
+	private byte[] part;
+
+	private int partAt;
+
+	private int partEnd;
+
+	private int nextKey;
+
+	private boolean endIsEncoded;
+
+	/**
+	 * Creates the payload.
+	 * @param response the response, without unknown fields
+	 * @param messageBytes its encoded size
+	 */
+	RangePayload(RangeResponse response, int messageBytes) {
+		this.response = response;
+		this.remaining = MessageReader.PREFIX_BYTES + messageBytes;
+		this.part = new byte[MessageReader.PREFIX_BYTES];
+		GrpcStream.writePrefix(false, messageBytes, this.part, 0);
+		this.partEnd = MessageReader.PREFIX_BYTES;
+		this.nextKey = -1;
+	}
+
+	@Override
+	protected int remaining() {
+		return this.remaining;
+	}
+
+	@Override
+	protected void write(byte[] target, int offset, int length) {
+		int at = offset;
+		int end = offset + length;
+		while (at < end) {
+			if (this.partAt == this.partEnd) {
+				encodeNext();
+			}
+			int bytes = Math.min(end - at, this.partEnd - this.partAt);
+			System.arraycopy(this.part, this.partAt, target, at, bytes);
+			at += bytes;
+			this.partAt += bytes;
+		}
+		this.remaining -= length;
+	}
+
+	private void encodeNext() {
+		if (this.endIsEncoded) {
+			throw new IllegalStateException("remaining: %d (expected: 0)".formatted(this.remaining));
+		}
+		int last = this.nextKey;
+		int bytes = 0;
+		int keys = this.response.getKvsCount();
+		while (last < keys && bytes < PART_BYTES_MIN) {
+			bytes += size(last++);
+		}
+		boolean end = last == keys;
+		bytes += end ? endSize() : 0;
+		if (this.part.length < bytes) {
+			this.part = new byte[bytes];
+		}
+		try {
+			encode(CodedOutputStream.newInstance(this.part, 0, bytes), last, end);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+		this.partAt = 0;
+		this.partEnd = bytes;
+		this.nextKey = last;
+		this.endIsEncoded = end;
+	}
+
+	/** The size of a key, or of the header, which precedes the first key. */
+	private int size(int key) {
+		if (key >= 0) {
+			return CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, this.response.getKvs(key));
+		}
+		return this.response.hasHeader()
+				? CodedOutputStream.computeMessageSize(RangeResponse.HEADER_FIELD_NUMBER, this.response.getHeader())
+				: 0;
+	}
+
+	private int endSize() {
+		return (this.response.getMore() ? CodedOutputStream.computeBoolSize(RangeResponse.MORE_FIELD_NUMBER, true) : 0)
+				+ ((this.response.getCount() != 0)
+						? CodedOutputStream.computeInt64Size(RangeResponse.COUNT_FIELD_NUMBER, this.response.getCount())
+						: 0);
+	}
+
+	private void encode(CodedOutputStream out, int last, boolean end) throws IOException {
+		for (int key = this.nextKey; key < last; key++) {
+			if (key >= 0) {
+				out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, this.response.getKvs(key));
+			}
+			else if (this.response.hasHeader()) {
+				out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, this.response.getHeader());
+			}
+		}
+		if (end && this.response.getMore()) {
+			out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
+		}
+		if (end && this.response.getCount() != 0) {
+			out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, this.response.getCount());
+		}
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.kvserver.server.internal.transport.port;
+
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The errors for malformed requests, with the messages of grpc-go and protobuf for Go.
+ */
+final class UnreadableMessage {
+
+	/** The message of protobuf for Java about invalid UTF-8. */
+	private static final String NO_TEXT = "Protocol message had invalid UTF-8.";
+
+	private UnreadableMessage() {
+	}
+
+	/**
+	 * The status for a malformed message.
+	 * @param unary whether the method has one request and one response
+	 * @param cause the exception of protobuf
+	 * @return the status
+	 */
+	static Status status(boolean unary, @Nullable Throwable cause) {
+		boolean text = cause != null && NO_TEXT.equals(cause.getMessage());
+		return Status.INTERNAL.withDescription((unary ? "grpc: error unmarshalling request: "
+				: "grpc: failed to unmarshal the received message: ")
+				+ (text ? "string field contains invalid UTF-8" : "proto: cannot parse invalid wire-format data"));
+	}
+
+	/**
+	 * The status for a unary call without a complete request.
+	 * @param started whether a part of the request has arrived
+	 * @return the status
+	 */
+	static Status missing(boolean started) {
+		return Status.UNKNOWN.withDescription(started ? "unexpected EOF" : "EOF");
+	}
+
+}

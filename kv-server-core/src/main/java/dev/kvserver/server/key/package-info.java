@@ -1,9 +1,0 @@
-/**
- * Key ranges and byte strings.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.key;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Leases, their keys and their expiry.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Limits for the memory that clients cause the server to use.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.memory;
-
-import org.jspecify.annotations.NullMarked;

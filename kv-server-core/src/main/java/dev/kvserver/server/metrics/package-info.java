@@ -1,9 +1,0 @@
-/**
- * The metric names of etcd, in one place.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Reads keys and certificates from PEM files.
- * <p>
- * Internal: may change in every release.
- */
-@NullMarked
-package dev.kvserver.server.pem;
-
-import org.jspecify.annotations.NullMarked;

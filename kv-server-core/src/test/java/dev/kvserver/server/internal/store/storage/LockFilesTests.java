@@ -1,0 +1,73 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Locks between processes and within one. */
+class LockFilesTests {
+
+	private static final int HELD = 7;
+
+	private final FileDisk disk = new FileDisk();
+
+	@TempDir
+	@SuppressWarnings("NullAway.Init")
+	Path directory;
+
+	@Test
+	void refusalWithinThisProcessDoesNotReleaseTheLock() throws Exception {
+		Path file = this.directory.resolve("LOCK");
+		Path link = Files.createSymbolicLink(this.directory.resolve("link"), this.directory);
+		try (Disk.Lock lock = this.disk.tryLock(file)) {
+			assertThat(lock).isNotNull();
+			assertThat(this.disk.tryLock(file)).isNull();
+			assertThat(this.disk.tryLock(link.resolve("LOCK"))).isNull();
+			assertThat(isLockedForOthers(file)).isTrue();
+		}
+		assertThat(isLockedForOthers(file)).isFalse();
+		try (Disk.Lock again = this.disk.tryLock(file)) {
+			assertThat(again).isNotNull();
+		}
+	}
+
+	private static boolean isLockedForOthers(Path file) throws IOException, InterruptedException {
+		Process other = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
+				location(), Other.class.getName(), file.toString())
+			.inheritIO()
+			.start();
+		assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
+		assertThat(other.exitValue()).isIn(0, HELD);
+		return other.exitValue() == HELD;
+	}
+
+	private static String location() {
+		return Path.of(requireNonNull(Other.class.getResource("/")).getPath()).toString();
+	}
+
+	/** The main class of another process that tries to take the lock. */
+	static final class Other {
+
+		private Other() {
+		}
+
+		public static void main(String[] arguments) throws IOException {
+			try (FileChannel channel = FileChannel.open(Path.of(arguments[0]), StandardOpenOption.WRITE)) {
+				@Nullable Object lock = channel.tryLock();
+				System.exit((lock != null) ? 0 : HELD);
+			}
+		}
+
+	}
+
+}

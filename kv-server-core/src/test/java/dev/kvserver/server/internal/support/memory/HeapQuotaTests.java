@@ -1,0 +1,36 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class HeapQuotaTests {
+
+	private final AtomicLong keys = new AtomicLong();
+
+	private final AtomicLong watches = new AtomicLong();
+
+	private final HeapQuota memory = new HeapQuota(160);
+
+	@Test
+	void isFullUntilASixteenthIsReleased() {
+		this.memory.count(this.keys::get);
+		this.memory.count(this.watches::get);
+		this.keys.set(100);
+		this.watches.set(59);
+		assertThat(this.memory.isFull()).isFalse();
+		assertThat(this.memory.free()).isEqualTo(1);
+		this.watches.set(61);
+		assertThat(this.memory.isFull()).isTrue();
+		assertThat(this.memory.free()).isZero();
+		this.watches.set(50);
+		assertThat(this.memory.isFull()).isTrue();
+		this.watches.set(49);
+		assertThat(this.memory.isFull()).isFalse();
+		this.watches.set(59);
+		assertThat(this.memory.isFull()).isFalse();
+	}
+
+}

@@ -1,0 +1,179 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
+import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Failures of services, and an overloaded gateway. */
+class GatewayCallTests {
+
+	private static final Executor REJECTING = (task) -> {
+		throw new RejectedExecutionException();
+	};
+
+	@Test
+	void anExceptionIsReportedToTheClient() throws Exception {
+		for (String path : List.of("/v3/kv/put", "/v3/lease/keepalive")) {
+			HttpReply reply = send(path, "{}", Runnable::run);
+			assertThat(reply.status()).isEqualTo(500);
+			assertThat(reply.body().toStringUtf8())
+				.contains("{\"code\":2,\"message\":\"unexpected error, see the log of the server\"}");
+		}
+	}
+
+	/** Otherwise, a watch or a place in the queue of a lock would remain. */
+	@Test
+	void aFailedCallIsCanceled() throws Exception {
+		AtomicBoolean canceled = new AtomicBoolean();
+		LeaseGrpc.LeaseImplBase lease = new LeaseGrpc.LeaseImplBase() {
+
+			@Override
+			public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
+					StreamObserver<LeaseKeepAliveResponse> observer) {
+				((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> canceled.set(true));
+				return new FailingObserver();
+			}
+
+		};
+		HttpReply reply = send(lease, "/v3/lease/keepalive", "{\"ID\":7}", Runnable::run);
+		assertThat(reply.status()).isEqualTo(500);
+		assertThat(canceled).isTrue();
+	}
+
+	/** The service would not notice that the client has disconnected. */
+	@Test
+	void aRequestIsNotDeliveredAfterItsCallWasCanceled() throws Exception {
+		AtomicBoolean delivered = new AtomicBoolean();
+		ElectionGrpc.ElectionImplBase election = new ElectionGrpc.ElectionImplBase() {
+
+			@Override
+			public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
+				delivered.set(true);
+			}
+
+		};
+		ServerInterceptor disconnecting = new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				((GatewayCall<Q, A>) call).disconnect();
+				return next.startCall(call, headers);
+			}
+
+		};
+		send(() -> ServerInterceptors.intercept(election, disconnecting), "/v3/election/observe", "{}", Runnable::run);
+		assertThat(delivered).isFalse();
+	}
+
+	/** The service has closed the call with a successful status before. */
+	@Test
+	void aResponseThatCannotBeConvertedIsReported() throws Exception {
+		LeaseGrpc.LeaseImplBase lease = new LeaseGrpc.LeaseImplBase() {
+
+			@Override
+			@SuppressWarnings({ "unchecked", "rawtypes" })
+			public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
+					StreamObserver<LeaseKeepAliveResponse> observer) {
+				((StreamObserver) observer).onNext(Any.newBuilder().setTypeUrl("x/unknown").build());
+				observer.onCompleted();
+				return new FailingObserver();
+			}
+
+		};
+		HttpReply reply = send(lease, "/v3/lease/keepalive", "", Runnable::run);
+		assertThat(reply.status()).isEqualTo(500);
+		assertThat(reply.body().toStringUtf8()).contains("unexpected error, see the log of the server");
+	}
+
+	@Test
+	void tooManyStreamsAndLargeRequestsAreRejected() throws Exception {
+		String large = "{\"key\":\"" + "YWFh".repeat(20_000) + "\"}";
+		for (HttpReply reply : List.of(send("/v3/kv/put", large, REJECTING),
+				send("/v3/lease/keepalive", "{}", REJECTING))) {
+			assertThat(reply.body().toStringUtf8())
+				.isEqualTo("{\"code\":2,\"message\":\"etcdserver: too many requests\"}");
+		}
+	}
+
+	private static HttpReply send(String path, String body, Executor jobs) throws Exception {
+		return send(new FailingLease(), path, body, jobs);
+	}
+
+	private static HttpReply send(BindableService lease, String path, String body, Executor jobs) throws Exception {
+		GatewayRoutes routes = new GatewayRoutes(List.of(new FailingKv().bindService(), lease.bindService()), List.of(),
+				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30)));
+		return routes.find("POST", path)
+			.handler()
+			.handle(new HttpQuery("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
+			.toCompletableFuture()
+			.get(60, TimeUnit.SECONDS);
+	}
+
+	private static final class FailingKv extends KVGrpc.KVImplBase {
+
+		@Override
+		public void put(PutRequest request, StreamObserver<PutResponse> observer) {
+			throw new IllegalStateException("on purpose");
+		}
+
+	}
+
+	private static final class FailingObserver implements StreamObserver<LeaseKeepAliveRequest> {
+
+		@Override
+		public void onNext(LeaseKeepAliveRequest request) {
+			throw new IllegalStateException("on purpose");
+		}
+
+		@Override
+		public void onError(Throwable failure) {
+			// The handler of the call is called, too.
+		}
+
+		@Override
+		public void onCompleted() {
+			// The request fails before.
+		}
+
+	}
+
+	private static final class FailingLease extends LeaseGrpc.LeaseImplBase {
+
+		@Override
+		public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
+			throw new IllegalStateException("on purpose");
+		}
+
+	}
+
+}

@@ -1,0 +1,89 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.options.HttpAccess;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+
+/**
+ * An HTTP/1 connection without a network, with a clock that the test controls.
+ */
+final class TestConnection implements AutoCloseable {
+
+	static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+
+	/** The budget for request bodies. */
+	final MemoryBudget bodies = new MemoryBudget(1 << 20);
+
+	private final EmbeddedChannel channel = new EmbeddedChannel();
+
+	TestConnection(HttpRoute... routes) {
+		this(HttpAccess.ANY, routes);
+	}
+
+	TestConnection(HttpAccess access, HttpRoute... routes) {
+		this(access, new HttpRoutes(List.of(routes)));
+	}
+
+	TestConnection(HttpAccess access, HttpRoutes routes) {
+		this.channel.freezeTime();
+		HttpConnection.addTo(this.channel.pipeline(), routes,
+				new HttpOptions(8192, IDLE_TIMEOUT, access, this.bodies, new MemoryBudget(1 << 30)));
+	}
+
+	/**
+	 * Sends bytes and returns the response.
+	 */
+	String send(String ascii) {
+		this.channel.writeInbound(Unpooled.copiedBuffer(ascii, StandardCharsets.ISO_8859_1));
+		return responses();
+	}
+
+	String responses() {
+		this.channel.runPendingTasks();
+		StringBuilder responses = new StringBuilder();
+		for (ByteBuf part = this.channel.readOutbound(); part != null; part = this.channel.readOutbound()) {
+			responses.append(part.toString(StandardCharsets.ISO_8859_1));
+			part.release();
+		}
+		return responses.toString();
+	}
+
+	/**
+	 * The first line of a response.
+	 */
+	static String statusOf(String responses) {
+		int end = responses.indexOf("\r\n");
+		return (end < 0) ? responses : responses.substring(0, end);
+	}
+
+	static String bodyOf(String response) {
+		return response.substring(response.indexOf("\r\n\r\n") + 4);
+	}
+
+	boolean isOpen() {
+		this.channel.runPendingTasks();
+		return this.channel.isOpen();
+	}
+
+	void advance(Duration time) {
+		this.channel.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
+		this.channel.runScheduledPendingTasks();
+	}
+
+	void drain() {
+		this.channel.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
+	}
+
+	@Override
+	public void close() {
+		this.channel.finishAndReleaseAll();
+	}
+
+}

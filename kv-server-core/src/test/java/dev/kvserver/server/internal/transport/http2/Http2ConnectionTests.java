@@ -1,0 +1,328 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import java.nio.charset.StandardCharsets;
+
+import dev.kvserver.server.internal.transport.http.HttpConnection;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Turns and memory, which clients cannot observe. */
+class Http2ConnectionTests {
+
+	private static final int REQUESTS = 200;
+
+	@Test
+	void longWorkIsSplitIntoTurnsAndReadingPausesMeanwhile() {
+		TestConnection client = new TestConnection(SlowStream::new).open();
+		client.send(TestConnection.requests(REQUESTS));
+		int turns = 1;
+		for (int before = 0; client.streams.size() < REQUESTS; turns++) {
+			assertThat(client.channel.config().isAutoRead()).isFalse();
+			assertThat(client.streams.size() - before).isBetween(1, 32);
+			before = client.streams.size();
+			client.pass(1);
+		}
+		client.pass(1);
+		assertThat(turns).isGreaterThanOrEqualTo(REQUESTS / 32);
+		assertThat(client.channel.config().isAutoRead()).isTrue();
+	}
+
+	/** The other clients wait for memory. */
+	@Test
+	void aClientThatReadsNothingWhileOthersWaitForMemoryIsDisconnected() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
+		client.send(TestConnection.requests(1));
+		client.pass(10_000);
+		assertThat(client.channel.isOpen()).isTrue();
+		client.memory.take(TestConnection.MEMORY_BYTES);
+		boolean[] admitted = new boolean[1];
+		client.memory.whenFree(1, () -> admitted[0] = true);
+		for (int second = 0; second < 10; second++) {
+			client.pass(1_000);
+		}
+		assertThat(client.channel.isOpen()).isFalse();
+		assertThat(client.streams.get(0).isCancelled).isTrue();
+		assertThat(client.memory.bytes()).isEqualTo(TestConnection.MEMORY_BYTES);
+	}
+
+	@Test
+	void aLargeResponseIsEncodedAsTheClientReadsIt() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
+		client.sentBytes();
+		client.send(TestConnection.requests(1));
+		assertThat(client.sentBytes()).isBetween(Frames.FIRST_WINDOW, Frames.FIRST_WINDOW + 100);
+		assertThat(client.memory.bytes()).isGreaterThan(LargeStream.BYTES - 2 * Frames.FIRST_WINDOW);
+		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
+		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 1, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
+		assertThat(client.sentBytes()).isGreaterThan(LargeStream.BYTES - Frames.FIRST_WINDOW);
+		assertThat(client.memory.bytes()).isZero();
+	}
+
+	/**
+	 * Otherwise clients that read faster than the event loop sends could fill the memory.
+	 */
+	@Test
+	void aResponseIsCountedWhileItWaitsForTheEventLoop() {
+		TestConnection client = new TestConnection();
+		long[] before = new long[1];
+		client.connection.worker().submit(new Handoff() {
+
+			@Override
+			protected void run() {
+				before[0] = client.memory.bytes();
+			}
+
+			@Override
+			protected void abort(Throwable failure) {
+				throw new AssertionError(failure);
+			}
+
+		}, LargeStream.BYTES);
+		assertThat(client.memory.bytes()).isEqualTo(LargeStream.BYTES);
+		client.pass(1);
+		assertThat(before[0]).isEqualTo(LargeStream.BYTES);
+		assertThat(client.memory.bytes()).isZero();
+	}
+
+	/** What the windows of all connections allow can arrive at once. */
+	@Test
+	void theWindowOfAConnectionGrowsWithLargeRequestsWhileThereIsMemory() {
+		TestConnection client = new TestConnection(HoldingStream::new).open();
+		int room = Frames.FIRST_WINDOW + client.windowBytes();
+		assertThat(room).isEqualTo(Frames.FIRST_WINDOW);
+		int largest = 0;
+		client.send(TestConnection.request(1, false));
+		for (int sent = 0; sent < 800_000; sent += 16_000) {
+			client.send(TestConnection.frame(Frames.DATA, 0, 1, new byte[16_000]));
+			// The turn may have ended before the frame was read.
+			client.pass(1);
+			room += client.windowBytes() - 16_000;
+			largest = Math.max(largest, room);
+		}
+		assertThat(largest).isBetween(2 * Frames.FIRST_WINDOW, Frames.FIRST_WINDOW + TestConnection.MEMORY_BYTES / 4);
+	}
+
+	/** RFC 9113, section 6.9.2: the windows of open streams change with the setting. */
+	@Test
+	void dataIsSentWhenASettingEnlargesTheWindow() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
+		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 0 }));
+		client.send(TestConnection.request(1, true));
+		client.sentBytes();
+		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 1 }));
+		assertThat(client.sentBytes()).isEqualTo(2 * Frames.HEAD_BYTES + 1);
+	}
+
+	/**
+	 * RFC 9113, section 6.8: frames on streams beyond the last accepted one are ignored.
+	 */
+	@Test
+	void streamsAfterAGoAwayAreIgnored() {
+		TestConnection client = new TestConnection().open();
+		client.send(TestConnection.request(1, false));
+		client.channel.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
+		client.send(TestConnection.frame(Frames.PING, Frames.ACK, 0, "kv-drain".getBytes(StandardCharsets.US_ASCII)));
+		client.send(TestConnection.request(3, false));
+		client.send(TestConnection.frame(Frames.DATA, 0, 3, (byte) 1));
+		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 3));
+		assertThat(client.streams).hasSize(1);
+		client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 1));
+		assertThat(client.streams.get(0).isOver()).isTrue();
+		assertThat(client.streams.get(0).isCancelled).isFalse();
+	}
+
+	@Test
+	void aRequestWithAnInvalidMethodIsRejected() {
+		TestConnection client = new TestConnection().open();
+		byte[] fields = { 2, 3, 'A', ' ', 'B', (byte) 0x84, (byte) 0x86 };
+		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 1, fields));
+		assertThat(client.streams).isEmpty();
+		fields[3] = '-';
+		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 3, fields));
+		assertThat(client.streams).hasSize(1);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "open", "data", "end", "write", "sent", "trailers", "finished", "deadline", "cancelled",
+			"submitted" })
+	void aFailureOnlyEndsItsOwnStream(String where) {
+		TestConnection client = new TestConnection((connection, id) -> (id == 3)
+				? new FailingStream(connection, id, where) : new TestStream(connection, id))
+			.open();
+		client.send(TestConnection.request(1, false));
+		client.send(TestConnection.request(3, false));
+		client.send(TestConnection.frame(Frames.DATA, 0, 3, (byte) 1));
+		TestStream failing = client.streams.get(1);
+		if (where.equals("deadline")) {
+			failing.setDeadline(System.nanoTime());
+			client.pass(1);
+		}
+		else if (where.equals("cancelled")) {
+			client.send(TestConnection.frame(Frames.RST_STREAM, 0, 3, (byte) 0, (byte) 0, (byte) 0, (byte) 8));
+		}
+		else if (where.equals("submitted")) {
+			failing.submit(failing, 0);
+			client.pass(1);
+		}
+		else {
+			client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 3));
+		}
+		assertThat(failing.isOver()).isTrue();
+		client.sentBytes();
+		client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 1));
+		assertThat(client.sentBytes()).isPositive();
+		assertThat(client.streams.get(0).isOver()).isTrue();
+		assertThat(client.streams.get(0).isCancelled).isFalse();
+	}
+
+	/** Takes a tenth of a turn. */
+	private static final class SlowStream extends TestStream {
+
+		SlowStream(Http2Connection connection, int id) {
+			super(connection, id);
+		}
+
+		@Override
+		protected void onOpen() {
+			long end = System.nanoTime() + 50_000;
+			while (System.nanoTime() - end < 0) {
+				Thread.onSpinWait();
+			}
+		}
+
+	}
+
+	/** Keeps the whole body in memory. */
+	private static final class HoldingStream extends TestStream {
+
+		HoldingStream(Http2Connection connection, int id) {
+			super(connection, id);
+		}
+
+		@Override
+		protected void onData(byte[] in, int from, int length) {
+			hold(length);
+		}
+
+	}
+
+	/** Has a large response. */
+	private static final class LargeStream extends TestStream {
+
+		static final int BYTES = 512 << 10;
+
+		LargeStream(Http2Connection connection, int id) {
+			super(connection, id);
+		}
+
+		@Override
+		protected void onEnd() {
+			beginHeaders().status(200);
+			sendHeaders();
+			send(new Payload() {
+
+				private int left = BYTES;
+
+				@Override
+				protected int remaining() {
+					return this.left;
+				}
+
+				@Override
+				protected void write(byte[] target, int offset, int length) {
+					this.left -= length;
+				}
+
+			});
+			finish();
+		}
+
+	}
+
+	/** Throws an error in one of its methods. */
+	private static final class FailingStream extends TestStream {
+
+		private final String where;
+
+		FailingStream(Http2Connection connection, int id, String where) {
+			super(connection, id);
+			this.where = where;
+		}
+
+		private void failAt(String here) {
+			if (this.where.equals(here)) {
+				throw new StackOverflowError("thrown by the test");
+			}
+		}
+
+		@Override
+		protected void onOpen() {
+			failAt("open");
+		}
+
+		@Override
+		protected void onData(byte[] in, int from, int length) {
+			failAt("data");
+		}
+
+		@Override
+		protected void onEnd() {
+			failAt("end");
+			beginHeaders().status(200);
+			sendHeaders();
+			send(new Payload() {
+
+				private int left = 1;
+
+				@Override
+				protected int remaining() {
+					return this.left;
+				}
+
+				@Override
+				protected void write(byte[] target, int offset, int length) {
+					failAt("write");
+					this.left = 0;
+				}
+
+			});
+			finish();
+		}
+
+		@Override
+		protected void writeTrailers(HpackEncoder fields) {
+			fields.add(RepeatedField.OK);
+			failAt("trailers");
+		}
+
+		@Override
+		protected void onSent(int bytes) {
+			failAt("sent");
+		}
+
+		@Override
+		protected void onFinished() {
+			failAt("finished");
+		}
+
+		@Override
+		protected void onDeadline() {
+			failAt("deadline");
+		}
+
+		@Override
+		protected void onCancelled() {
+			failAt("cancelled");
+		}
+
+		@Override
+		protected void run() {
+			failAt("submitted");
+		}
+
+	}
+
+}

@@ -1,0 +1,147 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+import javax.net.ssl.SSLException;
+
+import dev.kvserver.proto.etcdserverpb.KVGrpc.KVImplBase;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc.WatchImplBase;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+import dev.kvserver.server.internal.transport.http.HealthRoute;
+import dev.kvserver.server.internal.transport.http.HttpQuery;
+import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http.TestHealth;
+import dev.kvserver.server.internal.transport.http.VersionRoute;
+import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
+import dev.kvserver.server.options.PortOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+
+/**
+ * An open port on loopback with the health service, {@link TestServices} and some HTTP
+ * routes. Closes the channels that were created for it.
+ */
+final class OpenPort implements AutoCloseable {
+
+	/** Strongly referenced, because the JDK forgets the level of unreferenced loggers. */
+	private static final Logger grpcLogger = Logger.getLogger("io.grpc");
+
+	static {
+		// gRPC logs a stack trace for most of these tests.
+		grpcLogger.setLevel(Level.OFF);
+	}
+
+	final TestServices services = new TestServices();
+
+	final GrpcHealth health = new GrpcHealth();
+
+	/** The response of {@code GET /later}. */
+	final CompletableFuture<HttpReply> later = new CompletableFuture<>();
+
+	/** The number of requests for {@code /later}. */
+	final AtomicInteger laterRequests = new AtomicInteger();
+
+	/** Counts the memory that is used for clients. */
+	final MemoryBudget memory;
+
+	final KvPort port;
+
+	private final List<ManagedChannel> channels = new ArrayList<>();
+
+	OpenPort(UnaryOperator<PortOptions.Builder> options) {
+		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
+		PortOptions built = options.apply(builder).build();
+		this.memory = KvPort.memory(built);
+		this.port = new KvPort(built, routes(),
+				List.of(this.health.bindService(), this.services.definition(), new KVImplBase() {
+				}.bindService(), new SilentWatch().bindService()), new CallMetrics(false), this.memory, null);
+		this.port.start();
+	}
+
+	static InetSocketAddress loopback() {
+		return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+	}
+
+	RawConnection connect() throws IOException {
+		return new RawConnection(this.port.port());
+	}
+
+	ManagedChannel channel() {
+		return channel(UnaryOperator.identity());
+	}
+
+	/** A channel over TLS. */
+	ManagedChannel channel(TlsClient client) throws SSLException {
+		ManagedChannel channel = NettyChannelBuilder.forAddress("localhost", this.port.port())
+			.sslContext(client.grpc())
+			.build();
+		this.channels.add(channel);
+		return channel;
+	}
+
+	ManagedChannel channel(UnaryOperator<NettyChannelBuilder> options) {
+		NettyChannelBuilder builder = NettyChannelBuilder.forAddress(this.port.addresses().get(0)).usePlaintext();
+		ManagedChannel channel = options.apply(builder).build();
+		this.channels.add(channel);
+		return channel;
+	}
+
+	private HttpRoutes routes() {
+		return new HttpRoutes(List.of(VersionRoute.of(() -> new Versions("3.7.0", "3.7.0", "3.7.0")),
+				HealthRoute.of(new TestHealth(), new HealthMetrics()), HttpRoute.get("/later", this::later),
+				new HttpRoute("POST", "/length", 1024 * 1024, (query) -> CompletableFuture
+					.completedFuture(HttpReply.text(200, Integer.toString(query.body().size()))))));
+	}
+
+	private CompletionStage<HttpReply> later(HttpQuery query) {
+		this.laterRequests.incrementAndGet();
+		return this.later;
+	}
+
+	@Override
+	public void close() {
+		this.channels.forEach(ManagedChannel::shutdownNow);
+		this.channels.forEach(OpenPort::await);
+		this.port.close();
+	}
+
+	private static void await(ManagedChannel channel) {
+		try {
+			channel.awaitTermination(60, TimeUnit.SECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * Accepts all requests and never responds.
+	 */
+	private static final class SilentWatch extends WatchImplBase {
+
+		@Override
+		public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
+			return TestServices.ignoring();
+		}
+
+	}
+
+}

@@ -1,0 +1,143 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.ClosableChannel;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.Loopback;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.StoreOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Clients that do not read large responses, and large requests, over real connections.
+ */
+class UnreadPortTests {
+
+	private static final String RANGE = "/etcdserverpb.KV/Range";
+
+	private static final byte INITIAL_WINDOW_SIZE = 4;
+
+	private static final int VALUE_BYTES = 1 << 20;
+
+	private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+	private static final byte[] REQUEST = RangeRequest.newBuilder().setKey(KEY).build().toByteArray();
+
+	private final KvServer server = KvServer.open(KvServerOptions.builder()
+		.store(StoreOptions.DEFAULTS.withCaches(1L << 30, 0))
+		.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 * VALUE_BYTES)).build())
+		.build());
+
+	@BeforeEach
+	void start() throws Exception {
+		this.server.listen();
+		this.server.store()
+			.put(PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[VALUE_BYTES])).build())
+			.get();
+	}
+
+	@AfterEach
+	void close() {
+		this.server.close();
+	}
+
+	/**
+	 * Four responses slightly exceed the half of the memory that one connection may use.
+	 */
+	@Test
+	void callsOfAClientThatDoesNotReadWaitUntilItReads() throws IOException {
+		try (RawHttp2 client = new RawHttp2(this.server.port()); RawHttp2 other = new RawHttp2(this.server.port())) {
+			window(client, 0);
+			for (int i = 0; i < 4; i++) {
+				ask(client, i);
+			}
+			Eventually.assertEventually("sent", () -> sentBytes() >= 4 * VALUE_BYTES);
+			for (int i = 4; i < 20; i++) {
+				ask(client, i);
+			}
+			assertThat(ask(other, 0).outcome(1).status()).isEqualTo("0 ");
+			assertThat(this.server.status().revision()).isEqualTo(2);
+			window(client, 127);
+			for (int ended = 0; ended < 20;) {
+				RawHttp2.Frame frame = requireNonNull(client.read());
+				if (frame.type() == RawHttp2.HEADERS && client.decode(frame).containsKey("grpc-status")) {
+					ended++;
+				}
+			}
+		}
+	}
+
+	/**
+	 * Together they need more than one connection may use, and the client reads all
+	 * responses.
+	 */
+	@Test
+	void manyLargeRequestsAllSucceed() throws Exception {
+		PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[150_000])).build();
+		try (ClosableChannel channel = new ClosableChannel(
+				NettyChannelBuilder.forAddress("localhost", this.server.port()).usePlaintext().build())) {
+			List<ListenableFuture<PutResponse>> responses = new ArrayList<>();
+			for (int i = 0; i < 60; i++) {
+				responses.add(KVGrpc.newFutureStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS).put(put));
+			}
+			for (ListenableFuture<PutResponse> response : responses) {
+				assertThat(response.get().getHeader().getRevision()).isPositive();
+			}
+		}
+	}
+
+	/** Each client has sent a part of its request when the memory is exhausted. */
+	@Test
+	void largeRequestsOfManyClientsAllSucceed() throws Exception {
+		PutRequest put = PutRequest.newBuilder()
+			.setKey(KEY)
+			.setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+			.build();
+		List<ManagedChannel> channels = new ArrayList<>();
+		List<ListenableFuture<PutResponse>> responses = new ArrayList<>();
+		for (int i = 0; i < 12; i++) {
+			channels.add(NettyChannelBuilder.forAddress("localhost", this.server.port()).usePlaintext().build());
+			responses.add(KVGrpc.newFutureStub(channels.get(i)).withDeadlineAfter(60, TimeUnit.SECONDS).put(put));
+		}
+		for (ListenableFuture<PutResponse> response : responses) {
+			assertThat(response.get().getHeader().getRevision()).isPositive();
+		}
+		channels.forEach(ManagedChannel::shutdownNow);
+	}
+
+	/** Responses are counted when they start to wait for the client. */
+	private double sentBytes() {
+		return requireNonNull(this.server.metric("etcd_network_client_grpc_sent_bytes_total")).samples()
+			.stream()
+			.mapToDouble((sample) -> sample.value())
+			.sum();
+	}
+
+	private static RawHttp2 ask(RawHttp2 client, int call) throws IOException {
+		return client.call(2 * call + 1, RANGE).message(2 * call + 1, REQUEST, true);
+	}
+
+	private static void window(RawHttp2 client, int highest) throws IOException {
+		client.frame(RawHttp2.SETTINGS, 0, 0, (byte) 0, INITIAL_WINDOW_SIZE, (byte) highest, (byte) 0, (byte) 0,
+				(byte) 0);
+	}
+
+}
