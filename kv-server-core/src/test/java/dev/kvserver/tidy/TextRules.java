@@ -13,13 +13,16 @@ import java.util.stream.Collectors;
  */
 final class TextRules {
 
-	static final int LINES_PER_FILE_MAX = 500;
+	static final int CODE_LINES_MAX = 500;
 
 	static final int COLUMNS_MAX = 120;
 
 	private static final int TAB_COLUMNS = 4;
 
 	private static final String WRAPPER = ".mvn/wrapper/maven-wrapper.properties";
+
+	/** Empty lines, comments and imports. */
+	private static final Pattern NOT_CODE = Pattern.compile("\\s*((//|/\\*|\\*|import ).*)?");
 
 	private static final Pattern LEFT_OVER = Pattern.compile("\\b(TO[D]O|FIX[M]E|XX[X])\\b");
 
@@ -35,8 +38,8 @@ final class TextRules {
 	static List<String> complaints(SourceFile file) {
 		List<String> complaints = new ArrayList<>();
 		List<String> lines = file.lines();
-		if (file.isJava() && lines.size() > LINES_PER_FILE_MAX) {
-			complaints.add(file.complaint(lines.size(), "file has more than " + LINES_PER_FILE_MAX + " lines"));
+		if (file.isJava() && lines.stream().filter(NOT_CODE.asMatchPredicate().negate()).count() > CODE_LINES_MAX) {
+			complaints.add(file.complaint(lines.size(), "file has more than " + CODE_LINES_MAX + " lines of code"));
 		}
 		boolean sample = false;
 		for (int i = 0; i < lines.size(); i++) {

@@ -45,9 +45,10 @@ class TidyTests {
 	}
 
 	@Test
-	void fileLongerThanItsLimitIsFound() throws IOException {
-		assertThat(complaintsAbout(java("\n".repeat(TextRules.LINES_PER_FILE_MAX)))).isEmpty();
-		assertThat(complaintsAbout(java("\n".repeat(TextRules.LINES_PER_FILE_MAX + 1)))).hasSize(1);
+	void fileWithMoreCodeThanItsLimitIsFound() throws IOException {
+		String code = "import a.A;\n\n// Why.\n/**\n * What.\n */\n" + "class A {}\n".repeat(TextRules.CODE_LINES_MAX);
+		assertThat(complaintsAbout(java(code))).isEmpty();
+		assertThat(complaintsAbout(java(code + "class B {}"))).hasSize(1);
 	}
 
 	@Test
@@ -125,7 +126,7 @@ class TidyTests {
 	@Test
 	void packagesOfTheServerAreDeclaredPublicOrInternal() throws IOException {
 		assertThat(SourceFile.ofRepository())
-			.filteredOn((file) -> file.path().matches("(kv-server-core|modules/kv-server-raft)/src/main/.*/package-info\\.java"))
+			.filteredOn((file) -> file.path().matches("(modules/)?kv-server-\\w+/src/main/.*/package-info\\.java"))
 			.isNotEmpty()
 			.allMatch((file) -> file.text().contains("\n * Public: ") || file.text().contains("\n * Internal: "));
 	}
