@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.FailureInterceptor;
+import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.transport.port.CallCounting;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -110,7 +113,7 @@ public final class KvGrpcServices implements AutoCloseable {
 
 	private <Q, A> ServerCall.Listener<Q> start(String method, ServerCall<Q, A> call, Metadata headers) {
 		Running now = this.running;
-		return (now != null) ? now.<Q, A>handler(method).startCall(call, headers) : BrokenGate.reject(call);
+		return (now != null) ? now.<Q, A>handler(method).startCall(call, headers) : FailureInterceptor.reject(call);
 	}
 
 	/**

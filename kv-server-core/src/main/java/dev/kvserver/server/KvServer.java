@@ -15,12 +15,29 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.SnapshotSave;
+import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.serving.ListenAddresses;
+import dev.kvserver.server.internal.engine.serving.Services;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
+import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +62,7 @@ public final class KvServer implements AutoCloseable {
 
 	private final KvStore store;
 
-	private volatile @Nullable Listener listener;
+	private volatile @Nullable ClientPort port;
 
 	/**
 	 * The extensions of the open port; none if it is closed or draining. Guarded by the
@@ -62,7 +79,7 @@ public final class KvServer implements AutoCloseable {
 	/** The services for gRPC servers of the application. */
 	private final List<KvGrpcServices> grpcServices = new CopyOnWriteArrayList<>();
 
-	private KvServer(KvServerOptions options, DiskUse disk) {
+	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
 		this.store = new CurrentKvStore(this.engine::get);
@@ -76,10 +93,10 @@ public final class KvServer implements AutoCloseable {
 	 * be used; the message contains the reason and what to do
 	 */
 	public static KvServer open(KvServerOptions options) {
-		return open(options, DiskUse.DEFAULT);
+		return open(options, DiskOptions.DEFAULT);
 	}
 
-	static KvServer open(KvServerOptions options, DiskUse disk) {
+	static KvServer open(KvServerOptions options, DiskOptions disk) {
 		return new KvServer(options, disk);
 	}
 
@@ -102,6 +119,29 @@ public final class KvServer implements AutoCloseable {
 			server.listen();
 			server.store().put("key", ByteString.EMPTY, PRELOAD_TIMEOUT);
 		}
+	}
+
+	/**
+	 * Loads the keys and certificates of options, as the start of a server does. Blocks.
+	 * @param options the options
+	 * @throws IllegalArgumentException if a key for JSON web tokens cannot be used
+	 * @throws dev.kvserver.server.tls.TlsException if a key, certificate or revocation
+	 * list for TLS cannot be used
+	 */
+	public static void verifyKeys(KvServerOptions options) {
+		TokenProvider.of(options.auth(), () -> 0);
+		TlsOptions tls = options.port().tls();
+		if (tls != null) {
+			tls.tryOut();
+		}
+	}
+
+	/**
+	 * Whether a server can be a member of a cluster.
+	 * @return {@code true} if the module {@code kv-server-raft} is on the class path
+	 */
+	public static boolean supportsClusters() {
+		return ConsensusProvider.find().isPresent();
 	}
 
 	/**
@@ -147,8 +187,8 @@ public final class KvServer implements AutoCloseable {
 			if (!this.listening) {
 				openPort(this.engine.await(), added);
 			}
-			else if (this.listener != null) {
-				this.listener.complete(added);
+			else if (this.port != null) {
+				this.port.complete(added);
 			}
 			this.extensions = added;
 			this.listening = true;
@@ -158,11 +198,11 @@ public final class KvServer implements AutoCloseable {
 	private void openPort(Engine on, KvServerExtensions added) {
 		ListenAddresses before = this.bound;
 		PortOptions port = this.options.port();
-		Listener next = new Listener(this.options, (before != null) ? before.in(port) : port, on, added);
+		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, on, added);
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
-		this.listener = next;
+		this.port = next;
 	}
 
 	/**
@@ -265,7 +305,7 @@ public final class KvServer implements AutoCloseable {
 	 */
 	public KvServerControls controls() {
 		return new KvServerControls(this.engine::require, () -> {
-			Listener current = this.listener;
+			ClientPort current = this.port;
 			if (current != null) {
 				current.cutConnections();
 			}
@@ -333,7 +373,7 @@ public final class KvServer implements AutoCloseable {
 			this.engine.peers().reloadTls();
 		}
 		finally {
-			Listener current = this.listener;
+			ClientPort current = this.port;
 			if (current != null) {
 				current.reloadTls();
 			}
@@ -372,7 +412,7 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	private List<String> clientUrls() {
-		Listener current = this.listener;
+		ClientPort current = this.port;
 		return (current != null) ? current.advertisedUrls() : this.options.advertisedUrls();
 	}
 
@@ -418,13 +458,13 @@ public final class KvServer implements AutoCloseable {
 			// If the engine is reopened from now on, the port stays closed.
 			this.extensions = null;
 		}
-		drainListener();
+		drainPort();
 	}
 
-	private void drainListener() throws InterruptedException {
-		Listener current;
+	private void drainPort() throws InterruptedException {
+		ClientPort current;
 		synchronized (this.lock) {
-			current = this.listener;
+			current = this.port;
 		}
 		if (current != null) {
 			current.drain(this.options.shutdownGrace());
@@ -438,13 +478,13 @@ public final class KvServer implements AutoCloseable {
 		synchronized (this.lock) {
 			this.extensions = null;
 			this.listening = false;
-			closeListener();
+			closePort();
 		}
 	}
 
-	private void closeListener() {
-		Listener current = this.listener;
-		this.listener = null;
+	private void closePort() {
+		ClientPort current = this.port;
+		this.port = null;
 		if (current != null) {
 			current.close();
 		}
@@ -474,13 +514,13 @@ public final class KvServer implements AutoCloseable {
 
 		@Override
 		public void detach() {
-			closeListener();
+			closePort();
 			KvServer.this.grpcServices.forEach(KvGrpcServices::detach);
 		}
 
 		@Override
 		public void drain() throws InterruptedException {
-			drainListener();
+			drainPort();
 		}
 
 		@Override

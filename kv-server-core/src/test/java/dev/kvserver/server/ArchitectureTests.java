@@ -28,11 +28,13 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "transport.gateway", "transport.peer", "transport.port",
-			"transport.http2", "transport.http", "service.coordination", "service.rpc", "service.watch",
-			"replication.compact", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
-			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "options", "tls",
-			"support.loop", "support.memory", "support.metrics", "support.pem", "report", "failure", "flags");
+	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine",
+			"engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
+			"transport.port", "transport.http2", "transport.http", "service.coordination", "service.rpc",
+			"service.watch", "replication.compact", "replication.consensus", "replication.apply", "replication.log",
+			"store.snapshot", "store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key",
+			"extension", "options", "tls", "support.loop", "support.memory", "support.metrics", "support.pem",
+			"support.url", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a
@@ -57,8 +59,9 @@ class ArchitectureTests {
 	@Test
 	void grpcStaysInTheServicesAndThePort() {
 		noClasses()
-			.that(resideOutside("", "transport.gateway", "transport.peer", "transport.port", "transport.http",
-					"service.coordination", "service.rpc", "replication.consensus"))
+			.that(resideOutside("", "extension", "engine", "engine.serving", "engine.supervision", "engine.embedded",
+					"transport.gateway", "transport.peer", "transport.port", "transport.http", "service.coordination",
+					"service.rpc", "replication.consensus"))
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")

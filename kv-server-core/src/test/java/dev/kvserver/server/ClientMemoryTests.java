@@ -21,6 +21,12 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.RequestLogOptions;
@@ -137,7 +143,7 @@ class ClientMemoryTests {
 
 		private final Engine engine;
 
-		private final Listener listener;
+		private final ClientPort listener;
 
 		private final ManagedChannel channel;
 
@@ -147,10 +153,10 @@ class ClientMemoryTests {
 				.maxTxnOps(SMALL_KEYS)
 				.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(memoryBytes)).build())
 				.build();
-			this.engine = Engine.open(options, new DataHome(DiskUse.DEFAULT, null), () -> {
+			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 			});
 			ClientMemoryTests.this.open.add(this.engine);
-			this.listener = new Listener(options, options.port(), this.engine, KvServerExtensions.NONE);
+			this.listener = new ClientPort(options, options.port(), this.engine, KvServerExtensions.NONE);
 			ClientMemoryTests.this.open.add(this.listener);
 			this.listener.open();
 			this.channel = connect();

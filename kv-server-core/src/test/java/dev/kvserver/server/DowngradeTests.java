@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.server.internal.support.loop.ManualClock;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

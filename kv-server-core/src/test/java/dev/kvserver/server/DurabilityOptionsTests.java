@@ -17,11 +17,13 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -145,7 +147,7 @@ class DurabilityOptionsTests {
 
 	private KvServer open(FaultyDisk disk, int writesMax) {
 		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), writesMax);
-		return KvServer.open(options().log(LogOptions.of(policy)).build(), new DiskUse(disk, 64 << 10));
+		return KvServer.open(options().log(LogOptions.of(policy)).build(), new DiskOptions(disk, 64 << 10));
 	}
 
 	/** Returns the failure, if there is one. */
@@ -218,7 +220,7 @@ class DurabilityOptionsTests {
 	void closeFailsWaitingRenewalOfExpiredLease() {
 		FaultyDisk disk = new FaultyDisk();
 		CompletableFuture<LeaseKeepAliveResponse> renewed;
-		try (KvServer server = KvServer.open(options().build(), new DiskUse(disk, 64 << 10))) {
+		try (KvServer server = KvServer.open(options().build(), new DiskOptions(disk, 64 << 10))) {
 			server.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(10).build()).join();
 			server.controls().settle(TIMEOUT);
 			disk.failSyncs();

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -18,8 +18,10 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -184,7 +186,7 @@ class FullDiskTests {
 			.port(Loopback.PORT)
 			.onFailure(this.policy)
 			.dataDirectory(this.directory)
-			.build(), new DiskUse(this.disk, SEGMENT_BYTES));
+			.build(), new DiskOptions(this.disk, SEGMENT_BYTES));
 	}
 
 }

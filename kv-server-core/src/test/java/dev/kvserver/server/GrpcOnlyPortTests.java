@@ -5,6 +5,7 @@ import java.io.IOException;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ManagedChannel;

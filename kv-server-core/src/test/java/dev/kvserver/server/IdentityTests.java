@@ -10,6 +10,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;

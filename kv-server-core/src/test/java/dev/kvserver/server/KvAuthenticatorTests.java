@@ -9,6 +9,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.extension.KvServerExtensions;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.Status;

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.MetricFamily;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;

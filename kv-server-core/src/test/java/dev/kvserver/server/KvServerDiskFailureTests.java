@@ -22,9 +22,11 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -94,7 +96,7 @@ class KvServerDiskFailureTests {
 	@ParameterizedTest
 	@EnumSource
 	void allCallsCompleteAndNoAcknowledgedWriteIsLost(Fault fault) throws Exception {
-		try (KvServer server = open(new DiskUse(this.disk, SEGMENT_BYTES))) {
+		try (KvServer server = open(new DiskOptions(this.disk, SEGMENT_BYTES))) {
 			server.listen();
 			try (ClosableChannel channel = new ClosableChannel(server.port())) {
 				Iterator<HealthCheckResponse> health = HealthGrpc.newBlockingStub(channel)
@@ -116,7 +118,7 @@ class KvServerDiskFailureTests {
 
 	@Test
 	void healthIsReportedIfThePortIsOpenedAfterAFailure() throws Exception {
-		try (KvServer server = open(new DiskUse(this.disk, SEGMENT_BYTES))) {
+		try (KvServer server = open(new DiskOptions(this.disk, SEGMENT_BYTES))) {
 			this.disk.failSyncs();
 			assertThatExceptionOfType(ExecutionException.class)
 				.isThrownBy(() -> server.store().put(put("a")).get(60, TimeUnit.SECONDS))
@@ -170,7 +172,7 @@ class KvServerDiskFailureTests {
 	}
 
 	private void assertNextStartHasAllKeys() {
-		try (KvServer server = open(new DiskUse(new FileDisk(), SEGMENT_BYTES))) {
+		try (KvServer server = open(new DiskOptions(new FileDisk(), SEGMENT_BYTES))) {
 			server.listen();
 			try (ClosableChannel channel = new ClosableChannel(server.port())) {
 				KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
@@ -198,7 +200,7 @@ class KvServerDiskFailureTests {
 		return PutRequest.newBuilder().setKey(utf8(key)).setValue(VALUE).build();
 	}
 
-	private KvServer open(DiskUse use) {
+	private KvServer open(DiskOptions use) {
 		return KvServer.open(
 				KvServerOptions.builder().port(Loopback.PORT).onFailure(STAY).dataDirectory(this.directory).build(),
 				use);

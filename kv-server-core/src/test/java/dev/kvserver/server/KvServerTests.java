@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Test;
 

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;

@@ -14,8 +14,14 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -48,10 +54,10 @@ class LeavingCallersTests {
 		.compaction(new CompactionOptions(new CompactionPolicy.None(), 10, Duration.ZERO))
 		.build();
 
-	private final Engine engine = Engine.open(this.options, new DataHome(DiskUse.DEFAULT, null), () -> {
+	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 	});
 
-	private final Listener listener = open();
+	private final ClientPort listener = open();
 
 	private final ManagedChannel channel = connect();
 
@@ -185,8 +191,8 @@ class LeavingCallersTests {
 			.getCount();
 	}
 
-	private Listener open() {
-		Listener opened = new Listener(this.options, this.options.port(), this.engine, KvServerExtensions.NONE);
+	private ClientPort open() {
+		ClientPort opened = new ClientPort(this.options, this.options.port(), this.engine, KvServerExtensions.NONE);
 		opened.open();
 		return opened;
 	}

@@ -18,7 +18,13 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;
@@ -105,8 +111,8 @@ class ManyRequestsTests {
 
 	private void run(Requests requests) throws Exception {
 		KvServerOptions options = options();
-		try (Engine engine = Engine.open(options, new DataHome(DiskUse.DEFAULT, null), () -> {
-		}); Listener listener = new Listener(options, options.port(), engine, KvServerExtensions.NONE)) {
+		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
+		}); ClientPort listener = new ClientPort(options, options.port(), engine, KvServerExtensions.NONE)) {
 			listener.open();
 			int port = listener.addresses(Serves.ALL).get(0).getPort();
 			ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

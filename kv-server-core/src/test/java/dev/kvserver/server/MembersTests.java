@@ -26,6 +26,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.server.internal.store.snapshot.DatabaseContent;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -28,9 +28,11 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.service.rpc.CallAudit;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.OptionalServices;
 import dev.kvserver.server.options.RequestLogOptions;
@@ -96,7 +98,7 @@ class OperationOptionsTests {
 		KvServerOptions durable = options().dataDirectory(directory.resolve("data"))
 			.log(LogOptions.of(sync ? SyncPolicy.ALWAYS : SyncPolicy.NEVER))
 			.build();
-		KvServer server = KvServer.open(durable, new DiskUse(disk, 64 << 10));
+		KvServer server = KvServer.open(durable, new DiskOptions(disk, 64 << 10));
 		try (server) {
 			disk.failSyncs();
 			boolean answered = !server.store().put(put("a", "b")).handle((answer, failure) -> failure != null).join();

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.server.internal.transport.peer.PeerPort;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;

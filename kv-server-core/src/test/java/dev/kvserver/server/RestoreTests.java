@@ -28,6 +28,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

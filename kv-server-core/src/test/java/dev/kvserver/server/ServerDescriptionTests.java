@@ -3,6 +3,7 @@ package dev.kvserver.server;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.Channel;
 import io.grpc.reflection.v1.ServerReflectionGrpc;

@@ -15,10 +15,11 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
-import dev.kvserver.server.internal.replication.apply.ServerState;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.replication.log.LogLoop;
@@ -116,7 +117,7 @@ final class SimulatedServer {
 		this.lessor.load(storage);
 		this.store.forEachAttached((key, lease) -> this.lessor.attach(lease, key));
 		this.lessor.publish();
-		this.apply = new ApplyLoop(new ServerState(this.store, this.lessor, AlarmStore.load(storage),
+		this.apply = new ApplyLoop(new ReplicatedState(this.store, this.lessor, AlarmStore.load(storage),
 				Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
 		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock, 3);

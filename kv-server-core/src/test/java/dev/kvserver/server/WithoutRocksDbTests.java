@@ -15,6 +15,7 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -26,7 +26,7 @@ public record HttpAccess(Set<String> origins, Set<String> hosts) {
 	public static final HttpAccess ANY = new HttpAccess(Set.of(ALL), Set.of(ALL));
 
 	/** Allows pages of the server itself, and all clients other than browsers. */
-	public static final HttpAccess OWN_PAGES = new HttpAccess(Set.of(), Set.of(ALL));
+	public static final HttpAccess SAME_ORIGIN = new HttpAccess(Set.of(), Set.of(ALL));
 
 	/** Copies the sets. */
 	public HttpAccess {

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Options of the port. Immutable. Defaults are etcd's where etcd has the option
  * (etcd-contract section 2.1).
  *
- * @param places where to listen; port 0 chooses a free one. Unix sockets need epoll. The
- * file of a unix socket is replaced if no process listens on it, and deleted when the
- * port is closed. Default {@code localhost:2379}
+ * @param listenAddresses where to listen; port 0 chooses a free one. Unix sockets need
+ * epoll. The file of a unix socket is replaced if no process listens on it, and deleted
+ * when the port is closed. Default {@code localhost:2379}
  * @param http whether HTTP/1 is served at the addresses for gRPC. Default {@code true}
  * @param httpAccess which requests of browsers are allowed. Default
- * {@link HttpAccess#OWN_PAGES}
+ * {@link HttpAccess#SAME_ORIGIN}
  * @param tls how TLS is used; {@code null}, the default, for no TLS
  * @param limits limits for clients
  * @param keepalive pings on HTTP/2 connections
@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * end of the next request; above 0. Default 5 minutes
  * @param reflection whether gRPC's reflection service is available. Default {@code false}
  */
-public record PortOptions(List<PortAddress> places, boolean http, HttpAccess httpAccess, @Nullable TlsOptions tls,
-		PortLimits limits, KeepaliveOptions keepalive, SocketOptions sockets, Duration handshakeTimeout,
-		Duration httpIdleTimeout, boolean reflection) {
+public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpAccess httpAccess,
+		@Nullable TlsOptions tls, PortLimits limits, KeepaliveOptions keepalive, SocketOptions sockets,
+		Duration handshakeTimeout, Duration httpIdleTimeout, boolean reflection) {
 
 	/** How much larger a message can be than the request in it: 512 KiB, as in etcd. */
 	public static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
@@ -44,7 +44,7 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @throws IllegalArgumentException naming the option and the value
 	 */
 	public PortOptions {
-		places = List.copyOf(places);
+		listenAddresses = List.copyOf(listenAddresses);
 		Checks.positive(handshakeTimeout, "handshakeTimeout");
 		Checks.positive(httpIdleTimeout, "httpIdleTimeout");
 	}
@@ -54,7 +54,7 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @param others the addresses
 	 * @return the options
 	 */
-	public PortOptions withPlaces(List<PortAddress> others) {
+	public PortOptions withListenAddresses(List<PortAddress> others) {
 		return new PortOptions(others, this.http, this.httpAccess, this.tls, this.limits, this.keepalive, this.sockets,
 				this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
 	}
@@ -65,8 +65,8 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @return the options
 	 */
 	public PortOptions withLimits(PortLimits others) {
-		return new PortOptions(this.places, this.http, this.httpAccess, this.tls, others, this.keepalive, this.sockets,
-				this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
+		return new PortOptions(this.listenAddresses, this.http, this.httpAccess, this.tls, others, this.keepalive,
+				this.sockets, this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
 	}
 
 	/**
@@ -74,8 +74,10 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @param serves what is served
 	 * @return the addresses in their order, without unix sockets
 	 */
-	public List<PortAddress> places(Serves serves) {
-		return this.places.stream().filter((place) -> place.serves() == serves && place.isInNetwork()).toList();
+	public List<PortAddress> listenAddresses(Serves serves) {
+		return this.listenAddresses.stream()
+			.filter((address) -> address.serves() == serves && address.isInNetwork())
+			.toList();
 	}
 
 	/**
@@ -83,25 +85,25 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @return the addresses in their order, without unix sockets
 	 */
 	public List<InetSocketAddress> addresses() {
-		return places(Serves.ALL).stream().map((place) -> (InetSocketAddress) place.address()).toList();
+		return listenAddresses(Serves.ALL).stream().map((address) -> (InetSocketAddress) address.address()).toList();
 	}
 
 	/**
 	 * Whether TLS is available at an address.
-	 * @param place one of the addresses
+	 * @param address one of the addresses
 	 * @return {@code true} also if clients can choose
 	 */
-	public boolean speaksTls(PortAddress place) {
-		return this.tls != null && place.encryption() != Encryption.NONE;
+	public boolean speaksTls(PortAddress address) {
+		return this.tls != null && address.encryption() != Encryption.NONE;
 	}
 
 	/**
 	 * Whether clients without TLS are served at an address.
-	 * @param place one of the addresses
+	 * @param address one of the addresses
 	 * @return {@code true} also if clients can choose
 	 */
-	public boolean speaksPlaintext(PortAddress place) {
-		return this.tls == null || this.tls.plaintextToo() || place.encryption() != Encryption.DEFAULT;
+	public boolean speaksPlaintext(PortAddress address) {
+		return this.tls == null || this.tls.plaintextToo() || address.encryption() != Encryption.DEFAULT;
 	}
 
 	/**
@@ -109,7 +111,7 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 * @return {@code false} if HTTP/1 is disabled or has addresses of its own
 	 */
 	public boolean servesHttpBesideGrpc() {
-		return this.http && places(Serves.HTTP).isEmpty();
+		return this.http && listenAddresses(Serves.HTTP).isEmpty();
 	}
 
 	/**
@@ -133,12 +135,12 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 	 */
 	public static final class Builder {
 
-		private List<PortAddress> places = List
+		private List<PortAddress> listenAddresses = List
 			.of(new PortAddress(new InetSocketAddress("localhost", 2379), Serves.ALL, Encryption.DEFAULT));
 
 		private boolean http = true;
 
-		private HttpAccess httpAccess = HttpAccess.OWN_PAGES;
+		private HttpAccess httpAccess = HttpAccess.SAME_ORIGIN;
 
 		private @Nullable TlsOptions tls;
 
@@ -157,9 +159,9 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 		private Builder() {
 		}
 
-		/** Sets {@link PortOptions#places()}. */
-		public Builder places(List<PortAddress> value) {
-			this.places = value;
+		/** Sets {@link PortOptions#listenAddresses()}. */
+		public Builder listenAddresses(List<PortAddress> value) {
+			this.listenAddresses = value;
 			return this;
 		}
 
@@ -169,7 +171,7 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 		 * @return this builder
 		 */
 		public Builder addresses(List<InetSocketAddress> value) {
-			return places(List.of()).more(Serves.ALL, value);
+			return listenAddresses(List.of()).more(Serves.ALL, value);
 		}
 
 		/**
@@ -179,9 +181,9 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 		 * @return this builder
 		 */
 		public Builder more(Serves serves, List<? extends SocketAddress> value) {
-			List<PortAddress> next = new ArrayList<>(this.places);
+			List<PortAddress> next = new ArrayList<>(this.listenAddresses);
 			value.forEach((address) -> next.add(new PortAddress(address, serves, Encryption.DEFAULT)));
-			return places(next);
+			return listenAddresses(next);
 		}
 
 		/** Sets {@link PortOptions#http()}. */
@@ -248,8 +250,8 @@ public record PortOptions(List<PortAddress> places, boolean http, HttpAccess htt
 		 * @throws IllegalArgumentException naming the option and the value
 		 */
 		public PortOptions build() {
-			return new PortOptions(this.places, this.http, this.httpAccess, this.tls, this.limits, this.keepalive,
-					this.sockets, this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
+			return new PortOptions(this.listenAddresses, this.http, this.httpAccess, this.tls, this.limits,
+					this.keepalive, this.sockets, this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
 		}
 
 	}

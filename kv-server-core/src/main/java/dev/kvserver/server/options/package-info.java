@@ -1,5 +1,6 @@
 /**
- * Options of the server by concern, for {@link dev.kvserver.server.KvServerOptions}.
+ * Options of the server by concern, for
+ * {@link dev.kvserver.server.options.KvServerOptions}.
  * <p>
  * Public: applications may use these types.
  */

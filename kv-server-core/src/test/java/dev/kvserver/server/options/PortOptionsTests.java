@@ -3,7 +3,6 @@ package dev.kvserver.server.options;
 import java.time.Duration;
 import java.util.List;
 
-import dev.kvserver.server.KvServerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;

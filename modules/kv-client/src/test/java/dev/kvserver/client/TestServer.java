@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 
 /** A server in memory on a free port. */

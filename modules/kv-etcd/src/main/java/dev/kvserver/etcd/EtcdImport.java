@@ -23,11 +23,11 @@ final class EtcdImport {
 
 	private static final String LOCK = "importing";
 
-	private final DataPlace place;
+	private final EtcdDirectories place;
 
 	private final FileChannel lock;
 
-	private EtcdImport(DataPlace place, FileChannel lock) {
+	private EtcdImport(EtcdDirectories place, FileChannel lock) {
 		this.place = place;
 		this.lock = lock;
 	}
@@ -36,7 +36,7 @@ final class EtcdImport {
 	 * Begins an import after the files were moved.
 	 * @throws FatalException if another process imports them
 	 */
-	static EtcdImport begin(DataPlace place) throws FatalException {
+	static EtcdImport begin(EtcdDirectories place) throws FatalException {
 		try {
 			FileChannel lock = FileChannel.open(place.replaced().resolve(LOCK), StandardOpenOption.CREATE,
 					StandardOpenOption.WRITE);

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import dev.kvserver.server.DnsMembers;
 import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FeatureGates;
@@ -16,6 +15,7 @@ import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.flags.HostNames;
+import dev.kvserver.server.options.DnsMembers;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

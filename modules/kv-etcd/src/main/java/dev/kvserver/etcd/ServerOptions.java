@@ -5,8 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.ClusterOptions;
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FeatureGates;
@@ -15,6 +13,7 @@ import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoDuration;
 import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
@@ -22,6 +21,7 @@ import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.MetricsLevel;
@@ -56,9 +56,9 @@ final class ServerOptions {
 
 	private final FlagValues values;
 
-	private final DataPlace place;
+	private final EtcdDirectories place;
 
-	private ServerOptions(FlagValues values, DataPlace place) {
+	private ServerOptions(FlagValues values, EtcdDirectories place) {
 		this.values = values;
 		this.place = place;
 	}
@@ -71,7 +71,7 @@ final class ServerOptions {
 	 * @return the options
 	 * @throws FlagException if a value is invalid that etcd only rejects at its start
 	 */
-	static KvServerOptions of(FlagValues values, DataPlace place, @Nullable Path database) throws FlagException {
+	static KvServerOptions of(FlagValues values, EtcdDirectories place, @Nullable Path database) throws FlagException {
 		return new ServerOptions(values, place).options((database != null) ? RestoreOptions.of(database) : null);
 	}
 
@@ -190,7 +190,7 @@ final class ServerOptions {
 		places.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
 		places.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
 		return PortOptions.builder()
-			.places(places)
+			.listenAddresses(places)
 			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
 			.limits(PortLimits.DEFAULTS
 				.withMaxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
@@ -206,7 +206,7 @@ final class ServerOptions {
 
 	private PortOptions peerPort() throws FlagException {
 		return PortOptions.builder()
-			.places(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL))
+			.listenAddresses(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL))
 			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
 			.tls(TlsFlags.ofPeers(this.values, this.place.directory()))
 			.build();

@@ -15,12 +15,12 @@ import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
-import dev.kvserver.server.KvServerStatus;
 import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.FlagValues;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +55,7 @@ final class ServerProcess {
 	 * @throws FatalException if it cannot start
 	 */
 	KvServer start() throws FatalException {
-		DataPlace place = DataPlace.of(this.values);
+		EtcdDirectories place = EtcdDirectories.of(this.values);
 		KvServer server = openOrGiveBack(place);
 		Thread stop = new Thread(() -> stop(server), "kv-stop");
 		Runtime.getRuntime().addShutdownHook(stop);
@@ -66,7 +66,7 @@ final class ServerProcess {
 		return server;
 	}
 
-	private KvServer openOrGiveBack(DataPlace place) throws FatalException {
+	private KvServer openOrGiveBack(EtcdDirectories place) throws FatalException {
 		try {
 			return open(place, place.isInitialized());
 		}
@@ -94,7 +94,7 @@ final class ServerProcess {
 		notifySystemd();
 	}
 
-	private KvServer open(DataPlace place, boolean initialized) throws FatalException {
+	private KvServer open(EtcdDirectories place, boolean initialized) throws FatalException {
 		try {
 			if (!initialized || place.isWaiting()) {
 				InitialCluster.discover(this.values);

@@ -1,13 +1,11 @@
 package dev.kvserver.etcd;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
@@ -49,11 +47,7 @@ class ArchitectureTests {
 			.resideInAPackage("io.grpc..")
 			.because("its classes are only loaded if there is a discovery service")
 			.check(CLASSES);
-		noClasses().should()
-			.dependOnClassesThat(resideInAPackage("dev.kvserver.server..").and(DescribedPredicate
-				.not(resideInAnyPackage("dev.kvserver.server", "dev.kvserver.server.options", "dev.kvserver.server.tls",
-						"dev.kvserver.server.flags", "dev.kvserver.server.report", "dev.kvserver.server.failure"))))
-			.check(CLASSES);
+		noClasses().should().dependOnClassesThat(resideInAPackage("dev.kvserver.server.internal..")).check(CLASSES);
 	}
 
 }

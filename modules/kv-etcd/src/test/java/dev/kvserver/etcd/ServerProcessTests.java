@@ -263,7 +263,7 @@ class ServerProcessTests {
 		Path copy = Files.createDirectories(other.resolve("member")).resolve("copy");
 		Files.createFile(copy);
 		Files.write(Files.createDirectories(other.resolve("member-of-etcd").resolve("snap")).resolve("db"), database);
-		EtcdImport first = EtcdImport.begin(DataPlace.of(flags));
+		EtcdImport first = EtcdImport.begin(EtcdDirectories.of(flags));
 		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(flags, Map.of()).start())
 			.withMessage("another process imports the data of etcd");
 		assertThat(copy).exists();

@@ -14,7 +14,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

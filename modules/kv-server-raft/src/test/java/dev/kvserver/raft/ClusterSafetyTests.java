@@ -36,7 +36,6 @@ import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
 import dev.kvserver.raft.peer.PeerService;
-import dev.kvserver.server.ClusterOptions;
 import dev.kvserver.server.SmallDisk;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -45,6 +44,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ManagedChannel;
@@ -127,7 +127,8 @@ class ClusterSafetyTests {
 				Map.of("m0", List.of(this.cluster.url(0)), "m1", List.of(this.cluster.url(1))));
 		members.put("missing", List.of("http://missing.invalid:2380"));
 		customize(members);
-		awaitLog("dev.kvserver.server.MissingLeader", "m1 at " + this.cluster.url(1), () -> this.cluster.start(0));
+		awaitLog("dev.kvserver.server.internal.engine.supervision.MissingLeader", "m1 at " + this.cluster.url(1),
+				() -> this.cluster.start(0));
 		this.cluster.stop(0);
 		members.remove("missing");
 		customize(members);
@@ -181,7 +182,8 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		this.cluster.start(1);
 		this.cluster.start(2);
-		awaitLog("dev.kvserver.server.MissingLeader", "(cluster ID mismatch", () -> this.cluster.start(0));
+		awaitLog("dev.kvserver.server.internal.engine.supervision.MissingLeader", "(cluster ID mismatch",
+				() -> this.cluster.start(0));
 		assertThat(this.cluster.get(1).status().leaderId()).isZero();
 		assertThat(this.cluster.get(2).status().leaderId()).isZero();
 		assertThat(count(0)).isEqualTo(1);
@@ -191,7 +193,8 @@ class ClusterSafetyTests {
 	void serverWithDataWarnsThatItContinuesAlone() {
 		this.cluster.startAlone(0);
 		this.cluster.stop(0);
-		awaitLog("dev.kvserver.server.DataStore", "continues alone", () -> this.cluster.start(0));
+		awaitLog("dev.kvserver.server.internal.engine.startup.OpenedData", "continues alone",
+				() -> this.cluster.start(0));
 	}
 
 	/** Its own member is only in its log, not yet in its store. */

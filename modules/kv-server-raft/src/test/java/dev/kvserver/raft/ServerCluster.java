@@ -22,16 +22,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.ClusterOptions;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;

@@ -6,8 +6,10 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -54,7 +56,7 @@ public final class SmallDisk {
 						throw ex.getCause();
 					}
 				});
-		return KvServer.open(options, new DiskUse(small, DiskUse.DEFAULT.segmentBytes()));
+		return KvServer.open(options, new DiskOptions(small, DiskOptions.DEFAULT.segmentBytes()));
 	}
 
 }

@@ -8,12 +8,11 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 

@@ -3,8 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
-
+import dev.kvserver.server.options.KvServerOptions;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

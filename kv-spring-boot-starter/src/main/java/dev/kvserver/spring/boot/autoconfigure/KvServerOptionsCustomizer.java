@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Customizes the options of the server after the properties were applied. Beans of this

@@ -3,9 +3,8 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerExtensions;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.failure.MembershipException;
-
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 

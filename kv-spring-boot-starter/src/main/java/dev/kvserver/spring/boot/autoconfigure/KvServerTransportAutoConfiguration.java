@@ -3,13 +3,12 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.util.List;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.KvAuthenticator;
-import dev.kvserver.server.KvGrpcService;
-import dev.kvserver.server.KvHttpHandler;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerExtensions;
-import dev.kvserver.server.KvServerInterceptor;
-
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvGrpcService;
+import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Opens and closes the server with its store. A bean of this type replaces the default,

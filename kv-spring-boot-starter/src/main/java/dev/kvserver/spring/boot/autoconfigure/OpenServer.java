@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 
 /** Opens the server with a factory, and closes it with the same factory. */
 final class OpenServer implements AutoCloseable {

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import dev.kvserver.server.ClusterOptions;
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.util.StringUtils;
 
 /**
@@ -43,7 +43,7 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 
 	/** Returns the pod of this process, which may be an ordinary machine. */
 	static Pod current() {
-		return new Pod(System.getenv("KUBERNETES_SERVICE_HOST") != null, ClusterOptions::isSupported, Pod::hostName,
+		return new Pod(System.getenv("KUBERNETES_SERVICE_HOST") != null, KvServer::supportsClusters, Pod::hostName,
 				VOLUME);
 	}
 
@@ -108,7 +108,8 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 	private static boolean isOfSingleServer(StoreProperties store) {
 		String data = store.getDataDir();
 		String wal = store.getWalDir();
-		return data != null && ClusterOptions.isOfSingleServer(Path.of(data), (wal != null) ? Path.of(wal) : null);
+		return data != null
+				&& new KvDataDirectory(Path.of(data), (wal != null) ? Path.of(wal) : null).isOfSingleServer();
 	}
 
 }

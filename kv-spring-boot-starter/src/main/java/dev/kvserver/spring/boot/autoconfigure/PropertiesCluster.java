@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.server.ClusterOptions;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -78,7 +80,7 @@ final class PropertiesCluster {
 	 */
 	ClusterOptions options(InitialMembers initial, List<PortAddress> listen, @Nullable TlsOptions tls) {
 		Path data = this.store.dataDirectory();
-		boolean clustered = data != null && ClusterOptions.isOfCluster(data, this.store.walDirectory());
+		boolean clustered = data != null && new KvDataDirectory(data, this.store.walDirectory()).isOfCluster();
 		// A self-signed certificate for clients does not authenticate a member.
 		boolean secure = tls != null && (!(tls.source() instanceof SelfSigned) || this.properties.getTls().isAuto());
 		Map<String, List<String>> members = initial.members(this.name, secure, clustered);
@@ -97,10 +99,10 @@ final class PropertiesCluster {
 			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.tls.bundle' or "
 					+ "'kv.server.tls.bundle', or 'kv.cluster.tls.auto' if members need not be authenticated");
 		}
-		List<PortAddress> places = (alone || !listen.isEmpty()) ? listen : places(urls);
-		boolean growing = alone && data != null && !listen.isEmpty() && ClusterOptions.isSupported();
+		List<PortAddress> places = (alone || !listen.isEmpty()) ? listen : listenAddresses(urls);
+		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		return new ClusterOptions(urls, this.properties.getToken(),
-				PortOptions.builder().places(places).tls(tls).build(), peers, this.properties.getMaxLearners(),
+				PortOptions.builder().listenAddresses(places).tls(tls).build(), peers, this.properties.getMaxLearners(),
 				growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
 	}
 
@@ -123,7 +125,7 @@ final class PropertiesCluster {
 	}
 
 	/** Listens on all interfaces, since the host of a URL can resolve to any of them. */
-	private static List<PortAddress> places(List<String> urls) {
+	private static List<PortAddress> listenAddresses(List<String> urls) {
 		List<PortAddress> places = new ArrayList<>();
 		for (String url : urls) {
 			URI uri = URI.create(url);

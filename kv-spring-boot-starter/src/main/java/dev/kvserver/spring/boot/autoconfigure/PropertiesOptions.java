@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import dev.kvserver.server.ClusterOptions;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
@@ -17,6 +17,7 @@ import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.OptionalServices;
@@ -33,7 +34,6 @@ import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.CompactionProperties.CompactionMode;
 import dev.kvserver.spring.boot.autoconfigure.StoreProperties.StoreType;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.logging.LogLevel;
@@ -109,7 +109,8 @@ final class PropertiesOptions {
 		set("version", this.properties.getVersion(), this.builder::version);
 		set("cluster.peer-urls", this.cluster.getPeerUrls(),
 				(urls) -> this.builder.cluster(new ClusterOptions(urls, this.cluster.getToken())));
-		places("cluster.listen-addresses", this.cluster.getListenAddresses(), Serves.ALL, peerTls(), this.peers);
+		listenAddresses("cluster.listen-addresses", this.cluster.getListenAddresses(), Serves.ALL, peerTls(),
+				this.peers);
 	}
 
 	private void inProcess() {
@@ -122,14 +123,14 @@ final class PropertiesOptions {
 		ListenProperties listen = this.properties.getListen();
 		List<PortAddress> places = new ArrayList<>();
 		TlsProperties tls = this.properties.getTls();
-		places("listen.addresses", listen.getAddresses(), Serves.ALL, tls, places);
-		places("listen.http-addresses", listen.getHttpAddresses(), Serves.HTTP, tls, places);
-		places("listen.metrics-addresses", listen.getMetricsAddresses(), Serves.METRICS, tls, places);
-		set("listen.addresses", listen.getAddresses(), (any) -> this.port.places(places));
+		listenAddresses("listen.addresses", listen.getAddresses(), Serves.ALL, tls, places);
+		listenAddresses("listen.http-addresses", listen.getHttpAddresses(), Serves.HTTP, tls, places);
+		listenAddresses("listen.metrics-addresses", listen.getMetricsAddresses(), Serves.METRICS, tls, places);
+		set("listen.addresses", listen.getAddresses(), (any) -> this.port.listenAddresses(places));
 		set("listen.max-connections", listen.getMaxConnections(), (max) -> limits(this.limits.withMaxConnections(max)));
 		set("listen.advertise", listen.getAdvertise(), this.builder::advertisedUrls);
 		if (!listen.isEnabled() && this.properties.getInProcess().isEnabled()) {
-			this.port.places(List.of());
+			this.port.listenAddresses(List.of());
 		}
 	}
 
@@ -139,7 +140,7 @@ final class PropertiesOptions {
 		return (own.getEnabled() != null || own.wanted()) ? own : this.properties.getTls();
 	}
 
-	private void places(String property, List<String> texts, Serves serves, TlsProperties tls,
+	private void listenAddresses(String property, List<String> texts, Serves serves, TlsProperties tls,
 			List<PortAddress> places) {
 		List<EtcdUrl> urls = new ArrayList<>();
 		for (int i = 0; i < texts.size(); i++) {
@@ -221,10 +222,8 @@ final class PropertiesOptions {
 	private void auth() {
 		AuthProperties auth = this.properties.getAuth();
 		AuthOptions defaults = AuthOptions.DEFAULTS;
-		set("auth.token", auth.getToken(),
-				(token) -> this.builder.auth(new AuthOptions(token, defaults.tokenTtl(), defaults.bcryptCost()))
-					.build()
-					.verifyKeys());
+		set("auth.token", auth.getToken(), (token) -> KvServer
+			.verifyKeys(this.builder.auth(new AuthOptions(token, defaults.tokenTtl(), defaults.bcryptCost())).build()));
 		set("auth.token-ttl", auth.getTokenTtl(),
 				(ttl) -> this.builder.auth(new AuthOptions(auth.getToken(), ttl, defaults.bcryptCost())));
 		set("auth.bcrypt-cost", auth.getBcryptCost(),

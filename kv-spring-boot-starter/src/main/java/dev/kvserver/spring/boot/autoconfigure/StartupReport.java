@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -34,8 +34,8 @@ final class StartupReport {
 	 * @param bound the configured addresses, in their order, with the actual ports
 	 */
 	void log(List<InetSocketAddress> bound) {
-		logger.info(
-				"KV server started" + places(bound) + ", store " + store() + ", member '" + this.options.name() + "'");
+		logger.info("KV server started" + listenAddresses(bound) + ", store " + store() + ", member '"
+				+ this.options.name() + "'");
 		List<String> exposed = texts(bound,
 				(place) -> this.options.port().speaksPlaintext(place) && !ip(place).isLoopbackAddress());
 		if (!exposed.isEmpty()) {
@@ -53,14 +53,14 @@ final class StartupReport {
 		VulnerableLibraries.warnings().forEach(logger::warn);
 	}
 
-	private String places(List<InetSocketAddress> bound) {
+	private String listenAddresses(List<InetSocketAddress> bound) {
 		PortOptions port = this.options.port();
 		List<String> texts = texts(bound, (place) -> true);
-		port.places()
+		port.listenAddresses()
 			.stream()
 			.filter((place) -> place.address() instanceof UnixDomainSocketAddress)
 			.forEach((place) -> texts.add("unix:" + place.address()));
-		boolean http = port.http() && port.places(Serves.HTTP).isEmpty();
+		boolean http = port.http() && port.listenAddresses(Serves.HTTP).isEmpty();
 		String network = texts.isEmpty() ? ""
 				: " on " + String.join(", ", texts) + " (" + (http ? "grpc+http, " : "grpc, ") + security() + ")";
 		String name = this.options.inProcessName();
@@ -69,8 +69,8 @@ final class StartupReport {
 
 	private String security() {
 		PortOptions port = this.options.port();
-		boolean insecure = port.places(Serves.ALL).stream().anyMatch(port::speaksPlaintext);
-		boolean tls = port.places(Serves.ALL).stream().anyMatch(port::speaksTls);
+		boolean insecure = port.listenAddresses(Serves.ALL).stream().anyMatch(port::speaksPlaintext);
+		boolean tls = port.listenAddresses(Serves.ALL).stream().anyMatch(port::speaksTls);
 		return !tls ? "insecure" : insecure ? "tls and insecure" : "tls";
 	}
 
@@ -85,7 +85,7 @@ final class StartupReport {
 
 	private List<String> texts(List<InetSocketAddress> bound, Predicate<PortAddress> filter) {
 		List<String> texts = new ArrayList<>();
-		List<PortAddress> places = this.options.port().places(Serves.ALL);
+		List<PortAddress> places = this.options.port().listenAddresses(Serves.ALL);
 		for (int i = 0; i < bound.size(); i++) {
 			if (filter.test(places.get(i))) {
 				String host = ip(places.get(i)).isAnyLocalAddress() ? "*" : bound.get(i).getHostString();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +19,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.yaml.snakeyaml.Yaml;
-
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.yaml.snakeyaml.Yaml;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,7 +89,7 @@ class KubernetesManifestTests {
 				.satisfies((address) -> assertThat(address.getAddress().isAnyLocalAddress()).isTrue());
 			assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
 			int probed = get(container, "readinessProbe", "httpGet", "port");
-			assertThat(options.port().places())
+			assertThat(options.port().listenAddresses())
 				.filteredOn((place) -> ((InetSocketAddress) place.address()).getAddress().isAnyLocalAddress())
 				.singleElement()
 				.satisfies((place) -> {
@@ -108,7 +107,7 @@ class KubernetesManifestTests {
 		KvServerOptions options = options(host, Map.of(property, value));
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
-		assertThat(options.port().places()).noneMatch((place) -> place.serves() == Serves.METRICS);
+		assertThat(options.port().listenAddresses()).noneMatch((place) -> place.serves() == Serves.METRICS);
 	}
 
 	@ParameterizedTest

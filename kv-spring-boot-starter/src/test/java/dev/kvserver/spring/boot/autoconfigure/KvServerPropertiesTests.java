@@ -3,10 +3,9 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.util.Map;
 import java.util.SortedMap;
 
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 

@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -332,7 +331,7 @@ class PropertiesOptionsTests {
 	void onlyTheInProcessServerIsUsedWithoutThePort() {
 		KvServerOptions options = options(Map.of("in-process.enabled", "true", "listen.enabled", "false",
 				"listen.http-addresses", "127.0.0.1:0", "listen.metrics-addresses", "127.0.0.1:0"));
-		assertThat(options.port().places()).isEmpty();
+		assertThat(options.port().listenAddresses()).isEmpty();
 	}
 
 	@Test
@@ -346,22 +345,23 @@ class PropertiesOptionsTests {
 	}
 
 	private static List<SocketAddress> addresses(PortOptions options, Serves serves) {
-		return options.places(serves).stream().map(PortAddress::address).toList();
+		return options.listenAddresses(serves).stream().map(PortAddress::address).toList();
 	}
 
 	@Test
 	void schemeDecidesWhetherAnAddressUsesTls() {
 		KvServerOptions options = options(
 				Map.of("listen.addresses", "http://127.0.0.1:1,unix:/run/kv.sock,unix://a:1,127.0.0.1:2"));
-		assertThat(options.port().places()).extracting(PortAddress::address)
+		assertThat(options.port().listenAddresses()).extracting(PortAddress::address)
 			.containsExactly(loopback(1), UnixDomainSocketAddress.of("/run/kv.sock"), UnixDomainSocketAddress.of("a:1"),
 					loopback(2));
-		assertThat(options.port().places()).noneMatch(options.port()::speaksTls);
+		assertThat(options.port().listenAddresses()).noneMatch(options.port()::speaksTls);
 		PortOptions port = options(Map.of("tls.auto", "true", "listen.addresses",
 				"https://127.0.0.1:1,http://127.0.0.1:2,127.0.0.1:3,unixs:a,unix:b", "listen.metrics-addresses",
 				"http://127.0.0.1:4"))
 			.port();
-		assertThat(port.places().stream().map(port::speaksTls)).containsExactly(true, false, true, true, false, false);
+		assertThat(port.listenAddresses().stream().map(port::speaksTls)).containsExactly(true, false, true, true, false,
+				false);
 		for (Map<String, String> wrong : List.of(Map.of("listen.addresses", "https://127.0.0.1:1"),
 				Map.of("listen.addresses", "unixs:a"), Map.of("listen.addresses", "unix:"))) {
 			assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class).isThrownBy(() -> options(wrong))

@@ -7,16 +7,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 /** The starter only uses the packages of the server that applications can use. */
 class ServerTypesTests {
 
-	private static final DescribedPredicate<JavaClass> INTERNAL = resideInAPackage("dev.kvserver.server..")
-		.and(DescribedPredicate
-			.not(resideInAnyPackage("dev.kvserver.server", "dev.kvserver.server.options", "dev.kvserver.server.tls",
-					"dev.kvserver.server.flags", "dev.kvserver.server.report", "dev.kvserver.server.failure")));
+	private static final DescribedPredicate<JavaClass> INTERNAL = resideInAPackage("dev.kvserver.server.internal..");
 
 	@Test
 	void internalPackagesOfTheServerAreNotUsed() {

@@ -11,9 +11,9 @@ import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -54,7 +54,7 @@ class AddressCasesTests {
 		places.addAll(PortAddress.of(List.of(EtcdUrl.parse("http://127.0.0.1:0")), Serves.METRICS));
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.port(PortOptions.builder()
-				.places(places)
+				.listenAddresses(places)
 				.tls(TlsOptions.builder(pem).clientAuth(ClientAuthentication.REQUIRE).build())
 				.build())
 			.build());

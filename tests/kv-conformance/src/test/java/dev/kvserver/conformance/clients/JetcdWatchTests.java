@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;

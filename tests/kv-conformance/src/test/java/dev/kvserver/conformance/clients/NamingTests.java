@@ -17,7 +17,7 @@ import dev.kvserver.conformance.process.EtcdProcess;
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.conformance.process.ServerUnderTest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.health.v1.HealthCheckRequest;

@@ -22,7 +22,7 @@ import dev.kvserver.proto.etcdserverpb.MemberAddRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

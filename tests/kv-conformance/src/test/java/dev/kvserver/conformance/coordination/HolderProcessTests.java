@@ -22,7 +22,7 @@ import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.conformance.cluster.PeerNetwork;
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

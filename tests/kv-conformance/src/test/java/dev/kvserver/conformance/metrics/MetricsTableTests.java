@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.conformance.process.LocalServer;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.report.MetricFamily;
 import org.hawkular.agent.prometheus.types.Histogram;

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 
 /** Starts this project's server in the JVM of a test. */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerExtensions;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;

@@ -66,7 +66,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * @param clusterId the cluster id in response headers
 	 * @param memberId the member id in response headers
 	 */
-	public ApplyLoop(ServerState state, long clusterId, long memberId) {
+	public ApplyLoop(ReplicatedState state, long clusterId, long memberId) {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.auth = state.auth();

@@ -45,7 +45,7 @@ final class BackendApplier implements Applier {
 
 	private final TxnApplier txns;
 
-	BackendApplier(ServerState state, AuthRequests auth) {
+	BackendApplier(ReplicatedState state, AuthRequests auth) {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.alarms = state.alarms();

@@ -10,7 +10,7 @@ import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.options.ClusterOptions;
 
 /**
  * The entries at the beginning of a term, as in etcd's log: an empty entry of the new
@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
  */
 public final class TermStart {
 
-	private static final List<String> UNSET = List.of(MemberIdentity.PEER_URL_DEFAULT);
+	private static final List<String> UNSET = ClusterOptions.DEFAULTS.peerUrls();
 
 	private TermStart() {
 	}

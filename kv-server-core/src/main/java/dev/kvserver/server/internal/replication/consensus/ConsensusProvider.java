@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.replication.consensus;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,14 @@ import org.jspecify.annotations.Nullable;
  * {@code kv-server-raft}.
  */
 public interface ConsensusProvider {
+
+	/**
+	 * Loads the provider that is on the class path.
+	 * @return a new provider; empty without the module {@code kv-server-raft}
+	 */
+	static Optional<ConsensusProvider> find() {
+		return ServiceLoader.load(ConsensusProvider.class, ConsensusProvider.class.getClassLoader()).findFirst();
+	}
 
 	/**
 	 * Returns the gRPC services for other members. The peer port is open before the first

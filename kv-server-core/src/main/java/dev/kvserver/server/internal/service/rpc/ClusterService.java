@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.MemberMetrics;
+import dev.kvserver.server.internal.support.url.PeerUrls;
 import io.grpc.stub.StreamObserver;
 
 /**

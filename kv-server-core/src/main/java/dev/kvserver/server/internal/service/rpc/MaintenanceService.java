@@ -40,7 +40,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
 	private final String version;
 
-	private final MemberState state;
+	private final MaintenanceParts state;
 
 	private final Proposer proposer;
 
@@ -61,7 +61,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 	 * @param jobs runs long operations one at a time; bounded, may reject them
 	 * @param snapshots executes Snapshot calls
 	 */
-	public MaintenanceService(String version, MemberState state, Proposer proposer, ResponseHeaders headers,
+	public MaintenanceService(String version, MaintenanceParts state, Proposer proposer, ResponseHeaders headers,
 			Executor jobs, Snapshots snapshots) {
 		this.version = version;
 		this.state = state;

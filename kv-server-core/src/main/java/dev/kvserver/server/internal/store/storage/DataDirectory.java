@@ -351,8 +351,8 @@ public final class DataDirectory implements AutoCloseable {
 	 * Returns a check of the free space for data and log.
 	 * @return the check, which can also be used after {@link #close()}
 	 */
-	public DiskRoom room() {
-		return new DiskRoom(this.disk, List.of(this.directory, this.logDirectory));
+	public FreeSpace freeSpace() {
+		return new FreeSpace(this.disk, List.of(this.directory, this.logDirectory));
 	}
 
 	/**

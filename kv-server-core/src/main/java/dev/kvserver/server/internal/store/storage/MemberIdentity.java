@@ -19,12 +19,6 @@ import java.util.stream.LongStream;
  */
 public record MemberIdentity(long clusterId, long memberId) {
 
-	/** The default peer URL of etcd. */
-	public static final String PEER_URL_DEFAULT = "http://localhost:2380";
-
-	/** The default cluster token of etcd. */
-	public static final String CLUSTER_TOKEN_DEFAULT = "etcd-cluster";
-
 	/**
 	 * The identity of the only member of a new cluster.
 	 * @param peerUrls the member's peer URLs, at least one, in any order

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.transport.http.HttpQuery;
-import dev.kvserver.server.internal.transport.http.HttpReply;
 import dev.kvserver.server.internal.transport.http.PendingReply;
 import io.grpc.Attributes;
 import io.grpc.Grpc;

@@ -4,7 +4,7 @@ import java.util.Map;
 
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.extension.HttpReply;
 import io.grpc.Status;
 
 /** Converts the status of a call to an HTTP response (etcd-contract section 4.2). */

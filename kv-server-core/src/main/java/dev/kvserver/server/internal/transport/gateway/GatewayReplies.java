@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.internal.transport.http.HttpReply;
-import dev.kvserver.server.internal.transport.http.HttpSink;
-import dev.kvserver.server.internal.transport.http.HttpStream;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
 
 /** Creates successful responses. */
 final class GatewayReplies {

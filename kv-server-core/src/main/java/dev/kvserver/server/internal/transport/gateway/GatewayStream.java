@@ -5,10 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.internal.transport.http.HttpQuery;
-import dev.kvserver.server.internal.transport.http.HttpReply;
-import dev.kvserver.server.internal.transport.http.HttpSink;
-import dev.kvserver.server.internal.transport.http.HttpStream;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;

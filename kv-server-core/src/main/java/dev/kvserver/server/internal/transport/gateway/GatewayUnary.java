@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
-import dev.kvserver.server.internal.transport.http.HttpQuery;
-import dev.kvserver.server.internal.transport.http.HttpReply;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 

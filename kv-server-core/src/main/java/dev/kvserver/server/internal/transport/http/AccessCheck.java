@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.Set;
 
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.kvserver.server.extension.HttpReply;
 
 /**
  * {@code GET /debug/vars} (etcd-contract section 4.4): the command line, the memory and

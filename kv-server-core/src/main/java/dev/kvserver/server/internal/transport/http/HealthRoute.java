@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**

@@ -5,6 +5,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.options.HttpAccess;

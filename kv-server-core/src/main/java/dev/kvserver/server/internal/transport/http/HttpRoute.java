@@ -2,6 +2,9 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.extension.HttpHandler;
+import dev.kvserver.server.extension.HttpReply;
+
 /**
  * A method and a path, and the handler for them.
  *

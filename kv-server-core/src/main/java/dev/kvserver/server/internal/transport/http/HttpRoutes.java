@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
 import org.jspecify.annotations.Nullable;
 

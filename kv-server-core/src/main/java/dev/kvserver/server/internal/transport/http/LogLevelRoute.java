@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.LogLevels;
 
 /**

@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.extension.HttpReply;
+
 /**
  * A response that may take long, and is not needed if the client disconnects.
  */

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**

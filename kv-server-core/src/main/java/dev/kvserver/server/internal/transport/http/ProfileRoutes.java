@@ -20,6 +20,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http;
 
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.TlsContext;
 import io.netty.channel.Channel;

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpBody;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;

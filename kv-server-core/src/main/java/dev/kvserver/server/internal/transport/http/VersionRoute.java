@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.extension.HttpReply;
+
 /**
  * {@code GET /version} (etcd-contract section 4.4).
  */

@@ -41,7 +41,7 @@ public final class PeerPort implements AutoCloseable {
 	 */
 	public static PeerPort open(PortOptions options) {
 		PeerPort opened = new PeerPort(options);
-		if (!options.places().isEmpty()) {
+		if (!options.listenAddresses().isEmpty()) {
 			opened.port.start();
 		}
 		return opened;

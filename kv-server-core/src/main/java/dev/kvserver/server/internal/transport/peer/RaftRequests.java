@@ -5,10 +5,10 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
-import dev.kvserver.server.internal.transport.http.HttpQuery;
-import dev.kvserver.server.internal.transport.http.HttpReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

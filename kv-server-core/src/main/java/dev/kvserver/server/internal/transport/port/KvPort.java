@@ -191,7 +191,7 @@ public final class KvPort implements AutoCloseable {
 	private void open(Sockets sockets, PortServer server, EventLoops loops) {
 		HttpRoutes beside = this.options.servesHttpBesideGrpc() ? this.routes : null;
 		HttpRoutes metrics = this.routes.forMetrics();
-		for (PortAddress place : this.options.places()) {
+		for (PortAddress place : this.options.listenAddresses()) {
 			if (place.address() instanceof UnixDomainSocketAddress file) {
 				UnixSocket.prepare(file.getPath(), loops);
 			}

@@ -102,7 +102,7 @@ class ReplicatedApplyTests {
 
 	private static ApplyLoop loop(Storage storage, Membership membership) {
 		long memberId = membership.memberId();
-		return new ApplyLoop(new ServerState(MvccStore.open(storage, MvccOptions.defaults()), new Lessor(memberId),
+		return new ApplyLoop(new ReplicatedState(MvccStore.open(storage, MvccOptions.defaults()), new Lessor(memberId),
 				AlarmStore.load(storage), membership, new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))),
 				1, memberId);
 	}

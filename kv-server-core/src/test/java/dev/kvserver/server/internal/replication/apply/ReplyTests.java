@@ -54,7 +54,7 @@ class ReplyTests {
 
 	private final MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 100));
 
-	private final ApplyLoop loop = new ApplyLoop(new ServerState(this.store, new Lessor(2),
+	private final ApplyLoop loop = new ApplyLoop(new ReplicatedState(this.store, new Lessor(2),
 			AlarmStore.load(this.storage), Membership.load(this.storage, 2, List.of(), "3.7.0"),
 			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 1, 2);
 

@@ -18,9 +18,9 @@ import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.TestCall;
+import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 

@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
-import dev.kvserver.server.internal.replication.apply.ServerState;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -100,7 +100,7 @@ final class ModelRun {
 		lessor.load(this.storage);
 		this.store.forEachAttached((key, lease) -> lessor.attach(lease, key));
 		lessor.publish();
-		ApplyLoop made = new ApplyLoop(new ServerState(this.store, lessor, AlarmStore.load(this.storage),
+		ApplyLoop made = new ApplyLoop(new ReplicatedState(this.store, lessor, AlarmStore.load(this.storage),
 				Membership.load(this.storage, 0, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 0, 0);
 		made.publishTo(this.checks);

@@ -11,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.ClusterOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,8 +20,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class DataDirectoryTests {
 
-	private static final MemberIdentity IDENTITY = MemberIdentity.ofOnlyMember(List.of(MemberIdentity.PEER_URL_DEFAULT),
-			MemberIdentity.CLUSTER_TOKEN_DEFAULT);
+	private static final MemberIdentity IDENTITY = MemberIdentity.ofOnlyMember(ClusterOptions.DEFAULTS.peerUrls(),
+			ClusterOptions.DEFAULTS.token());
 
 	private static final MemberIdentity OTHER = new MemberIdentity(1, -2);
 

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -106,7 +107,7 @@ class HttpAccessTests {
 			""")
 	void onlyPagesOfTheServerMaySendRequests(String host, @Nullable String said, int status) {
 		String headers = (said != null) ? said.replace("; ", "\r\n") + "\r\n" : "";
-		try (TestConnection usual = new TestConnection(HttpAccess.OWN_PAGES,
+		try (TestConnection usual = new TestConnection(HttpAccess.SAME_ORIGIN,
 				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))))) {
 			String response = usual.send("GET /x HTTP/1.1\r\nHost: " + host + "\r\n" + headers + "\r\n");
 			assertThat(statusOf(response)).startsWith("HTTP/1.1 " + status);

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.server.extension.HttpReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

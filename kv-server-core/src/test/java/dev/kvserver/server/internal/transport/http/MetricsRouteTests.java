@@ -8,6 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.zip.GZIPInputStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import org.junit.jupiter.api.Test;

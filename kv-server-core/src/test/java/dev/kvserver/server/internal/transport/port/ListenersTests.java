@@ -154,7 +154,7 @@ class ListenersTests {
 				new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.NONE),
 				new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.OPTIONAL),
 				new PortAddress(OpenPort.loopback(), Serves.METRICS, Encryption.NONE));
-		try (OpenPort server = new OpenPort((options) -> options.places(places).tls(tls))) {
+		try (OpenPort server = new OpenPort((options) -> options.listenAddresses(places).tls(tls))) {
 			List<Integer> ports = server.port.addresses()
 				.stream()
 				.map((address) -> ((InetSocketAddress) address).getPort())

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.TestCall;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.internal.transport.http.HttpReply;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;

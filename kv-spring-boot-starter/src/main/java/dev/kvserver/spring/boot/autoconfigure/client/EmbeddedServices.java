@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.UUID;
 
 import dev.kvserver.server.KvGrpcServices;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerInterceptor;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

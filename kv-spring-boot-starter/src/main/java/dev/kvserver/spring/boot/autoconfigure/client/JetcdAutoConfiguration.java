@@ -1,10 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure.client;
 
-import dev.kvserver.server.KvAuthenticator;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerInterceptor;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import io.etcd.jetcd.Client;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -3,12 +3,11 @@ package dev.kvserver.spring.boot.autoconfigure.devtools;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvStoreFactory;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.devtools.restart.Restarter;
 
 /**

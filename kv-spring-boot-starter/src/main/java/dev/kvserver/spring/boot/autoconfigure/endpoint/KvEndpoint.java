@@ -7,11 +7,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerHealth;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;

@@ -6,9 +6,9 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.KvServerHealth;
-import dev.kvserver.server.KvServerOptions;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
 import org.jspecify.annotations.Nullable;
 

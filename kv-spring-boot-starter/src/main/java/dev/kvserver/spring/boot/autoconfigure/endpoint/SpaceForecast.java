@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.report.KvServerStatus;
 
 /**
  * Estimates when the quota will be reached, from the growth of the data between calls of

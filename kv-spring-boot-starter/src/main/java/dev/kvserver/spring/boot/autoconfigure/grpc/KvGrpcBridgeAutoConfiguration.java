@@ -8,11 +8,10 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.KvAuthenticator;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -3,9 +3,8 @@ package dev.kvserver.spring.boot.autoconfigure.health;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerHealth;
-import dev.kvserver.server.KvServerStatus;
-
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;

@@ -4,8 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerStatus;
-
+import dev.kvserver.server.report.KvServerStatus;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 

@@ -6,9 +6,8 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 import dev.kvserver.client.KvInstance;
-import dev.kvserver.server.DefaultHost;
+import dev.kvserver.server.options.DefaultHost;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.env.Environment;
 

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;

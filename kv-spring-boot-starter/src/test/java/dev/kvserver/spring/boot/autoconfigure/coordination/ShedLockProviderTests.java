@@ -15,7 +15,7 @@ import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
@@ -17,7 +17,6 @@ import dev.kvserver.spring.boot.autoconfigure.service.KvServiceAutoConfiguration
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;

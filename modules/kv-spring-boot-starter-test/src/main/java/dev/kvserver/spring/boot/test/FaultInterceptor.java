@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.KvServerInterceptor;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;

@@ -21,15 +21,14 @@ import java.util.concurrent.locks.LockSupport;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.ClusterOptions;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerOptions;
-import dev.kvserver.server.KvServerStatus;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.util.FileSystemUtils;
 
 /**

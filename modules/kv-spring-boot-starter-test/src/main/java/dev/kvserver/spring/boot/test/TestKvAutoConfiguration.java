@@ -5,13 +5,12 @@ import java.util.List;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.KvServerInterceptor;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.autoconfigure.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
-
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;

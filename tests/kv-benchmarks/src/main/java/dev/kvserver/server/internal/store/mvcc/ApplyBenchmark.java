@@ -24,7 +24,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
-import dev.kvserver.server.internal.replication.apply.ServerState;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.auth.AuthStore;
@@ -103,7 +103,7 @@ public class ApplyBenchmark {
 				: RocksStorage.open(this.directory, RocksOptions.DEFAULTS);
 		this.opened = made;
 		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000));
-		ServerState state = new ServerState(this.store, new Lessor(2), AlarmStore.load(made),
+		ReplicatedState state = new ReplicatedState(this.store, new Lessor(2), AlarmStore.load(made),
 				Membership.load(made, 1, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0)));
 		this.loop = new ApplyLoop(state, 1, 1);

@@ -1,0 +1,39 @@
+package dev.kvserver.server.extension;
+
+import java.util.Set;
+
+/**
+ * An HTTP handler of the application on the client port, like etcd's user handlers.
+ * Called on an event loop, so it must not block; the response can be completed on any
+ * thread. Callers are not authenticated.
+ * <p>
+ * If several handlers match, the one with the longest path is called. Paths of the
+ * server, such as {@code /version}, cannot be used.
+ */
+public interface KvHttpHandler extends HttpHandler {
+
+	/**
+	 * Returns the path of the handler.
+	 * @return a path that starts with '/'; if it also ends with '/', the handler is
+	 * called for all paths below it
+	 */
+	String path();
+
+	/**
+	 * Returns the HTTP methods of the handler. Requests with other methods get status
+	 * 405. The server responds to OPTIONS.
+	 * @return the methods in upper case, not empty
+	 */
+	default Set<String> methods() {
+		return Set.of("GET");
+	}
+
+	/**
+	 * Returns the maximum size of request bodies. Larger requests get status 413.
+	 * @return bytes, 0 for no body
+	 */
+	default int maxBodyBytes() {
+		return 0;
+	}
+
+}

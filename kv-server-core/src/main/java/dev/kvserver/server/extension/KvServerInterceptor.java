@@ -1,0 +1,22 @@
+package dev.kvserver.server.extension;
+
+import io.grpc.ServerInterceptor;
+
+/**
+ * An interceptor for all calls on the client port: those of etcd's services, over gRPC
+ * and the JSON gateway, and those of {@link KvGrpcService}s. This is a separate type so
+ * that interceptors for other gRPC servers of the application are not applied to etcd's
+ * clients. Called on event loops, so it must not block.
+ */
+public interface KvServerInterceptor extends ServerInterceptor {
+
+	/**
+	 * Whether the interceptor currently needs to be called. Simple requests are processed
+	 * faster while no interceptor is active. Called for each request.
+	 * @return {@code true} by default
+	 */
+	default boolean isActive() {
+		return true;
+	}
+
+}

@@ -1,0 +1,90 @@
+package dev.kvserver.server.internal.engine;
+
+import java.security.SecureRandom;
+import java.time.Clock;
+
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
+import dev.kvserver.server.internal.service.rpc.AuthService;
+import dev.kvserver.server.internal.service.rpc.Logins;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Passwords;
+import dev.kvserver.server.internal.store.auth.TokenProvider;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.AuthOptions;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of an engine that authenticate users and check their permissions. */
+public final class AuthParts {
+
+	private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+	private static final int TOKEN_LETTERS = 16;
+
+	private static final int SECRET_BYTES = 32;
+
+	private static final int LOGINS_WAITING_MAX = 1_000;
+
+	private final AuthStore store;
+
+	private final Access access;
+
+	private final AuthInterceptor interceptor;
+
+	private final Passwords passwords;
+
+	private final WorkerPool pool;
+
+	private final SecureRandom random = new SecureRandom();
+
+	private AuthParts(AuthOptions options, Storage storage, Closer closer) {
+		Clock clock = Clock.systemUTC();
+		this.store = new AuthStore(TokenProvider.of(options, () -> clock.instant().getEpochSecond()));
+		this.store.load(storage);
+		this.access = new Access(this.store);
+		this.interceptor = new AuthInterceptor(this.store, (call) -> call.getAttributes().get(KvPort.COMMON_NAME));
+		byte[] secret = new byte[SECRET_BYTES];
+		this.random.nextBytes(secret);
+		this.passwords = new Passwords(options.bcryptCost(), secret);
+		this.pool = closer.add(new WorkerPool("kv-login", 1, LOGINS_WAITING_MAX));
+	}
+
+	static AuthParts open(AuthOptions options, Storage storage, Closer closer) {
+		return new AuthParts(options, storage, closer);
+	}
+
+	public AuthStore store() {
+		return this.store;
+	}
+
+	public Access access() {
+		return this.access;
+	}
+
+	/**
+	 * The interceptor that determines the caller, first by the application's
+	 * authenticator if there is one.
+	 */
+	public AuthInterceptor interceptor(@Nullable KvAuthenticator authenticator) {
+		return (authenticator != null) ? this.interceptor.withUsers(authenticator::user) : this.interceptor;
+	}
+
+	public AuthService service(Engine engine) {
+		Logins logins = new Logins(this.store, this.passwords, this::randomLetters, engine.proposer(), engine.barrier(),
+				this.pool.executor());
+		return new AuthService(this.access, logins, engine.proposer(), engine.barrier(), engine.headers());
+	}
+
+	private String randomLetters() {
+		StringBuilder letters = new StringBuilder(TOKEN_LETTERS);
+		for (int i = 0; i < TOKEN_LETTERS; i++) {
+			letters.append(LETTERS.charAt(this.random.nextInt(LETTERS.length())));
+		}
+		return letters.toString();
+	}
+
+}

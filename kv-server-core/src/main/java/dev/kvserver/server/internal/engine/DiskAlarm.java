@@ -1,0 +1,79 @@
+package dev.kvserver.server.internal.engine;
+
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.store.storage.FreeSpace;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rejects requests that need space while the disk is almost full, so that there is space
+ * left for the log, the database and deletions. A single server reports a NOSPACE alarm,
+ * which ends by itself. A member of a cluster also has to store the writes of the others,
+ * so it raises the alarm for all. Used by one thread; blocks on the disk.
+ */
+public final class DiskAlarm {
+
+	private static final Logger logger = LoggerFactory.getLogger(DiskAlarm.class);
+
+	private final FreeSpace room;
+
+	private final long bytesMin;
+
+	private final SpaceQuota quota;
+
+	private final Runnable outOfRoom;
+
+	private boolean raised;
+
+	/**
+	 * Creates the alarm.
+	 * @param room the free space on the disk
+	 * @param bytesMin the minimum of free space: as much as the database writes before
+	 * log segments can be deleted
+	 * @param quota rejects requests while the alarm is active
+	 * @param outOfRoom called repeatedly while the disk or the memory is almost full
+	 */
+	DiskAlarm(FreeSpace room, long bytesMin, SpaceQuota quota, Runnable outOfRoom) {
+		this.room = room;
+		this.bytesMin = bytesMin;
+		this.quota = quota;
+		this.outOfRoom = outOfRoom;
+	}
+
+	/** Checks the free space, and raises or ends the alarm. */
+	public void check() {
+		this.quota.refresh();
+		boolean full = !this.room.has(this.bytesMin);
+		if (full != this.raised) {
+			change(full);
+		}
+		if (this.quota.isOutOfRoom()) {
+			this.outOfRoom.run();
+		}
+	}
+
+	private void change(boolean full) {
+		this.raised = full;
+		this.quota.setDiskFull(full);
+		if (full) {
+			logger.warn("The disk with the data has less than {} MB of free space. Writes that need space are rejected "
+					+ "until there is more", this.bytesMin >> 20);
+		}
+		else {
+			logger.info("The disk with the data has enough free space again. Writes are accepted");
+		}
+	}
+
+	/**
+	 * Whether an engine can be opened, which needs space for a new log segment and for
+	 * the database.
+	 */
+	public boolean allowsOpening() {
+		return hasSpaceToOpen() && this.room.isWritable();
+	}
+
+	public boolean hasSpaceToOpen() {
+		return this.room.has(2 * this.bytesMin);
+	}
+
+}

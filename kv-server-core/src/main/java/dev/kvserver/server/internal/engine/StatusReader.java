@@ -1,0 +1,78 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.WatchStats;
+
+/** Reads the status of an engine. */
+public final class StatusReader {
+
+	private StatusReader() {
+	}
+
+	/**
+	 * Returns the current status. Any thread, while the engine is open; can block on the
+	 * disk.
+	 */
+	public static KvServerStatus read(Engine engine, KvServerOptions options, List<String> clientUrls) {
+		OpenedData data = engine.data();
+		StoreView view = engine.store().view();
+		long member = data.memberId();
+		long applied = engine.consensus().appliedIndex(view.appliedIndex());
+		return new KvServerStatus(options.name(), options.version(), data.clusterId(), member,
+				engine.isUp() ? engine.consensus().leadership().leaderId() : 0, view.revision(), view.compactRevision(),
+				engine.consensus().leadership().term(), engine.consensus().committedIndex(), applied, view.keyCount(),
+				engine.lessor().count(), engine.membership().members(clientUrls), lags(engine, applied),
+				responding(engine), engine.alarms().active(AlarmType.NONE), space(engine), engine.watches().stats(),
+				pendingRevisions(engine));
+	}
+
+	private static Set<Long> responding(Engine engine) {
+		Consensus consensus = engine.consensus();
+		if (!consensus.leadership().isLeading()) {
+			return Set.of();
+		}
+		return engine.membership()
+			.members()
+			.stream()
+			.map(Member::getID)
+			.filter((id) -> id == engine.data().memberId() || consensus.peer(id).active())
+			.collect(Collectors.toSet());
+	}
+
+	private static Map<Long, Long> lags(Engine engine, long applied) {
+		long committed = engine.consensus().committedIndex();
+		Map<Long, Long> lags = new HashMap<>();
+		for (Member member : engine.membership().members()) {
+			long id = member.getID();
+			long index = (id == engine.data().memberId()) ? applied : engine.consensus().peer(id).matchIndex();
+			if (index > 0) {
+				lags.put(id, Math.max(0, committed - index));
+			}
+		}
+		return lags;
+	}
+
+	private static KvServerStatus.Space space(Engine engine) {
+		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.data().storage().sizeInUseBytes(),
+				engine.quota().bytesMax());
+	}
+
+	/** Returns the number of revisions that the watch thread has not processed yet. */
+	static long pendingRevisions(Engine engine) {
+		WatchStats now = engine.watches().stats();
+		return (now.watchers() == 0) ? 0 : Math.max(0, engine.store().view().revision() - now.position());
+	}
+
+}

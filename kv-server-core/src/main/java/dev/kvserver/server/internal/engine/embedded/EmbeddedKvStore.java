@@ -1,0 +1,95 @@
+package dev.kvserver.server.internal.engine.embedded;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.CompactionResponse;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.service.rpc.KvRequests;
+
+/** The store for applications in the same JVM. */
+public final class EmbeddedKvStore implements KvStore {
+
+	private final KvRequests requests;
+
+	private final EmbeddedLeases leases;
+
+	private final EmbeddedWatches watches;
+
+	public EmbeddedKvStore(KvRequests requests, EmbeddedLeases leases, EmbeddedWatches watches) {
+		this.requests = requests;
+		this.leases = leases;
+		this.watches = watches;
+	}
+
+	@Override
+	public CompletableFuture<RangeResponse> range(RangeRequest request) {
+		FutureCompletion<RangeResponse> future = new FutureCompletion<>(RangeResponse.class);
+		this.requests.range(request, future);
+		return future.future();
+	}
+
+	@Override
+	public CompletableFuture<PutResponse> put(PutRequest request) {
+		FutureCompletion<PutResponse> future = new FutureCompletion<>(PutResponse.class);
+		this.requests.put(request, future);
+		return future.future();
+	}
+
+	@Override
+	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+		FutureCompletion<DeleteRangeResponse> future = new FutureCompletion<>(DeleteRangeResponse.class);
+		this.requests.deleteRange(request, future);
+		return future.future();
+	}
+
+	@Override
+	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+		FutureCompletion<TxnResponse> future = new FutureCompletion<>(TxnResponse.class);
+		this.requests.txn(request, future);
+		return future.future();
+	}
+
+	@Override
+	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
+		FutureCompletion<CompactionResponse> future = new FutureCompletion<>(CompactionResponse.class);
+		this.requests.compact(request, future);
+		return future.future();
+	}
+
+	@Override
+	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+		return this.leases.grant(request);
+	}
+
+	@Override
+	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+		return this.leases.revoke(request);
+	}
+
+	@Override
+	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
+		return this.leases.keepAlive(id);
+	}
+
+	@Override
+	public Watch watch(WatchCreateRequest request, WatchListener listener) {
+		return this.watches.open(request, listener);
+	}
+
+}

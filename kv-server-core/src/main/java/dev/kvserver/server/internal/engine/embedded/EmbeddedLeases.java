@@ -1,0 +1,108 @@
+package dev.kvserver.server.internal.engine.embedded;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.LeaseService;
+import dev.kvserver.server.internal.service.rpc.LeaseTimes;
+import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.lease.Lessor;
+
+/** The lease calls of the embedded store. */
+public final class EmbeddedLeases {
+
+	private final Lessor lessor;
+
+	private final LeaseTimes times;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	private final SpaceQuota quota;
+
+	private final Access access;
+
+	private final Credentials caller;
+
+	private final ReadBarrier barrier;
+
+	public EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer, ResponseHeaders headers, SpaceQuota quota,
+			Access access, Credentials caller, ReadBarrier barrier) {
+		this.lessor = lessor;
+		this.times = times;
+		this.proposer = proposer;
+		this.headers = headers;
+		this.quota = quota;
+		this.access = access;
+		this.caller = caller;
+		this.barrier = barrier;
+	}
+
+	CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+		FutureCompletion<LeaseGrantResponse> future = new FutureCompletion<>(LeaseGrantResponse.class);
+		LeaseService.grant(request, this.lessor, this.quota, (granted) -> propose(granted, future), future);
+		return future.future();
+	}
+
+	CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
+		FutureCompletion<LeaseRevokeResponse> future = new FutureCompletion<>(LeaseRevokeResponse.class);
+		propose(InternalRaftRequest.newBuilder().setLeaseRevoke(request), future);
+		return future.future();
+	}
+
+	private void propose(InternalRaftRequest.Builder request, Completion completion) {
+		try {
+			this.access.checkUser(this.caller);
+			this.access.propose(this.proposer, this.caller, request, completion);
+		}
+		catch (EtcdException ex) {
+			completion.failed(ex);
+		}
+	}
+
+	/** As over gRPC, the header contains the revision before the renewal. */
+	CompletableFuture<LeaseKeepAliveResponse> keepAlive(long id) {
+		try {
+			// After a failure, leases no longer expire and would seem to be renewed.
+			this.barrier.requireOpen();
+			this.access.checkRenew(this.caller, this.lessor.find(id));
+		}
+		catch (EtcdException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+		CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
+		LeaseKeepAliveResponse.Builder response = LeaseKeepAliveResponse.newBuilder().setHeader(header()).setID(id);
+		long ttl = this.times.renew(id, (lateTtl, failure) -> {
+			if (failure != null) {
+				future.completeExceptionally(failure);
+			}
+			else {
+				future.complete(response.setTTL(lateTtl).build());
+			}
+		});
+		if (ttl != Lessor.LATER) {
+			future.complete(response.setTTL(ttl).build());
+		}
+		return future;
+	}
+
+	private ResponseHeader header() {
+		return this.headers.current();
+	}
+
+}

@@ -1,0 +1,9 @@
+/**
+ * The store for callers in the same JVM, without gRPC.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.engine.embedded;
+
+import org.jspecify.annotations.NullMarked;

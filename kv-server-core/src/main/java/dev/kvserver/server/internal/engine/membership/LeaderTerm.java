@@ -1,0 +1,57 @@
+package dev.kvserver.server.internal.engine.membership;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+
+/**
+ * The term in which this member is the leader, as of the last call of
+ * {@link #hasChanged()}. Proposals are only accepted in this term, so that a replaced
+ * leader that does not know it yet cannot change anything. Used by one thread.
+ */
+final class LeaderTerm implements Proposer {
+
+	private final Consensus consensus;
+
+	/** 0 while this member is not the leader. */
+	private long term;
+
+	private Proposer proposer;
+
+	LeaderTerm(Consensus consensus) {
+		this.consensus = consensus;
+		this.term = consensus.leadership().leadingTerm();
+		this.proposer = consensus.proposerOfLeader(this.term);
+	}
+
+	/**
+	 * Updates the term. Returns whether this member has become the leader, or is no
+	 * longer.
+	 */
+	boolean hasChanged() {
+		long now = this.consensus.leadership().leadingTerm();
+		if (now == this.term) {
+			return false;
+		}
+		this.term = now;
+		this.proposer = this.consensus.proposerOfLeader(now);
+		return true;
+	}
+
+	boolean isLeading() {
+		return this.term != 0;
+	}
+
+	@Override
+	public void propose(InternalRaftRequest request, Completion completion) {
+		if (isLeading()) {
+			this.proposer.propose(request, completion);
+		}
+		else {
+			completion.failed(EtcdError.LEADER_CHANGED.exception());
+		}
+	}
+
+}

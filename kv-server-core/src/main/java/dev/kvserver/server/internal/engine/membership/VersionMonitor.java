@@ -1,0 +1,107 @@
+package dev.kvserver.server.internal.engine.membership;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.apply.ClusterVersion;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.loop.Agent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the version of the cluster when a downgrade was enabled or cancelled, or when
+ * the lowest version of the members has changed: at once at the start, otherwise after
+ * the interval in which etcd's leader checks this.
+ */
+final class VersionMonitor implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(VersionMonitor.class);
+
+	private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+	private final Membership membership;
+
+	private final Consensus consensus;
+
+	private final Proposer proposer;
+
+	private final Clock clock;
+
+	/** Whether there was a change to propose in the last turn. */
+	private boolean waiting = true;
+
+	private long dueNanos;
+
+	VersionMonitor(Membership membership, Consensus consensus, Proposer proposer, Clock clock) {
+		this.membership = membership;
+		this.consensus = consensus;
+		this.proposer = proposer;
+		this.clock = clock;
+		this.dueNanos = clock.nanoTime();
+	}
+
+	@Override
+	public int doWork() {
+		InternalRaftRequest request = due();
+		boolean before = this.waiting;
+		this.waiting = request != null;
+		if (request == null) {
+			return 0;
+		}
+		long nowNanos = this.clock.nanoTime();
+		boolean propose = before && nowNanos - this.dueNanos >= 0;
+		if (propose || !before) {
+			this.dueNanos = nowNanos + DELAY_NANOS;
+		}
+		if (propose) {
+			// A change that has failed is proposed again.
+			this.proposer.propose(request, Completion.of((response) -> logVersion(),
+					(failure) -> logger.warn("The version of the cluster could not be changed", failure)));
+		}
+		return propose ? 1 : 0;
+	}
+
+	/**
+	 * Returns null if there is nothing to do, or if the version of a member is unknown.
+	 */
+	private @Nullable InternalRaftRequest due() {
+		if (isAlone()) {
+			return this.membership.version().due(List.of());
+		}
+		List<String> versions = this.membership.members()
+			.stream()
+			.map((member) -> this.consensus.peer(member.getID()).version())
+			.toList();
+		return (!this.membership.isFounded() || versions.contains("")) ? null : this.membership.version().due(versions);
+	}
+
+	private boolean isAlone() {
+		return this.consensus.leadership().isAlone();
+	}
+
+	/**
+	 * The thread is woken up when the plan or the version of the cluster changes, but not
+	 * when another member does.
+	 */
+	@Override
+	public long idleNanos() {
+		if (this.waiting) {
+			return Math.max(1, this.dueNanos - this.clock.nanoTime());
+		}
+		return isAlone() ? Long.MAX_VALUE : DELAY_NANOS;
+	}
+
+	private void logVersion() {
+		ClusterVersion version = this.membership.version();
+		logger.info("The version of the cluster is {}; a downgrade is {}", version.now().label(),
+				version.plan().getEnabled() ? "enabled" : "not enabled");
+	}
+
+}

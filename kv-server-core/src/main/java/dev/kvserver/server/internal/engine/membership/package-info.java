@@ -1,0 +1,10 @@
+/**
+ * What a server does as a member: forming or joining a cluster, and the duties of its
+ * leader.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.engine.membership;
+
+import org.jspecify.annotations.NullMarked;

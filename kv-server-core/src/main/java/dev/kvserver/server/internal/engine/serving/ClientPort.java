@@ -1,0 +1,241 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import dev.kvserver.server.extension.KvGrpcService;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http.HttpTree;
+import dev.kvserver.server.internal.transport.port.CallCounting;
+import dev.kvserver.server.internal.transport.port.DirectRequests;
+import dev.kvserver.server.internal.transport.port.GrpcHealth;
+import dev.kvserver.server.internal.transport.port.InProcessPort;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.internal.transport.port.Reflection;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client port and its services. A new one is created each time the port is opened.
+ */
+public final class ClientPort implements AutoCloseable {
+
+	private static final int GATEWAY_BODY_BYTES_MIN = 512 << 10;
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final GrpcHealth grpcHealth = new GrpcHealth();
+
+	private final Services etcd;
+
+	private final HttpRoutes routes;
+
+	private final KvPort port;
+
+	private final @Nullable InProcessPort inProcess;
+
+	/** Whether all handlers and services of the application are known. */
+	private volatile boolean complete;
+
+	private Runnable unregister = () -> {
+	};
+
+	public ClientPort(KvServerOptions options, PortOptions portOptions, Engine engine, KvServerExtensions added) {
+		this.options = options;
+		this.engine = engine;
+		this.etcd = new Services(options, engine, this::advertisedUrls);
+		List<ServerServiceDefinition> services = services();
+		List<ServerInterceptor> interceptors = new ArrayList<>(added.interceptors());
+		interceptors.addAll(Services.gates(options, engine, added.authenticator()));
+		CallMetrics calls = engine.metrics().calls();
+		this.routes = routes(services, interceptors);
+		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
+				engine.memory(), new DirectRequests(engine.requests(), new SlowCalls(options.requestLog().slowCall()),
+						() -> isDirect(added)));
+		// Created now, since there may be no memory for it later.
+		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
+		this.port.onFailure(() -> engine.failed("kv-serve", failure));
+		String name = options.inProcessName();
+		this.inProcess = (name != null) ? new InProcessPort(name, InProcessPort.guard(services, interceptors, calls))
+				: null;
+		if (added.starting()) {
+			this.routes.expectMore();
+			this.port.expectMore();
+			if (this.inProcess != null) {
+				this.inProcess.expectMore();
+			}
+		}
+		else {
+			complete(added);
+		}
+	}
+
+	/** Adds the handlers and services of the application when all of them are known. */
+	public void complete(KvServerExtensions added) {
+		List<ServerServiceDefinition> services = added.services().stream().map(KvGrpcService::definition).toList();
+		this.routes.complete(ExtensionRoutes.routes(added.httpHandlers()), ExtensionRoutes.trees(added.httpHandlers()));
+		this.port.complete(KvPort.intercept(services, added.interceptors()));
+		if (this.inProcess != null) {
+			this.inProcess.complete(InProcessPort.guard(services, added.interceptors(), this.engine.metrics().calls()));
+		}
+		this.complete = true;
+	}
+
+	/**
+	 * Whether simple calls can bypass the interceptors, since none would have an effect.
+	 */
+	private boolean isDirect(KvServerExtensions added) {
+		if (this.options.requestLog().audit() || this.engine.failure().isBroken() || !this.engine.leaderGate().isOpen()
+				|| this.engine.auth().store().state().enabled()) {
+			return false;
+		}
+		for (KvServerInterceptor interceptor : added.interceptors()) {
+			if (interceptor.isActive()) {
+				return false;
+			}
+		}
+		return true;
+	}
+
+	private List<ServerServiceDefinition> services() {
+		List<ServerServiceDefinition> services = new ArrayList<>(this.etcd.bind());
+		if (this.options.services().health()) {
+			services.add(this.grpcHealth.bindService());
+		}
+		if (this.options.port().reflection()) {
+			services.addAll(Reflection.services(services));
+		}
+		return services;
+	}
+
+	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
+		List<HttpRoute> routes = new Endpoints(this.options, this.engine, () -> !this.complete).routes();
+		List<HttpTree> trees = new ArrayList<>();
+		if (this.options.endpoints().gateway()) {
+			List<ServerInterceptor> counted = new ArrayList<>(interceptors);
+			counted.add(0, new CallCounting(this.engine.metrics().calls()));
+			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.engine.gateway()));
+		}
+		return new HttpRoutes(routes, trees, () -> this.engine.auth().store().state().enabled());
+	}
+
+	/**
+	 * Twice the largest request, for Base64 and JSON, and a constant for small limits.
+	 */
+	private int gatewayBodyBytesMax() {
+		return (int) Math.min(Integer.MAX_VALUE,
+				GATEWAY_BODY_BYTES_MIN + 2L * this.options.port().limits().maxRequestBytes());
+	}
+
+	/** Opens the port. If this fails, everything is closed again. */
+	public void open() {
+		boolean opened = false;
+		try {
+			start();
+			opened = true;
+		}
+		finally {
+			if (!opened) {
+				close();
+			}
+		}
+	}
+
+	private void start() {
+		this.unregister = this.engine.onDown(this::down);
+		this.port.start();
+		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
+		if (!configured.isEmpty() && !this.options.port().speaksTls(configured.get(0))) {
+			PortWarmup.make((InetSocketAddress) this.port.addresses().get(0));
+		}
+		if (this.inProcess != null) {
+			this.inProcess.start();
+		}
+		this.etcd.advertise();
+	}
+
+	/** Called after a failure of the engine, by any thread. */
+	private void down() {
+		this.grpcHealth.fail();
+		if (this.engine.failure().isBroken()) {
+			this.etcd.endStreams();
+		}
+	}
+
+	/** Returns the client URLs. */
+	public List<String> advertisedUrls() {
+		if (!this.options.advertisedUrls().isEmpty()) {
+			return this.options.advertisedUrls();
+		}
+		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
+		List<InetSocketAddress> bound = addresses(Serves.ALL);
+		return IntStream.range(0, bound.size())
+			.mapToObj((i) -> AdvertisedUrls.of(this.options.port().speaksTls(configured.get(i)) ? "https" : "http",
+					bound.get(i)))
+			.toList();
+	}
+
+	public void cutConnections() {
+		this.port.cutConnections();
+	}
+
+	public void reloadTls() {
+		this.port.reloadTls();
+	}
+
+	/** Returns the addresses with the configured host names and real port numbers. */
+	public List<InetSocketAddress> addresses(Serves serves) {
+		List<SocketAddress> bound = this.port.addresses(serves);
+		List<PortAddress> wanted = this.options.port().listenAddresses(serves);
+		List<InetSocketAddress> addresses = new ArrayList<>();
+		for (int i = 0; i < bound.size(); i++) {
+			int port = ((InetSocketAddress) bound.get(i)).getPort();
+			addresses.add(InetSocketAddress
+				.createUnresolved(((InetSocketAddress) wanted.get(i).address()).getHostString(), port));
+		}
+		return addresses;
+	}
+
+	/** Rejects new calls, ends streams and waits for active unary calls. */
+	public void drain(Duration grace) throws InterruptedException {
+		this.grpcHealth.drain();
+		this.port.shutdown();
+		if (this.inProcess != null) {
+			this.inProcess.shutdown();
+		}
+		this.etcd.endStreams();
+		long deadline = System.nanoTime() + grace.toNanos();
+		this.port.awaitDrained(grace);
+		if (this.inProcess != null) {
+			this.inProcess.awaitDrained(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+		}
+	}
+
+	@Override
+	public void close() {
+		this.unregister.run();
+		if (this.inProcess != null) {
+			this.inProcess.close();
+		}
+		this.port.close();
+	}
+
+}

@@ -1,0 +1,109 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.transport.http.DebugVarsRoute;
+import dev.kvserver.server.internal.transport.http.HealthRoute;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.LogLevelRoute;
+import dev.kvserver.server.internal.transport.http.MetricsRoute;
+import dev.kvserver.server.internal.transport.http.ProbeRoutes;
+import dev.kvserver.server.internal.transport.http.ProfileRoutes;
+import dev.kvserver.server.internal.transport.http.VersionRoute;
+import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.LogLevels;
+
+/** The HTTP routes besides the JSON gateway. */
+final class Endpoints {
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final BooleanSupplier starting;
+
+	private final List<HttpRoute> routes = new ArrayList<>();
+
+	/**
+	 * Creates the routes.
+	 * @param options the options
+	 * @param engine the engine
+	 * @param starting whether the application is still starting
+	 */
+	Endpoints(KvServerOptions options, Engine engine, BooleanSupplier starting) {
+		this.options = options;
+		this.engine = engine;
+		this.starting = starting;
+	}
+
+	List<HttpRoute> routes() {
+		HttpEndpoints wanted = this.options.endpoints();
+		if (wanted.version()) {
+			this.routes.add(VersionRoute.of(this::versions));
+		}
+		if (wanted.health()) {
+			EngineHealth health = new EngineHealth(this.engine, this.starting);
+			this.routes.addAll(ProbeRoutes.of(health, this.engine.metrics().health()));
+			this.routes.add(HealthRoute.of(health, this.engine.metrics().health()));
+		}
+		if (wanted.metrics()) {
+			this.routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
+					wanted.openMetrics(), this.engine.readers()));
+		}
+		if (wanted.debugVars()) {
+			this.routes.add(DebugVarsRoute.of(this::raftStatus));
+		}
+		if (wanted.pprof()) {
+			this.routes.addAll(ProfileRoutes.of(this.engine.readers()));
+		}
+		LogLevels levels = wanted.logLevels();
+		if (levels != null) {
+			this.routes.add(LogLevelRoute.of(levels));
+		}
+		return this.routes;
+	}
+
+	/** The version of the storage is always that of the cluster. */
+	private VersionRoute.Versions versions() {
+		String cluster = this.engine.membership().version().now().toString();
+		return new VersionRoute.Versions(this.options.version(), cluster, cluster);
+	}
+
+	/**
+	 * The state of the consensus in etcd's format. The leader includes the progress of
+	 * all members.
+	 */
+	private String raftStatus() {
+		Consensus consensus = this.engine.consensus();
+		Leadership leadership = consensus.leadership();
+		long self = this.engine.data().memberId();
+		String progress = leadership.isLeading() ? this.engine.membership()
+			.members()
+			.stream()
+			.map((member) -> progress(member.getID(),
+					(member.getID() == self) ? consensus.committedIndex()
+							: consensus.peer(member.getID()).matchIndex()))
+			.collect(Collectors.joining(",")) : "";
+		return "{\"id\":" + hex(self) + ",\"term\":" + leadership.term() + ",\"vote\":" + hex(leadership.leaderId())
+				+ ",\"commit\":" + consensus.committedIndex() + ",\"lead\":" + hex(leadership.leaderId())
+				+ ",\"raftState\":\"" + (leadership.isLeading() ? "StateLeader" : "StateFollower") + "\",\"applied\":"
+				+ consensus.appliedIndex(this.engine.store().view().appliedIndex()) + ",\"progress\":{" + progress
+				+ "},\"leadtransferee\":\"0\"}";
+	}
+
+	private static String progress(long memberId, long match) {
+		return hex(memberId) + ":{\"match\":" + match + ",\"next\":" + (match + 1) + ",\"state\":\"StateReplicate\"}";
+	}
+
+	private static String hex(long id) {
+		return '"' + Long.toHexString(id) + '"';
+	}
+
+}

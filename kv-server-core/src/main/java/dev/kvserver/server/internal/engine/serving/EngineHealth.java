@@ -1,0 +1,81 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.transport.http.HealthCheck;
+
+/** The health of an engine for the health endpoints. */
+final class EngineHealth implements HealthCheck {
+
+	private static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
+		.setKey(ByteString.copyFromUtf8("health"))
+		.setLimit(1)
+		.setKeysOnly(true)
+		.build();
+
+	private static final RangeRequest SERIALIZABLE = LINEARIZABLE.toBuilder().setSerializable(true).build();
+
+	private final Engine engine;
+
+	private final BooleanSupplier starting;
+
+	/**
+	 * Creates it.
+	 * @param engine the engine
+	 * @param starting whether the application is still starting
+	 */
+	EngineHealth(Engine engine, BooleanSupplier starting) {
+		this.engine = engine;
+		this.starting = starting;
+	}
+
+	@Override
+	public boolean isStarting() {
+		return this.starting.getAsBoolean();
+	}
+
+	@Override
+	public List<AlarmType> alarms() {
+		return this.engine.alarms().active(AlarmType.NONE).stream().map(AlarmMember::getAlarm).toList();
+	}
+
+	@Override
+	public boolean hasLeader() {
+		return this.engine.consensus().leadership().hasLeader();
+	}
+
+	@Override
+	public boolean isLearner() {
+		return this.engine.membership().isLearner();
+	}
+
+	/**
+	 * A server that rejects writes is not healthy, even if reads still work. It is live
+	 * unless the application should be restarted.
+	 */
+	@Override
+	public CompletionStage<String> readError(boolean serializable) {
+		if (!this.engine.isUp() && !(serializable && !this.engine.failure().isRestartNeeded())) {
+			return CompletableFuture.completedFuture(EtcdError.STOPPED.text());
+		}
+		CompletableFuture<String> error = new CompletableFuture<>();
+		this.engine.requests()
+			.as(Credentials.EMBEDDER)
+			.range(serializable ? SERIALIZABLE : LINEARIZABLE, Completion.of((response) -> error.complete(""),
+					(failure) -> error.complete(Objects.requireNonNullElse(failure.getMessage(), failure.toString()))));
+		return error;
+	}
+
+}

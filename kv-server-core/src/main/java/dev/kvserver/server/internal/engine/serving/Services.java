@@ -1,0 +1,126 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.service.coordination.ElectionService;
+import dev.kvserver.server.internal.service.coordination.LockService;
+import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
+import dev.kvserver.server.internal.service.rpc.CallAudit;
+import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
+import dev.kvserver.server.internal.service.rpc.ClusterService;
+import dev.kvserver.server.internal.service.rpc.KvService;
+import dev.kvserver.server.internal.service.rpc.LeaseService;
+import dev.kvserver.server.internal.service.rpc.MaintenanceService;
+import dev.kvserver.server.internal.service.rpc.NewTokens;
+import dev.kvserver.server.internal.service.rpc.RangeStreams;
+import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.service.rpc.Snapshots;
+import dev.kvserver.server.internal.service.rpc.WatchService;
+import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * etcd's services for one engine and one gRPC server. New ones are needed after
+ * {@link #endStreams()}.
+ */
+public final class Services {
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final Supplier<List<String>> clientUrls;
+
+	private final ClusterService cluster;
+
+	private final LeaseService leases;
+
+	private final WatchService watch;
+
+	private final ElectionService elections;
+
+	private final LockService locks;
+
+	/** The client URLs are read when they are needed, since they can change. */
+	public Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		this.options = options;
+		this.engine = engine;
+		this.clientUrls = clientUrls;
+		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
+				engine.auth().access(), InstantSource.system());
+		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
+				engine.quota(), engine.readers(), engine.auth().access());
+		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().access()));
+		this.elections = new ElectionService(engine::callerStore);
+		this.locks = new LockService(engine::callerStore);
+	}
+
+	public List<ServerServiceDefinition> bind() {
+		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
+				this.engine.readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
+				this.engine.auth().access());
+		MaintenanceService maintenance = new MaintenanceService(this.options.version(), this.engine.memberState(),
+				this.engine.proposer(), this.engine.headers(), this.engine.maintenance(),
+				new Snapshots(this.engine.data().storage(), this::member, this.engine.snapshots(),
+						this.engine.store().metrics().maintenance()));
+		List<ServerServiceDefinition> services = new ArrayList<>(
+				List.of(new KvService(this.engine.requests(), streams).bindService(), this.watch.bindService(),
+						this.leases.bindService(), this.engine.auth().service(this.engine).bindService(),
+						maintenance.bindService(), this.cluster.bindService()));
+		if (this.options.services().election()) {
+			services.add(this.elections.bindService());
+		}
+		if (this.options.services().lock()) {
+			services.add(this.locks.bindService());
+		}
+		return services;
+	}
+
+	/** Returns the interceptors of the services in their order. */
+	public static List<ServerInterceptor> gates(KvServerOptions options, Engine engine,
+			@Nullable KvAuthenticator authenticator) {
+		AuthInterceptor callers = engine.auth().interceptor(authenticator);
+		List<ServerInterceptor> gates = new ArrayList<>();
+		gates.add(new SlowCalls(options.requestLog().slowCall()));
+		if (options.requestLog().audit()) {
+			gates.add(new CallAudit(callers));
+		}
+		gates.add(new FailureInterceptor(engine.failure()::isBroken));
+		if (!engine.consensus().leadership().isAlone()) {
+			gates.add(engine.leaderGate());
+			gates.add(
+					new NewTokens(engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
+		}
+		gates.add(callers);
+		return gates;
+	}
+
+	private SnapshotMember member() {
+		return this.engine.snapshotMember(this.options, this.clientUrls.get());
+	}
+
+	/** Updates the client URLs in the list of members. */
+	public void advertise() {
+		List<String> urls = this.clientUrls.get();
+		this.cluster.advertise(urls);
+		this.engine.advertise(urls);
+	}
+
+	/** Ends all streams, and all later ones when they begin. */
+	public void endStreams() {
+		this.elections.drain();
+		this.locks.drain();
+		this.leases.drain();
+		this.watch.drain(EtcdError.STOPPED.status());
+	}
+
+}

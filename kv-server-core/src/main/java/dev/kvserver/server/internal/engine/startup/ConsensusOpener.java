@@ -1,0 +1,109 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.apply.TermStart;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
+import dev.kvserver.server.internal.replication.consensus.StandaloneConsensus;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.replication.log.LogRetention;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Opens the consensus of an engine: its own log, or that of a cluster. First it replays
+ * the own log, which also exists if a single server becomes the first member of a
+ * cluster.
+ */
+public final class ConsensusOpener {
+
+	private final KvServerOptions options;
+
+	private final OpenedData data;
+
+	private final ReplicatedState state;
+
+	private final ApplyLoop apply;
+
+	private final LogLimits limits;
+
+	private final LongSupplier appliedIndex;
+
+	/** Removes compacted revisions; none if the thread of the log does that. */
+	private @Nullable LoopThread remover;
+
+	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply,
+			MemoryBudget memory) {
+		this.options = options;
+		this.data = data;
+		this.state = state;
+		this.apply = apply;
+		int headerBytes = RequestSizes.headerBytes(data.memberId());
+		// Connected clients can exceed the budget by a quarter, which their flow-control
+		// windows allow. The rest is for requests of disconnected clients.
+		this.limits = LogLimits.DEFAULTS
+			.withRequestBytesMax(Math.max(1, options.port().limits().maxRequestBytes() - headerBytes))
+			.withQueueBytesMax(Math.max(LogLimits.DEFAULTS.queueBytesMax(), memory.bytesMax() / 2 * 3));
+		this.appliedIndex = () -> state.store().view().appliedIndex();
+	}
+
+	/** Opens the consensus of a single server and begins a new term. */
+	public Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, LoopThreads threads) {
+		Log log = requireNonNull(this.data.log());
+		log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
+		List<LogEntry> entries = TermStart.entries(log, this.state.membership(), this.options.name(),
+				this.options.cluster().peerUrls());
+		log.append(entries);
+		this.apply.apply(entries);
+		Agent retention = this.data.durable() ? new LogRetention(log, this.data.storage(), this.appliedIndex,
+				segmentBytes, this.options.log().flush()) : null;
+		return new StandaloneConsensus(log, this.apply, this.data.memberId(), this.limits, this.options.log().sync(),
+				this.options.clock(), retention, leaderCalls, threads);
+	}
+
+	/** Starts the consensus when everything that receives entries and events is ready. */
+	public void start(Consensus consensus) {
+		if (this.remover != null) {
+			this.remover.start();
+		}
+		consensus.start();
+	}
+
+	/** Opens the consensus of a member of a cluster. */
+	public Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls,
+			LoopThreads threads, Consumer<Throwable> onFailure) {
+		Log log = this.data.log();
+		if (log != null) {
+			log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
+			this.data.storage().flush();
+		}
+		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.apply, leaderCalls,
+				onFailure);
+		this.remover = threads.make("kv-apply", replicated);
+		this.apply.onCompacting(this.remover::wakeUp);
+		ClusterOptions cluster = this.options.cluster();
+		PeerOptions peers = requireNonNull(cluster.peers()).withForceNewCluster(this.state.membership().isForced());
+		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), peers,
+				cluster.port().tls(), requireNonNull(this.data.consensusDirectory()),
+				requireNonNull(this.data.snapshotDirectory()), disk, this.limits, this.options.clock()), replicated);
+	}
+
+}

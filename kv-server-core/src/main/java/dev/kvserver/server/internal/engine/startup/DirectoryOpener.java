@@ -1,0 +1,244 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.membership.ClusterBootstrap;
+import dev.kvserver.server.internal.engine.membership.InitialCluster;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.apply.TermStart;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.RocksOptions;
+import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.internal.store.storage.SavedDatabase;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Opens a data directory, or creates it from a snapshot. Opened resources are added to
+ * the closer.
+ */
+public final class DirectoryOpener {
+
+	/** The directory for the files of a cluster, in the directory of the log. */
+	private static final String CONSENSUS = "raft";
+
+	private static final int BATCH_BYTES = 1 << 20;
+
+	private final KvServerOptions options;
+
+	private final Disk disk;
+
+	private final long segmentBytes;
+
+	/** None for a single server. */
+	private final @Nullable ConsensusProvider consensus;
+
+	private final Closer closer;
+
+	DirectoryOpener(KvServerOptions options, DiskOptions use, @Nullable ConsensusProvider consensus, Closer closer) {
+		this.options = options;
+		this.disk = use.disk();
+		this.segmentBytes = use.segmentBytes();
+		this.consensus = consensus;
+		this.closer = closer;
+	}
+
+	/** Returns the directory in which a member of a cluster has its log and votes. */
+	public static Path ofCluster(Path dataDirectory, @Nullable Path walDirectory) {
+		return DataDirectory.logDirectory(dataDirectory, walDirectory).resolve(CONSENSUS);
+	}
+
+	/**
+	 * Whether a directory is of a member that still waits for the other initial members.
+	 */
+	public static boolean isWaiting(Path dataDirectory, @Nullable Path walDirectory) {
+		Path directory = ofCluster(dataDirectory, walDirectory);
+		return Files.isDirectory(directory)
+				&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
+	}
+
+	OpenedData open(boolean restoring) {
+		MissingLibraryException.requireRocksDb();
+		Path path = requireNonNull(this.options.store().dataDirectory());
+		if (restoring) {
+			return restore(requireNonNull(this.options.store().restore()), path);
+		}
+		MemberIdentity computed = identity(path);
+		DataDirectory directory = this.closer
+			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed));
+		if (this.consensus != null) {
+			if (isWaiting(path)) {
+				directory.identify(computed);
+			}
+			installNewer(this.consensus.snapshot(directory.snapshotDirectory()), directory);
+		}
+		else if (belongsToCluster(directory.logDirectory().resolve(CONSENSUS))) {
+			throw new StorageException(
+					"The data directory %s belongs to a member of a cluster. Start the server as a member, or force a "
+						.formatted(path) + "new cluster that only consists of this member",
+					null);
+		}
+		return open(directory, this.closer.add(openStorage(directory)));
+	}
+
+	/**
+	 * The directory is empty if a single server was killed when another member joined.
+	 */
+	private static boolean belongsToCluster(Path consensus) {
+		String[] files = consensus.toFile().list();
+		return files != null && files.length > 0;
+	}
+
+	/**
+	 * Whether the directory is of a member that still waits for a new cluster. Its
+	 * options can have changed since the last start, and its ids depend on them.
+	 */
+	private boolean isWaiting(Path path) {
+		PeerOptions peers = this.options.cluster().peers();
+		return peers != null && !peers.existing() && isWaiting(path, this.options.store().walDirectory());
+	}
+
+	/** Returns the ids for a directory without a member, or with one that waits. */
+	private MemberIdentity identity(Path path) {
+		ClusterOptions cluster = this.options.cluster();
+		PeerOptions peers = cluster.peers();
+		if (peers != null && (DataDirectory.isNew(path) || isWaiting(path))) {
+			return ClusterBootstrap.identify(this.options, peers);
+		}
+		if (peers != null && !peers.forceNewCluster()
+				&& !Files.isDirectory(ofCluster(path, this.options.store().walDirectory()))) {
+			ClusterBootstrap.requireNoCluster(this.options, peers);
+		}
+		return InitialCluster.identity(cluster);
+	}
+
+	/**
+	 * Replaces the database by a newer snapshot. The saved index belongs to the old one.
+	 */
+	private void installNewer(ConsensusProvider.@Nullable Snapshot snapshot, DataDirectory directory) {
+		if (snapshot == null) {
+			return;
+		}
+		long applied;
+		try (Storage present = openStorage(directory)) {
+			applied = AppliedIndex.read(present);
+		}
+		if (applied < snapshot.index()) {
+			this.disk.delete(directory.indexFile());
+			new SavedDatabase(this.disk, directory.databaseDirectory()).install(snapshot.files());
+		}
+	}
+
+	/**
+	 * Changes nothing unless the file is valid and the directory is empty.
+	 */
+	private OpenedData restore(RestoreOptions source, Path path) {
+		if (this.consensus != null) {
+			// The other members only receive what is in the log.
+			throw new RestoreException("Cannot restore a snapshot into a member of a cluster. Restore it into a single "
+					+ "server first, and then start it as the first member of the cluster", null);
+		}
+		Path wal = this.options.store().walDirectory();
+		if (Files.isDirectory(path)) {
+			DataDirectory.requireRestorable(this.disk, path, (wal != null && Files.isDirectory(wal)) ? wal : null);
+		}
+		try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision())) {
+			List<InternalRaftRequest> unsaved = restored.unsaved();
+			if (!unsaved.isEmpty() && source.bumpRevision() > 0) {
+				throw new RestoreException(
+						"Cannot increase the revision: etcd's log has writes that are missing in its "
+								+ "database. Start once without increasing it, or stop etcd with SIGTERM first",
+						null);
+			}
+			DataDirectory directory = this.closer.add(
+					DataDirectory.openToRestore(this.disk, path, wal, InitialCluster.identity(this.options.cluster())));
+			Storage storage = this.closer.add(openStorage(directory));
+			restored.into(storage);
+			if (!unsaved.isEmpty()) {
+				writeLog(unsaved, directory, storage);
+			}
+			return open(directory, storage, unsaved.isEmpty());
+		}
+	}
+
+	/**
+	 * Writes requests that are not in the database to the new log, from where the start
+	 * replays them.
+	 */
+	private void writeLog(List<InternalRaftRequest> requests, DataDirectory directory, Storage storage) {
+		Membership self = Membership.load(storage, directory.identity().memberId(), ClusterOptions.DEFAULTS.peerUrls(),
+				this.options.version());
+		try (Log log = SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes, true)) {
+			log.append(TermStart.entries(log, self, this.options.name(), this.options.cluster().peerUrls()));
+			int from = 0;
+			long bytes = 0;
+			for (int i = 0; i < requests.size(); i++) {
+				bytes += requests.get(i).getSerializedSize();
+				if (bytes >= BATCH_BYTES || i == requests.size() - 1) {
+					log.append(entries(requests.subList(from, i + 1), log));
+					from = i + 1;
+					bytes = 0;
+				}
+			}
+		}
+	}
+
+	private static List<LogEntry> entries(List<InternalRaftRequest> requests, Log log) {
+		List<LogEntry> entries = new ArrayList<>();
+		for (InternalRaftRequest request : requests) {
+			entries.add(new LogEntry(log.lastIndex() + 1 + entries.size(), log.term(), request, null));
+		}
+		return entries;
+	}
+
+	private Storage openStorage(DataDirectory directory) {
+		RocksOptions rocksOptions = RocksOptions.DEFAULTS.withBlockCacheBytes(this.options.store().blockCacheBytes());
+		return RocksStorage.open(directory.databaseDirectory(), rocksOptions);
+	}
+
+	private OpenedData open(DataDirectory directory, Storage storage) {
+		return open(directory, storage, directory.isFresh());
+	}
+
+	/** A new directory has no log, unless the restore has written one. */
+	private OpenedData open(DataDirectory directory, Storage storage, boolean withoutLog) {
+		Path ofCluster = directory.logDirectory().resolve(CONSENSUS);
+		boolean alone = this.consensus == null || (!directory.isFresh() && !Files.isDirectory(ofCluster));
+		Log log = alone ? this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes,
+				withoutLog, this.options.log().sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)))
+				: null;
+		if (!alone) {
+			// Marks the data as that of a member of a cluster.
+			this.disk.createDirectories(ofCluster);
+		}
+		directory.complete();
+		return new OpenedData(storage, log, directory.identity(),
+				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
+				directory.freeSpace(), ofCluster, directory.snapshotDirectory());
+	}
+
+}

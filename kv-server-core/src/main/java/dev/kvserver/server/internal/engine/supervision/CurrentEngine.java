@@ -1,0 +1,401 @@
+package dev.kvserver.server.internal.engine.supervision;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.engine.DiskAlarm;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.EngineFailure;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.transport.peer.PeerMember;
+import dev.kvserver.server.internal.transport.peer.PeerPort;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.server.report.KvServerHealth;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current engine of a server. It is replaced by a new one after a failure, and when a
+ * single server becomes a member of a cluster. Thread-safe.
+ */
+public final class CurrentEngine implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(CurrentEngine.class);
+
+	/** How long callers wait for a new engine. */
+	private static final long OPENING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+	private static final long LOOK_MILLIS = 10;
+
+	private final Supplier<KvServerOptions> options;
+
+	private final MissingLeader missingLeader;
+
+	private final Dependents dependents;
+
+	private final Object lock;
+
+	private final DataOpener home;
+
+	private final PeerPort peers;
+
+	private final Liveness liveness;
+
+	private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
+
+	private final Supervisor supervisor;
+
+	private final LoopThread supervision;
+
+	/** Held while the engine is used by {@link #read}, and while it is removed. */
+	private final Object reading = new Object();
+
+	/** None while a new engine is being opened. Written under the lock. */
+	private volatile @Nullable Engine engine;
+
+	/** Set under the lock. */
+	private volatile boolean closed;
+
+	/** Whether a single server can become a member of a cluster. */
+	private final boolean growing;
+
+	/** Whether a member wants to join a single server. */
+	private volatile boolean joined;
+
+	/** Whether a single server has become a member of a cluster. */
+	private volatile boolean grown;
+
+	/**
+	 * Opens the first engine. Blocks on the disk.
+	 * @param options returns the options, called for each engine
+	 * @param disk the disk for the data directory
+	 * @param dependents the ports and services that use the engine
+	 * @param lock held while they are attached and detached
+	 */
+	public CurrentEngine(Supplier<KvServerOptions> options, DiskOptions disk, Dependents dependents, Object lock) {
+		this.options = options;
+		this.dependents = dependents;
+		this.lock = lock;
+		KvServerOptions first = options.get();
+		this.missingLeader = new MissingLeader(() -> this.engine, first.cluster().peers());
+		ConsensusProvider consensus = provider(first.cluster());
+		this.home = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
+				consensus);
+		this.peers = openPeerPort(first);
+		this.growing = consensus != null && mayGrow(first, consensus);
+		FailurePolicy policy = first.onFailure();
+		this.liveness = new Liveness(
+				(policy.action() == FailurePolicy.Action.REOPEN) ? policy.recoveryTimeout() : Duration.ZERO,
+				this::isWaitingForSpace);
+		this.liveness.onChange((live) -> {
+			Engine current = this.engine;
+			if (current != null) {
+				current.failure().setRestartNeeded(!live);
+			}
+		});
+		this.supervisor = new Supervisor(new SupervisedEngine(), policy.action(), this.liveness, Clock.system());
+		this.supervision = new LoopThread("kv-supervisor", new TurnAgent(this.supervisor, this.missingLeader),
+				(failure) -> {
+				});
+		try {
+			this.engine = open();
+			this.peers.serve(this::peerMember, (consensus != null) ? consensus.services() : List.of());
+			this.supervision.start();
+		}
+		catch (Throwable ex) {
+			Engine opened = this.engine;
+			if (opened != null) {
+				opened.close();
+			}
+			this.peers.close();
+			throw ex;
+		}
+	}
+
+	/** Returns {@code null} for a single server that remains one. */
+	private static @Nullable ConsensusProvider provider(ClusterOptions cluster) {
+		return (cluster.peers() != null || cluster.growth() != null)
+				? ConsensusProvider.find().orElseThrow(MissingLibraryException::ofCluster) : null;
+	}
+
+	private static PeerPort openPeerPort(KvServerOptions options) {
+		try {
+			return PeerPort.open(options.cluster().port());
+		}
+		catch (PortException ex) {
+			throw PortException.forMembers(options.name(), ex);
+		}
+	}
+
+	private static boolean mayGrow(KvServerOptions options, ConsensusProvider consensus) {
+		if (options.cluster().peers() != null || options.cluster().growth() == null) {
+			return false;
+		}
+		int limit = consensus.requestBytesMax();
+		if (options.port().limits().maxRequestBytes() > limit) {
+			logger.warn("Other members cannot join this server, since requests can be larger than {} bytes", limit);
+			return false;
+		}
+		return true;
+	}
+
+	private KvServerOptions options() {
+		KvServerOptions first = this.options.get();
+		return this.grown ? first.withCluster(first.cluster().grown()) : first;
+	}
+
+	private Engine open() {
+		Engine opened = Engine.open(options(), this.home, this.supervision::wakeUp);
+		opened.consensus().leadership().onChange(this::leaderChanged);
+		return opened;
+	}
+
+	private void leaderChanged() {
+		this.supervision.wakeUp();
+		this.leaderListeners.forEach(Runnable::run);
+	}
+
+	/** Adds a listener for changes of the leader. Returns a function that removes it. */
+	public Runnable onLeaderChange(Runnable listener) {
+		this.leaderListeners.add(listener);
+		return () -> this.leaderListeners.remove(listener);
+	}
+
+	private @Nullable PeerMember peerMember() {
+		Engine current = this.engine;
+		return (current != null) ? new PeerMember(current.data().clusterId(), this.options.get().version(),
+				current.membership(), this.dependents.clientUrls(),
+				isExpectingOthers(current) ? new ReadBarrier(this::join) : current.barrier()) : null;
+	}
+
+	/** Whether a client has added another member to a single server. */
+	private boolean isExpectingOthers(Engine current) {
+		return this.growing && !this.grown && !current.membership().others().isEmpty();
+	}
+
+	/**
+	 * Before an added member joins, it requests the latest list of members. It gets none
+	 * from a single server, and tries again. Until then, the server does not have to be
+	 * reopened.
+	 */
+	private void join(ReadBarrier.Reader reader) {
+		this.joined = true;
+		this.supervision.wakeUp();
+		reader.failed(EtcdError.NO_LEADER.exception());
+	}
+
+	/** The port for other members, which stays open while the engine is replaced. */
+	public PeerPort peers() {
+		return this.peers;
+	}
+
+	private boolean isWaitingForSpace() {
+		Engine current = this.engine;
+		DiskAlarm disk = (current != null && !current.failure().isBroken()) ? current.diskAlarm() : null;
+		return disk != null && !disk.hasSpaceToOpen();
+	}
+
+	/**
+	 * Returns the engine, even if it has failed; null if the server is closed or a new
+	 * engine is being opened.
+	 */
+	public @Nullable Engine get() {
+		return this.engine;
+	}
+
+	/**
+	 * Returns the engine, even if it has failed.
+	 * @throws IllegalStateException if the server is closed or a new engine is being
+	 * opened
+	 */
+	public Engine require() {
+		Engine current = this.engine;
+		if (current == null) {
+			throw new IllegalStateException(
+					this.closed ? "The server is closed" : "The server is being reopened: " + this.supervisor.reason());
+		}
+		return current;
+	}
+
+	/**
+	 * Like {@link #require()}, but waits while a new engine is being opened. Called under
+	 * the lock, which other threads can use meanwhile.
+	 */
+	public Engine await() {
+		long begin = System.nanoTime();
+		try {
+			while (this.engine == null && !this.closed && System.nanoTime() - begin < OPENING_NANOS) {
+				this.lock.wait(LOOK_MILLIS);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		return require();
+	}
+
+	/** Calls a function with the engine, which is not closed meanwhile. */
+	public <T> T read(Function<Engine, T> reader) {
+		synchronized (this.reading) {
+			return reader.apply(require());
+		}
+	}
+
+	/**
+	 * Like {@link #read(Function)}, but returns a default value if there is no engine.
+	 */
+	public <T> T read(Function<Engine, T> reader, T otherwise) {
+		synchronized (this.reading) {
+			return (this.engine != null) ? reader.apply(require()) : otherwise;
+		}
+	}
+
+	public KvServerHealth health() {
+		Engine current = this.engine;
+		if (current == null) {
+			return new KvServerHealth(false, false, this.liveness.isLive(), this.supervisor.reason());
+		}
+		if (current.isUp()) {
+			return new KvServerHealth(true, true, true, this.missingLeader.reason(current));
+		}
+		EngineFailure failure = current.failure();
+		return new KvServerHealth(false, !failure.isBroken(), this.liveness.isLive(), failure.toString());
+	}
+
+	/** Throws the exception of a member that had to leave its cluster. */
+	public void requireMember() {
+		Engine current = this.engine;
+		if (current != null && current.failure().cause() instanceof MembershipException reason) {
+			throw reason;
+		}
+	}
+
+	public Liveness liveness() {
+		return this.liveness;
+	}
+
+	/** Closes the engine and everything that uses it. Closing again has no effect. */
+	@Override
+	public void close() {
+		synchronized (this.lock) {
+			if (this.closed) {
+				return;
+			}
+			this.closed = true;
+			this.liveness.close();
+			closeEngine();
+		}
+		this.supervision.close();
+		this.peers.close();
+		this.home.close();
+	}
+
+	/** Under the lock. */
+	private void closeEngine() {
+		this.dependents.detach();
+		Engine current;
+		synchronized (this.reading) {
+			current = this.engine;
+			this.engine = null;
+		}
+		if (current != null) {
+			current.close();
+		}
+	}
+
+	/** The ports and services that use an engine. Called under the lock. */
+	public interface Dependents {
+
+		/**
+		 * Opens everything with a new engine. After an exception, {@link #detach()} is
+		 * called.
+		 */
+		void attach(Engine next);
+
+		/** Closes everything that is open. */
+		void detach();
+
+		/**
+		 * Rejects new calls of clients, and waits for the active ones. Blocks.
+		 */
+		void drain() throws InterruptedException;
+
+		/** Returns the client URLs. Any thread, also without an engine. */
+		List<String> clientUrls();
+
+	}
+
+	/** The interface for the supervisor. */
+	private final class SupervisedEngine implements Supervisor.Supervised {
+
+		@Override
+		public boolean isClosed() {
+			return CurrentEngine.this.closed;
+		}
+
+		@Override
+		public @Nullable Engine engine() {
+			return CurrentEngine.this.engine;
+		}
+
+		@Override
+		public boolean isOutgrown() {
+			return CurrentEngine.this.joined && !CurrentEngine.this.grown;
+		}
+
+		@Override
+		public void grow() throws InterruptedException {
+			CurrentEngine.this.dependents.drain();
+			CurrentEngine.this.grown = true;
+		}
+
+		@Override
+		public void reopen() {
+			synchronized (CurrentEngine.this.lock) {
+				if (CurrentEngine.this.closed) {
+					return;
+				}
+				closeEngine();
+			}
+			leaderChanged();
+			Engine next = open();
+			synchronized (CurrentEngine.this.lock) {
+				boolean attached = false;
+				try {
+					if (!CurrentEngine.this.closed) {
+						CurrentEngine.this.dependents.attach(next);
+						CurrentEngine.this.engine = next;
+						attached = true;
+						leaderChanged();
+					}
+				}
+				finally {
+					if (!attached) {
+						CurrentEngine.this.dependents.detach();
+						next.close();
+					}
+				}
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,266 @@
+package dev.kvserver.server.internal.engine.supervision;
+
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.engine.DiskAlarm;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.EngineFailure;
+import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.FailurePolicy;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the engine of a server after a failure, as a restart of the process would do,
+ * and when a single server becomes a member of a cluster. The first attempt is made at
+ * once. Further attempts, and those after an engine that failed again soon, are delayed
+ * by increasing pauses. The server only counts as up again when its new engine has been
+ * running for as long as the last pause.
+ * <p>
+ * The engine can have failed because of a lack of memory, so nothing here may refer to it
+ * while a new one is opened.
+ */
+final class Supervisor implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(Supervisor.class);
+
+	private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+	private static final int EXIT_CODE = 1;
+
+	private final Supervised supervised;
+
+	private final FailurePolicy.Action action;
+
+	private final Liveness liveness;
+
+	private final Clock clock;
+
+	/** Whether the current failure was reported. */
+	private boolean down;
+
+	/**
+	 * Whether the engine has to be replaced without a failure: the leader has sent a
+	 * snapshot, or another member joins a single server.
+	 */
+	private boolean planned;
+
+	/** Whether this member had to leave its cluster. */
+	private boolean removed;
+
+	/** The pause before the next attempt. */
+	private long pauseNanos;
+
+	private long dueNanos;
+
+	private long openedNanos;
+
+	private long idleNanos = PAUSE_MIN_NANOS;
+
+	private volatile String reason = "";
+
+	Supervisor(Supervised supervised, FailurePolicy.Action action, Liveness liveness, Clock clock) {
+		this.supervised = supervised;
+		this.action = action;
+		this.liveness = liveness;
+		this.clock = clock;
+		this.openedNanos = clock.nanoTime();
+	}
+
+	/** Returns the last failure of the engine, or of an attempt to open a new one. */
+	String reason() {
+		return this.reason;
+	}
+
+	@Override
+	public int doWork() {
+		this.idleNanos = PAUSE_MIN_NANOS;
+		try {
+			return check();
+		}
+		catch (Throwable ex) {
+			logFailure(ex);
+			return 0;
+		}
+	}
+
+	/** Without memory, even logging can fail. The next turn tries again. */
+	private static void logFailure(Throwable ex) {
+		try {
+			logger.warn("The KV server could not be checked. This is tried again", ex);
+		}
+		catch (Throwable again) {
+			// There may be memory in the next turn.
+		}
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.idleNanos;
+	}
+
+	private int check() {
+		if (this.supervised.isClosed()) {
+			return 0;
+		}
+		if (isUp()) {
+			if (this.supervised.isOutgrown()) {
+				grow();
+				return 1;
+			}
+			if (this.clock.nanoTime() - this.openedNanos >= this.pauseNanos) {
+				this.liveness.up();
+			}
+			return 0;
+		}
+		if (!this.down) {
+			reportFailure();
+			this.down = true;
+		}
+		boolean reopening = this.planned || (this.action == FailurePolicy.Action.REOPEN && !this.removed);
+		if (!reopening || this.clock.nanoTime() - this.dueNanos < 0 || !mayReopen()) {
+			return 0;
+		}
+		reopen();
+		return 1;
+	}
+
+	private boolean isUp() {
+		Engine engine = this.supervised.engine();
+		if (engine == null) {
+			return false;
+		}
+		DiskAlarm disk = engine.diskAlarm();
+		if (disk != null) {
+			disk.check();
+		}
+		else if (engine.isUp() && this.liveness.isUp()) {
+			this.idleNanos = Long.MAX_VALUE;
+		}
+		return engine.isUp();
+	}
+
+	private void reportFailure() {
+		Engine engine = this.supervised.engine();
+		if (engine == null) {
+			return;
+		}
+		EngineFailure failure = engine.failure();
+		this.reason = failure.toString();
+		this.planned = failure.cause() instanceof NewerSnapshotException;
+		if (this.planned) {
+			logger.info("This member is too far behind. Its data is replaced by a snapshot of the leader");
+			engine.shutDown();
+			this.dueNanos = this.clock.nanoTime();
+			return;
+		}
+		this.removed = failure.cause() instanceof MembershipException;
+		this.liveness.down();
+		engine.shutDown();
+		if (this.removed) {
+			logger.error("The KV server rejects all calls, since this member had to leave its cluster: {}",
+					this.reason);
+		}
+		else {
+			logger.error("The thread {} has failed. The KV server rejects all {}", failure.thread(),
+					failure.isBroken() ? "calls" : "writes", failure.cause());
+		}
+		long nowNanos = this.clock.nanoTime();
+		if (nowNanos - this.openedNanos > PAUSE_MAX_NANOS) {
+			this.pauseNanos = 0;
+		}
+		this.dueNanos = nowNanos + this.pauseNanos;
+		if (this.action == FailurePolicy.Action.EXIT) {
+			// As in etcd, a removed member exits with 0, so that it is not restarted.
+			exit((failure.cause() instanceof MembershipException left && left.isRemoval()) ? 0 : EXIT_CODE);
+		}
+	}
+
+	private void grow() {
+		logger.info("Another member joins. This server becomes the first member of a cluster");
+		this.reason = "another member joins";
+		try {
+			this.supervised.grow();
+		}
+		catch (InterruptedException ex) {
+			// The server is being closed.
+			Thread.currentThread().interrupt();
+			return;
+		}
+		this.planned = true;
+		this.down = true;
+		reopen();
+	}
+
+	/**
+	 * Exits on another thread, since shutdown hooks close the server, which waits for
+	 * this one.
+	 */
+	private static void exit(int code) {
+		logger.error("The process exits with code {}, since the KV server has stopped", code);
+		new Thread(() -> System.exit(code), "kv-exit").start();
+	}
+
+	/**
+	 * If only the disk has failed, the old engine can still process reads. It is only
+	 * replaced when the disk is writable again.
+	 */
+	private boolean mayReopen() {
+		Engine engine = this.supervised.engine();
+		DiskAlarm disk = (engine != null && !engine.failure().isBroken()) ? engine.diskAlarm() : null;
+		return disk == null || disk.allowsOpening();
+	}
+
+	private void reopen() {
+		logger.info("Reopening the KV server with the same data");
+		try {
+			this.supervised.reopen();
+			this.down = false;
+			logger.info("The KV server was reopened");
+		}
+		catch (Throwable ex) {
+			this.reason = "reopening failed: " + ex;
+			this.liveness.down();
+			logger.error("The KV server could not be reopened. This is tried again", ex);
+		}
+		this.openedNanos = this.clock.nanoTime();
+		this.pauseNanos = Math.min(PAUSE_MAX_NANOS, Math.max(PAUSE_MIN_NANOS, 2 * this.pauseNanos));
+		this.dueNanos = this.openedNanos + this.pauseNanos;
+	}
+
+	/** The server that is supervised. */
+	interface Supervised {
+
+		/** Whether the server was closed. */
+		boolean isClosed();
+
+		/** Returns the engine, even if it has failed; null if there is none. */
+		@Nullable Engine engine();
+
+		/**
+		 * Whether a single server has to become a member of a cluster, since another one
+		 * joins.
+		 */
+		boolean isOutgrown();
+
+		/**
+		 * Makes the next engine that of a member of a cluster. Blocks until the calls of
+		 * clients have ended.
+		 */
+		void grow() throws InterruptedException;
+
+		/**
+		 * Closes the engine, if there is one, and opens a new one with the same ports and
+		 * services. Blocks. After an exception there is no engine.
+		 */
+		void reopen();
+
+	}
+
+}

@@ -1,0 +1,18 @@
+package dev.kvserver.server.report;
+
+import dev.kvserver.server.options.FailurePolicy;
+
+/**
+ * The health of a server.
+ *
+ * @param up {@code false} after a failure of a thread or the disk, until the server was
+ * reopened; all writes are rejected meanwhile
+ * @param readable whether reads are possible, which is also the case if only the disk has
+ * failed
+ * @param live {@code false} if the server has been down for longer than its
+ * {@link FailurePolicy} allows, so that the application should be restarted
+ * @param reason the failure. If the server is up, but its cluster has no leader, the
+ * members that it waits for; otherwise empty
+ */
+public record KvServerHealth(boolean up, boolean readable, boolean live, String reason) {
+}
