@@ -80,7 +80,7 @@ public final class KvGrpcServices implements AutoCloseable {
 			endStreams();
 		}
 		advertise();
-		this.unregister = next.onDown(() -> down(next));
+		this.unregister = next.failure().onDown(() -> down(next));
 	}
 
 	private Running run(Engine on) {

@@ -106,7 +106,7 @@ class FullDiskTests {
 			assertThat(get(server, "/livez")).startsWith("200");
 			assertThat(get(server, "/readyz")).startsWith("503");
 			assertHasAll(server);
-			this.disk.makeRoom();
+			this.disk.makeSpace();
 			this.disk.repair();
 			assertEventually("the server is up", () -> server.health().up());
 			server.store().put("after", VALUE, TIMEOUT);
@@ -125,7 +125,7 @@ class FullDiskTests {
 			this.disk.reportRoom(Long.MAX_VALUE);
 			assertEventually("the server is not live", () -> !server.health().live());
 			assertEventually("the port reports it", () -> answers(server, "/livez", "503"));
-			this.disk.makeRoom();
+			this.disk.makeSpace();
 			assertEventually("the server is up", () -> server.health().up());
 			assertThat(server.health().live()).isTrue();
 			assertThat(get(server, "/livez")).startsWith("200");

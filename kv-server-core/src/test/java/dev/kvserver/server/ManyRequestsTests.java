@@ -65,7 +65,7 @@ class ManyRequestsTests {
 			puts.forEach(CompletableFuture::join);
 		}
 		run((engine, channel) -> {
-			ThreadPoolExecutor readers = (ThreadPoolExecutor) engine.readers();
+			ThreadPoolExecutor readers = (ThreadPoolExecutor) engine.workers().readers();
 			for (int i = 0; i < readers.getMaximumPoolSize(); i++) {
 				readers.execute(this::awaitArrival);
 			}

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.engine;
 
 import java.security.SecureRandom;
-import java.time.Clock;
 
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.service.rpc.Access;
@@ -10,8 +9,6 @@ import dev.kvserver.server.internal.service.rpc.AuthService;
 import dev.kvserver.server.internal.service.rpc.Logins;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Passwords;
-import dev.kvserver.server.internal.store.auth.TokenProvider;
-import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -41,20 +38,14 @@ public final class AuthParts {
 
 	private final SecureRandom random = new SecureRandom();
 
-	private AuthParts(AuthOptions options, Storage storage, Closer closer) {
-		Clock clock = Clock.systemUTC();
-		this.store = new AuthStore(TokenProvider.of(options, () -> clock.instant().getEpochSecond()));
-		this.store.load(storage);
+	AuthParts(AuthOptions options, AuthStore store, Closer closer) {
+		this.store = store;
 		this.access = new Access(this.store);
 		this.interceptor = new AuthInterceptor(this.store, (call) -> call.getAttributes().get(KvPort.COMMON_NAME));
 		byte[] secret = new byte[SECRET_BYTES];
 		this.random.nextBytes(secret);
 		this.passwords = new Passwords(options.bcryptCost(), secret);
 		this.pool = closer.add(new WorkerPool("kv-login", 1, LOGINS_WAITING_MAX));
-	}
-
-	static AuthParts open(AuthOptions options, Storage storage, Closer closer) {
-		return new AuthParts(options, storage, closer);
 	}
 
 	public AuthStore store() {

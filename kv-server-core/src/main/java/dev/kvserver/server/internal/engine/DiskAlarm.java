@@ -15,40 +15,40 @@ public final class DiskAlarm {
 
 	private static final Logger logger = LoggerFactory.getLogger(DiskAlarm.class);
 
-	private final FreeSpace room;
+	private final FreeSpace freeSpace;
 
 	private final long bytesMin;
 
 	private final SpaceQuota quota;
 
-	private final Runnable outOfRoom;
+	private final Runnable outOfSpace;
 
 	private boolean raised;
 
 	/**
 	 * Creates the alarm.
-	 * @param room the free space on the disk
+	 * @param freeSpace the free space on the disk
 	 * @param bytesMin the minimum of free space: as much as the database writes before
 	 * log segments can be deleted
 	 * @param quota rejects requests while the alarm is active
-	 * @param outOfRoom called repeatedly while the disk or the memory is almost full
+	 * @param outOfSpace called repeatedly while the disk or the memory is almost full
 	 */
-	DiskAlarm(FreeSpace room, long bytesMin, SpaceQuota quota, Runnable outOfRoom) {
-		this.room = room;
+	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace) {
+		this.freeSpace = freeSpace;
 		this.bytesMin = bytesMin;
 		this.quota = quota;
-		this.outOfRoom = outOfRoom;
+		this.outOfSpace = outOfSpace;
 	}
 
 	/** Checks the free space, and raises or ends the alarm. */
 	public void check() {
 		this.quota.refresh();
-		boolean full = !this.room.has(this.bytesMin);
+		boolean full = !this.freeSpace.has(this.bytesMin);
 		if (full != this.raised) {
 			change(full);
 		}
-		if (this.quota.isOutOfRoom()) {
-			this.outOfRoom.run();
+		if (this.quota.isOutOfSpace()) {
+			this.outOfSpace.run();
 		}
 	}
 
@@ -69,11 +69,11 @@ public final class DiskAlarm {
 	 * the database.
 	 */
 	public boolean allowsOpening() {
-		return hasSpaceToOpen() && this.room.isWritable();
+		return hasSpaceToOpen() && this.freeSpace.isWritable();
 	}
 
 	public boolean hasSpaceToOpen() {
-		return this.room.has(2 * this.bytesMin);
+		return this.freeSpace.has(2 * this.bytesMin);
 	}
 
 }

@@ -1,5 +1,8 @@
 package dev.kvserver.server.internal.engine;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -11,22 +14,67 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineFailure {
 
+	private final Runnable onReport;
+
+	private final List<Runnable> onDown = new CopyOnWriteArrayList<>();
+
+	private volatile Runnable onBroken = () -> {
+	};
+
 	private volatile @Nullable Throwable cause;
 
 	private volatile String thread = "";
 
 	private volatile boolean restartNeeded;
 
+	/** The action runs on the thread that has failed, and must not allocate memory. */
+	EngineFailure(Runnable onReport) {
+		this.onReport = onReport;
+	}
+
 	/**
-	 * Sets the failure. A later failure only replaces it if it is worse. Does not
-	 * allocate memory, since the failure can be a lack of memory.
+	 * Reports the failure of a thread. A later failure only replaces it if it is worse.
+	 * Does not allocate memory, since the failure can be a lack of memory.
 	 */
-	synchronized void set(String failedThread, Throwable failure) {
+	public void report(String failedThread, Throwable failure) {
+		set(failedThread, failure);
+		if (isBroken()) {
+			this.onBroken.run();
+		}
+		this.onReport.run();
+	}
+
+	private synchronized void set(String failedThread, Throwable failure) {
 		boolean worse = isBroken(failure) && !isBroken();
 		if (this.cause == null || worse) {
 			this.thread = failedThread;
 			this.cause = failure;
 		}
+	}
+
+	/** Sets what runs as soon as the state may be wrong. It must not allocate memory. */
+	void onBroken(Runnable action) {
+		this.onBroken = action;
+		if (isBroken()) {
+			action.run();
+		}
+	}
+
+	/**
+	 * Adds a listener that is called on any thread when the failed engine is shut down.
+	 * If the engine has already failed, it is called at once.
+	 * @return removes the listener
+	 */
+	public Runnable onDown(Runnable listener) {
+		this.onDown.add(listener);
+		if (this.cause != null) {
+			listener.run();
+		}
+		return () -> this.onDown.remove(listener);
+	}
+
+	void notifyDown() {
+		this.onDown.forEach(Runnable::run);
 	}
 
 	/** Returns the exception; null if there is no failure. */

@@ -72,7 +72,7 @@ public final class ClientPort implements AutoCloseable {
 						() -> isDirect(added)));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
-		this.port.onFailure(() -> engine.failed("kv-serve", failure));
+		this.port.onFailure(() -> engine.failure().report("kv-serve", failure));
 		String name = options.inProcessName();
 		this.inProcess = (name != null) ? new InProcessPort(name, InProcessPort.guard(services, interceptors, calls))
 				: null;
@@ -132,7 +132,7 @@ public final class ClientPort implements AutoCloseable {
 		if (this.options.endpoints().gateway()) {
 			List<ServerInterceptor> counted = new ArrayList<>(interceptors);
 			counted.add(0, new CallCounting(this.engine.metrics().calls()));
-			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.engine.gateway()));
+			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.engine.workers().gateway()));
 		}
 		return new HttpRoutes(routes, trees, () -> this.engine.auth().store().state().enabled());
 	}
@@ -160,7 +160,7 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	private void start() {
-		this.unregister = this.engine.onDown(this::down);
+		this.unregister = this.engine.failure().onDown(this::down);
 		this.port.start();
 		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
 		if (!configured.isEmpty() && !this.options.port().speaksTls(configured.get(0))) {

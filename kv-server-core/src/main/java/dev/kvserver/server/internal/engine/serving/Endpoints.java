@@ -55,13 +55,13 @@ final class Endpoints {
 		}
 		if (wanted.metrics()) {
 			this.routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
-					wanted.openMetrics(), this.engine.readers()));
+					wanted.openMetrics(), this.engine.workers().readers()));
 		}
 		if (wanted.debugVars()) {
 			this.routes.add(DebugVarsRoute.of(this::raftStatus));
 		}
 		if (wanted.pprof()) {
-			this.routes.addAll(ProfileRoutes.of(this.engine.readers()));
+			this.routes.addAll(ProfileRoutes.of(this.engine.workers().readers()));
 		}
 		LogLevels levels = wanted.logLevels();
 		if (levels != null) {

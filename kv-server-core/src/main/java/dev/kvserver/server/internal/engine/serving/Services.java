@@ -58,7 +58,7 @@ public final class Services {
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
 				engine.auth().access(), InstantSource.system());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
-				engine.quota(), engine.readers(), engine.auth().access());
+				engine.quota(), engine.workers().readers(), engine.auth().access());
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().access()));
 		this.elections = new ElectionService(engine::callerStore);
 		this.locks = new LockService(engine::callerStore);
@@ -66,11 +66,11 @@ public final class Services {
 
 	public List<ServerServiceDefinition> bind() {
 		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
-				this.engine.readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
+				this.engine.workers().readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
 				this.engine.auth().access());
-		MaintenanceService maintenance = new MaintenanceService(this.options.version(), this.engine.memberState(),
-				this.engine.proposer(), this.engine.headers(), this.engine.maintenance(),
-				new Snapshots(this.engine.data().storage(), this::member, this.engine.snapshots(),
+		MaintenanceService maintenance = new MaintenanceService(this.options.version(), this.engine.maintenanceParts(),
+				this.engine.proposer(), this.engine.headers(), this.engine.workers().maintenance(),
+				new Snapshots(this.engine.data().storage(), this::member, this.engine.workers().snapshots(),
 						this.engine.store().metrics().maintenance()));
 		List<ServerServiceDefinition> services = new ArrayList<>(
 				List.of(new KvService(this.engine.requests(), streams).bindService(), this.watch.bindService(),

@@ -65,8 +65,16 @@ public final class ConsensusOpener {
 		this.appliedIndex = () -> state.store().view().appliedIndex();
 	}
 
+	/** Opens the consensus that the options ask for. Blocks on the disk. */
+	public Consensus open(DataOpener source, LeaderCallHandler leaderCalls, LoopThreads threads,
+			Consumer<Throwable> onFailure) {
+		ConsensusProvider provider = source.consensus(this.options);
+		return (provider == null) ? standalone(source.segmentBytes(), leaderCalls, threads)
+				: clustered(provider, source.disk(), leaderCalls, threads, onFailure);
+	}
+
 	/** Opens the consensus of a single server and begins a new term. */
-	public Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, LoopThreads threads) {
+	private Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, LoopThreads threads) {
 		Log log = requireNonNull(this.data.log());
 		log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 		List<LogEntry> entries = TermStart.entries(log, this.state.membership(), this.options.name(),
@@ -88,7 +96,7 @@ public final class ConsensusOpener {
 	}
 
 	/** Opens the consensus of a member of a cluster. */
-	public Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls,
+	private Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls,
 			LoopThreads threads, Consumer<Throwable> onFailure) {
 		Log log = this.data.log();
 		if (log != null) {

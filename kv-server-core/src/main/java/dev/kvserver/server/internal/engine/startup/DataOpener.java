@@ -43,11 +43,11 @@ public final class DataOpener implements AutoCloseable {
 	/**
 	 * Returns the provider for a member of a cluster, {@code null} for a single server.
 	 */
-	public @Nullable ConsensusProvider consensus(KvServerOptions options) {
+	@Nullable ConsensusProvider consensus(KvServerOptions options) {
 		return (options.cluster().peers() != null) ? this.provider : null;
 	}
 
-	public Disk disk() {
+	Disk disk() {
 		return this.disk.disk();
 	}
 

@@ -53,7 +53,7 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private final Object lock;
 
-	private final DataOpener home;
+	private final DataOpener opener;
 
 	private final PeerPort peers;
 
@@ -97,7 +97,7 @@ public final class CurrentEngine implements AutoCloseable {
 		KvServerOptions first = options.get();
 		this.missingLeader = new MissingLeader(() -> this.engine, first.cluster().peers());
 		ConsensusProvider consensus = provider(first.cluster());
-		this.home = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
+		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
 		this.peers = openPeerPort(first);
 		this.growing = consensus != null && mayGrow(first, consensus);
@@ -163,7 +163,7 @@ public final class CurrentEngine implements AutoCloseable {
 	}
 
 	private Engine open() {
-		Engine opened = Engine.open(options(), this.home, this.supervision::wakeUp);
+		Engine opened = Engine.open(options(), this.opener, this.supervision::wakeUp);
 		opened.consensus().leadership().onChange(this::leaderChanged);
 		return opened;
 	}
@@ -305,7 +305,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 		this.supervision.close();
 		this.peers.close();
-		this.home.close();
+		this.opener.close();
 	}
 
 	/** Under the lock. */

@@ -70,7 +70,7 @@ public final class SpaceQuota {
 	 * Whether the disk or the memory is almost full.
 	 * @return {@code true} while requests that need space are rejected for this reason
 	 */
-	public boolean isOutOfRoom() {
+	public boolean isOutOfSpace() {
 		return this.diskFull || this.memory.isFull();
 	}
 
@@ -91,7 +91,7 @@ public final class SpaceQuota {
 	 * space
 	 */
 	public void require(long cost) {
-		if (cost > 0 && isOutOfRoom()) {
+		if (cost > 0 && isOutOfSpace()) {
 			throw EtcdError.NO_SPACE.exception();
 		}
 		if (cost == 0 || this.bytesMax == Long.MAX_VALUE || this.estimate.addAndGet(cost) < this.bytesMax) {

@@ -190,7 +190,7 @@ public final class SegmentLog implements Log {
 	private void beginTerm() {
 		boolean begun = false;
 		try {
-			makeRoom(Frame.lengthWith(0));
+			makeSpace(Frame.lengthWith(0));
 			mark();
 			begun = true;
 		}
@@ -246,7 +246,7 @@ public final class SegmentLog implements Log {
 		}
 		try {
 			long bodyLength = FrameWriter.bodyLength(batch);
-			makeRoom(Frame.lengthWith(bodyLength));
+			makeSpace(Frame.lengthWith(bodyLength));
 			this.writer.unsynced(unsynced());
 			write(this.writer.entries(this.active.number(), this.position, this.chain, batch,
 					Math.toIntExact(bodyLength)));
@@ -327,8 +327,8 @@ public final class SegmentLog implements Log {
 		}
 	}
 
-	/** Continues in a new segment if this one has no room for a frame and the seal. */
-	private void makeRoom(long frameLength) {
+	/** Continues in a new segment if this one has no space for a frame and the seal. */
+	private void makeSpace(long frameLength) {
 		if (this.position + frameLength + SEAL_BYTES > this.active.sizeBytes()) {
 			long marksBytes = this.syncedLater ? 2 * SEAL_BYTES : SEAL_BYTES;
 			roll(Math.max(nextSegmentBytes(), Frame.SECTOR + frameLength + marksBytes));

@@ -35,7 +35,7 @@ final class BoltNode {
 		return new BoltNode(BoltFormat.FLAG_BRANCH, 0);
 	}
 
-	/** Whether the node has room for another element within one page. */
+	/** Whether the node has space for another element within one page. */
 	boolean fits(byte[] key, byte[] value) {
 		return this.sizeBytes + BoltFormat.ELEMENT_BYTES + key.length + value.length <= BoltFormat.PAGE_BYTES;
 	}

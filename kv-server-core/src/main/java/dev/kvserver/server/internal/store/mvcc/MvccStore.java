@@ -142,11 +142,11 @@ public final class MvccStore implements AutoCloseable {
 	/**
 	 * Limits cached values further than the options do. Must be called before the apply
 	 * thread starts.
-	 * @param room returns the bytes that are left besides {@link #heapBytes()}, at least
-	 * 0; called after each commit
+	 * @param freeBytes returns the bytes that are left besides {@link #heapBytes()}, at
+	 * least 0; called after each commit
 	 */
-	public void limitValues(LongSupplier room) {
-		this.cache.limit(room);
+	public void limitValues(LongSupplier freeBytes) {
+		this.cache.limit(freeBytes);
 	}
 
 	/**

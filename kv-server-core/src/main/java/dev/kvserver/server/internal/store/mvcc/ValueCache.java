@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * last round. A written value is only cached if the previous one was, since most values
  * are never read and would only increase the work of the garbage collector.
  * <p>
- * Room is reserved before a value is cached, so the limit is never exceeded. The apply
+ * Space is reserved before a value is cached, so the limit is never exceeded. The apply
  * thread moves the hand after each batch if the cache is nearly full. A reader moves it a
  * little if the cache is full. The hand only visits published trees, not the changes of
  * the current batch.
@@ -29,7 +29,7 @@ final class ValueCache {
 
 	private final long bytesMax;
 
-	private volatile LongSupplier room = () -> Long.MAX_VALUE;
+	private volatile LongSupplier freeBytes = () -> Long.MAX_VALUE;
 
 	/** The current limit, at most {@link #bytesMax}. */
 	private volatile long limit;
@@ -49,18 +49,18 @@ final class ValueCache {
 	}
 
 	/** Sets a source of further limits. Values that exceed them are dropped gradually. */
-	void limit(LongSupplier room) {
-		this.room = room;
+	void limit(LongSupplier freeBytes) {
+		this.freeBytes = freeBytes;
 	}
 
-	/** Caches the value of a new state, if there is room. */
+	/** Caches the value of a new state, if there is space. */
 	void added(KeyIndex key, byte[] value) {
 		if (admits(value) && reserve(value) && !key.fillValue(value)) {
 			release(value);
 		}
 	}
 
-	/** Caches a value that was read from the storage, if there is room. Any thread. */
+	/** Caches a value that was read from the storage, if there is space. Any thread. */
 	void fill(KeyIndex key, byte[] value) {
 		if (!admits(value)) {
 			return;
@@ -95,7 +95,7 @@ final class ValueCache {
 	 */
 	void published(TreeIndex tree, int changes) {
 		this.published = tree;
-		this.limit = Math.min(this.bytesMax, this.room.getAsLong());
+		this.limit = Math.min(this.bytesMax, this.freeBytes.getAsLong());
 		if (this.bytes.get() > this.limit - this.limit / 16) {
 			sweep(KEYS_PER_COMMIT + KEYS_PER_CHANGE * changes);
 		}

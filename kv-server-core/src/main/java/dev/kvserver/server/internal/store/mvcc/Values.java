@@ -50,7 +50,7 @@ final class Values {
 		return stored;
 	}
 
-	/** Caches a value that will probably be read, if there is room. */
+	/** Caches a value that will probably be read, if there is space. */
 	void keep(KeyIndex key, byte[] value) {
 		this.cache.fill(key, value);
 	}

@@ -21,15 +21,15 @@ public final class ResponseMemory {
 	private final @Nullable MemoryBudget budget;
 
 	/** The size up to which no more memory has to be taken. */
-	private long room;
+	private long available;
 
 	private long taken;
 
 	private long used;
 
-	private ResponseMemory(@Nullable MemoryBudget budget, long room, long taken) {
+	private ResponseMemory(@Nullable MemoryBudget budget, long available, long taken) {
 		this.budget = budget;
-		this.room = room;
+		this.available = available;
 		this.taken = taken;
 	}
 
@@ -80,7 +80,7 @@ public final class ResponseMemory {
 	 */
 	public void add(long bytes) {
 		this.used += bytes;
-		if (this.used > this.room) {
+		if (this.used > this.available) {
 			takeMore();
 		}
 	}
@@ -98,7 +98,7 @@ public final class ResponseMemory {
 		long more = this.used - this.taken + STEP_BYTES;
 		this.budget.take(more);
 		this.taken += more;
-		this.room = this.taken;
+		this.available = this.taken;
 	}
 
 	/** Resets the size of the response, which is built again. */

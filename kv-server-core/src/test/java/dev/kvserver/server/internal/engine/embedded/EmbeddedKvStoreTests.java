@@ -154,7 +154,7 @@ class EmbeddedKvStoreTests {
 			embedded.put("large", ByteString.copyFrom(new byte[1_200_000]), TIMEOUT);
 			CountDownLatch never = new CountDownLatch(1);
 			for (int i = 0; i < 2; i++) {
-				engine.readers().execute(() -> awaitInterrupt(never));
+				engine.workers().readers().execute(() -> awaitInterrupt(never));
 			}
 			read = embedded.range(RangeRequest.newBuilder().setKey(utf8("large")).build());
 			assertThat(read).isNotDone();

@@ -37,7 +37,7 @@ public final class FaultyDisk implements Disk {
 	/**
 	 * Ends the effect of {@link #fillUp()}.
 	 */
-	public void makeRoom() {
+	public void makeSpace() {
 		this.full = false;
 	}
 

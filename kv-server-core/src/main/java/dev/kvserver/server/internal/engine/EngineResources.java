@@ -1,0 +1,89 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * What all parts of an engine share: its threads, its memory, its failure, and the list
+ * of what has to be closed.
+ */
+final class EngineResources implements LoopThreads {
+
+	private final Clock clock;
+
+	private final EngineFailure failure;
+
+	private final MemoryBudget memory;
+
+	private final Workers workers;
+
+	private final HeapQuota heap = new HeapQuota();
+
+	private final Closer closer = new Closer();
+
+	private final List<LoopThread> loops = new ArrayList<>();
+
+	EngineResources(KvServerOptions options, EngineFailure failure) {
+		this.clock = options.clock();
+		this.failure = failure;
+		this.memory = KvPort.memory(options.port());
+		this.workers = new Workers(this.memory);
+	}
+
+	@Override
+	public LoopThread make(String name, Agent agent) {
+		LoopThread thread = new LoopThread(name, agent, (cause) -> this.failure.report(name, cause));
+		Runnable unregister = this.clock.onMove(thread::wakeUp);
+		this.closer.add(unregister::run);
+		this.loops.add(thread);
+		return this.closer.add(thread);
+	}
+
+	/** Returns the threads of {@link #make}. */
+	List<LoopThread> loops() {
+		return this.loops;
+	}
+
+	Clock clock() {
+		return this.clock;
+	}
+
+	EngineFailure failure() {
+		return this.failure;
+	}
+
+	/** Returns the budget for requests and responses in transit. */
+	MemoryBudget memory() {
+		return this.memory;
+	}
+
+	/** Returns the limit for keys, leases and watchers. */
+	HeapQuota heap() {
+		return this.heap;
+	}
+
+	Workers workers() {
+		return this.workers;
+	}
+
+	Closer closer() {
+		return this.closer;
+	}
+
+	/** Ends the jobs of the workers first, since they use all other parts. */
+	void close() {
+		this.workers.close();
+		this.closer.close();
+	}
+
+}

@@ -1,0 +1,152 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.List;
+
+import com.google.protobuf.Message;
+import dev.kvserver.server.internal.engine.membership.CorruptionCheck;
+import dev.kvserver.server.internal.engine.membership.LeaderDuties;
+import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.CompactionPace;
+import dev.kvserver.server.internal.replication.apply.EventSink;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.compact.AutoCompactor;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.HashComparison;
+import dev.kvserver.server.internal.service.rpc.LeaderCalls;
+import dev.kvserver.server.internal.service.rpc.LeaderGate;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+
+/**
+ * How writes reach the state of an engine: the consensus orders them, and the apply loop
+ * applies them. Includes the threads that propose writes by themselves.
+ */
+final class Replication {
+
+	private final KvServerOptions options;
+
+	private final ReplicatedState state;
+
+	private final long memberId;
+
+	private final EngineResources resources;
+
+	private final ApplyLoop apply;
+
+	private final ConsensusOpener opener;
+
+	private final Consensus consensus;
+
+	private final ReadBarrier barrier;
+
+	private final LeaderCalls leaderCalls;
+
+	private final LeaderGate leaderGate;
+
+	private final LeaderDuties duties;
+
+	private final LoopThread dutiesThread;
+
+	/**
+	 * Opens the consensus, and replays the log of a single server. Nothing else is
+	 * applied before {@link #start}. Blocks on the disk.
+	 */
+	Replication(KvServerOptions options, DataOpener source, OpenedData data, ReplicatedState state,
+			EngineResources resources) {
+		ClusterOptions cluster = options.cluster();
+		this.options = options;
+		this.state = state;
+		this.memberId = data.memberId();
+		this.resources = resources;
+		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
+		this.apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
+		this.opener = new ConsensusOpener(options, data, state, this.apply, resources.memory());
+		this.consensus = resources.closer()
+			.add(this.opener.open(source, this::handle, resources,
+					(cause) -> resources.failure().report("kv-consensus", cause)));
+		this.barrier = new ReadBarrier(this.consensus::readIndex);
+		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
+				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
+						this.consensus.proposer(), resources.workers().maintenance()),
+				options.clock());
+		this.leaderGate = new LeaderGate(this.consensus.leadership(), state.membership(), options.clock(),
+				cluster.electionTimeout().toNanos());
+		this.duties = new LeaderDuties(options, this.consensus, state, this.leaderGate);
+		this.dutiesThread = resources.make("kv-lease", this.duties);
+	}
+
+	/** The consensus needs the handler before the handler can be given the consensus. */
+	private void handle(LeaderCall call, Message request, Completion response) {
+		this.leaderCalls.handle(call, request, response);
+	}
+
+	/**
+	 * Starts to apply new entries. This member can become the leader from now on.
+	 * @param events receives the changes of keys
+	 */
+	void start(EventSink events) {
+		// The replay repeats logins, but tokens do not survive a restart.
+		this.state.auth().tokens().invalidateAll();
+		this.resources.failure().onBroken(this.barrier::close);
+		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
+		this.apply.publishTo(events);
+		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
+		this.opener.start(this.consensus);
+		// Closed before everything that receives entries and events.
+		this.resources.closer().add(this.consensus);
+		this.dutiesThread.start();
+		startCorruptionCheck();
+		startCompactor();
+	}
+
+	private void startCorruptionCheck() {
+		PeerOptions peers = this.options.cluster().peers();
+		if (peers != null && CorruptionCheck.isEnabled(peers)) {
+			LoopThread check = this.resources.make("kv-corrupt-check", new CorruptionCheck(peers, this.consensus,
+					this.state.store(), this.memberId, this.options.clock()));
+			this.consensus.leadership().onChange(check::wakeUp);
+			check.start();
+		}
+	}
+
+	private void startCompactor() {
+		CompactionPolicy policy = this.options.compaction().policy();
+		if (!(policy instanceof CompactionPolicy.None)) {
+			AutoCompactor compactor = new AutoCompactor(policy, () -> this.state.store().view().revision(),
+					this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
+			this.resources.make("kv-compactor", compactor).start();
+		}
+	}
+
+	void advertise(List<String> clientUrls) {
+		this.duties.advertise(clientUrls);
+		this.dutiesThread.wakeUp();
+	}
+
+	Consensus consensus() {
+		return this.consensus;
+	}
+
+	ReadBarrier barrier() {
+		return this.barrier;
+	}
+
+	LeaderGate leaderGate() {
+		return this.leaderGate;
+	}
+
+	ApplyMetrics applyMetrics() {
+		return this.apply.metrics();
+	}
+
+}

@@ -1,0 +1,106 @@
+package dev.kvserver.server.internal.engine;
+
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.TokenProvider;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.MvccOptions;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.options.KvServerOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads the replicated state as it was last stored. The log can have later entries. */
+final class StateLoader {
+
+	private static final Logger logger = LoggerFactory.getLogger(StateLoader.class);
+
+	private static final Pattern BEFORE_3_6 = Pattern.compile("([0-2]|3\\.[0-5])\\..*");
+
+	private final KvServerOptions options;
+
+	private final OpenedData data;
+
+	private final EngineResources resources;
+
+	StateLoader(KvServerOptions options, OpenedData data, EngineResources resources) {
+		this.options = options;
+		this.data = data;
+		this.resources = resources;
+	}
+
+	/** Blocks on the disk. */
+	ReplicatedState load() {
+		MvccStore store = openStore();
+		return new ReplicatedState(store, loadLeases(store), AlarmStore.load(this.data.storage()),
+				this.data.members(this.options), loadUsers());
+	}
+
+	private MvccStore openStore() {
+		Closer closer = this.resources.closer();
+		EngineFailure failure = this.resources.failure();
+		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
+		MvccStore store = MvccStore.open(this.data.storage(), mvccOptions(), background, this.data.checkpoint());
+		closer.add(() -> {
+			if (failure.isBroken()) {
+				store.abandon();
+			}
+			else {
+				store.close();
+			}
+		});
+		this.resources.heap().count(store::heapBytes);
+		store.limitValues(this.resources.heap()::free);
+		store.metrics().slowReads().limit(this.options.requestLog().slowApply());
+		return store;
+	}
+
+	private MvccOptions mvccOptions() {
+		long wanted = this.options.store().valueCacheBytes();
+		return new MvccOptions((wanted >= 0) ? wanted : MvccOptions.defaults().valueCacheBytes(),
+				this.options.compaction().batchLimit());
+	}
+
+	private Lessor loadLeases(MvccStore store) {
+		Lessor lessor = new Lessor(this.options.cluster().leaseTtlMinSeconds(), keepsCheckpoints());
+		this.resources.heap().count(lessor::heapBytes);
+		lessor.load(this.data.storage());
+		store.forEachAttached((key, lease) -> attach(lessor, key, lease));
+		lessor.publish();
+		return lessor;
+	}
+
+	/** etcd always does so since version 3.6. */
+	private boolean keepsCheckpoints() {
+		return this.options.lease().checkpointPersist() || !BEFORE_3_6.matcher(this.options.version()).matches();
+	}
+
+	/**
+	 * Restored data can refer to leases that do not exist. As in etcd, they are ignored.
+	 */
+	private static void attach(Lessor lessor, byte[] key, long lease) {
+		if (lessor.exists(lease)) {
+			lessor.attach(lease, key);
+		}
+		else {
+			logger.warn("A key of {} bytes is attached to lease {}, which does not exist", key.length,
+					Long.toHexString(lease));
+		}
+	}
+
+	private AuthStore loadUsers() {
+		InstantSource time = InstantSource.system();
+		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(), () -> time.instant().getEpochSecond()));
+		users.load(this.data.storage());
+		return users;
+	}
+
+}

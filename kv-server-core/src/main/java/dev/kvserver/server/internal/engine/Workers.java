@@ -1,0 +1,65 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+
+import dev.kvserver.server.internal.service.rpc.Snapshots;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
+
+/**
+ * The thread pools of an engine, for work that must not block an event loop. A pool has
+ * no threads until it is used.
+ */
+public final class Workers implements AutoCloseable {
+
+	static final int JOBS_WAITING_MAX = 16;
+
+	private static final int READERS = 2;
+
+	/** Waiting reads use less than a tenth of the heap. */
+	private static final int READERS_WAITING_MAX = (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() >> 14);
+
+	private final WorkerPool readers = new WorkerPool("kv-reader", READERS, READERS_WAITING_MAX).slowingCallers();
+
+	private final WorkerPool gateway = new WorkerPool("kv-gateway", READERS, GatewayJobs.WAITING_MAX);
+
+	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
+
+	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
+
+	private final GatewayJobs gatewayJobs;
+
+	Workers(MemoryBudget memory) {
+		this.gatewayJobs = new GatewayJobs(this.gateway.executor(), memory);
+	}
+
+	/** Runs large reads, and those of values on the disk. */
+	public Executor readers() {
+		return this.readers.executor();
+	}
+
+	/** Converts streams and large messages of the gateway from and to JSON. */
+	public GatewayJobs gateway() {
+		return this.gatewayJobs;
+	}
+
+	/** Runs jobs that can take minutes, one at a time. */
+	public Executor maintenance() {
+		return this.maintenance.executor();
+	}
+
+	/**
+	 * Writes one snapshot at a time, since each reads as fast as disk and client allow.
+	 */
+	public Executor snapshots() {
+		return this.snapshots.executor();
+	}
+
+	@Override
+	public void close() {
+		List.of(this.snapshots, this.maintenance, this.gateway, this.readers).forEach(WorkerPool::close);
+	}
+
+}
