@@ -23,14 +23,14 @@ import static java.util.Objects.requireNonNull;
  */
 public final class RecordReader<M extends MessageLite> implements AutoCloseable {
 
-	private static final int PLACES = 8;
+	private static final int CURSORS_MAX = 8;
 
 	private final SegmentLog log;
 
 	private final Parser<M> parser;
 
 	/** The most recently used one is first; guarded by this. */
-	private final Deque<Place> places = new ArrayDeque<>();
+	private final Deque<Cursor> cursors = new ArrayDeque<>();
 
 	RecordReader(SegmentLog log, Parser<M> parser) {
 		this.log = log;
@@ -46,46 +46,46 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 	 */
 	public synchronized M read(long index) {
 		Path path = this.log.segmentOf(index);
-		Place place = take(path, index);
-		if (place == null) {
-			place = new Place(SegmentReader.open(this.log.disk(), path));
+		Cursor cursor = take(path, index);
+		if (cursor == null) {
+			cursor = new Cursor(SegmentReader.open(this.log.disk(), path));
 		}
 		boolean read = false;
 		try {
-			M message = place.read(index);
+			M message = cursor.read(index);
 			read = true;
 			return message;
 		}
 		finally {
 			if (read) {
-				keep(place);
+				keep(cursor);
 			}
 			else {
-				place.close();
+				cursor.close();
 			}
 		}
 	}
 
-	private void keep(Place place) {
-		this.places.addFirst(place);
-		if (this.places.size() > PLACES) {
-			this.places.removeLast().close();
+	private void keep(Cursor cursor) {
+		this.cursors.addFirst(cursor);
+		if (this.cursors.size() > CURSORS_MAX) {
+			this.cursors.removeLast().close();
 		}
 	}
 
 	/**
-	 * Removes the nearest place before a record in its segment; null if there is none.
+	 * Removes the nearest cursor before a record in its segment; null if there is none.
 	 */
-	private @Nullable Place take(Path path, long index) {
-		Place nearest = null;
-		for (Place place : this.places) {
-			boolean usable = place.reader.path().equals(path) && place.firstIndex() <= index;
-			if (usable && (nearest == null || place.firstIndex() > nearest.firstIndex())) {
-				nearest = place;
+	private @Nullable Cursor take(Path path, long index) {
+		Cursor nearest = null;
+		for (Cursor cursor : this.cursors) {
+			boolean usable = cursor.reader.path().equals(path) && cursor.firstIndex() <= index;
+			if (usable && (nearest == null || cursor.firstIndex() > nearest.firstIndex())) {
+				nearest = cursor;
 			}
 		}
 		if (nearest != null) {
-			this.places.remove(nearest);
+			this.cursors.remove(nearest);
 		}
 		return nearest;
 	}
@@ -95,11 +95,11 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 	 * @param index the first index to keep
 	 */
 	public synchronized void truncateBefore(long index) {
-		Iterator<Place> all = this.places.iterator();
+		Iterator<Cursor> all = this.cursors.iterator();
 		while (all.hasNext()) {
-			Place place = all.next();
-			if (place.firstIndex() < index) {
-				place.close();
+			Cursor cursor = all.next();
+			if (cursor.firstIndex() < index) {
+				cursor.close();
 				all.remove();
 			}
 		}
@@ -107,12 +107,12 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 
 	@Override
 	public synchronized void close() {
-		this.places.forEach(Place::close);
-		this.places.clear();
+		this.cursors.forEach(Cursor::close);
+		this.cursors.clear();
 	}
 
 	/** A position in a segment from which reading continues. */
-	private final class Place {
+	private final class Cursor {
 
 		private final SegmentReader reader;
 
@@ -125,7 +125,7 @@ public final class RecordReader<M extends MessageLite> implements AutoCloseable 
 
 		private long nextIndex;
 
-		Place(SegmentReader reader) {
+		Cursor(SegmentReader reader) {
 			this.reader = reader;
 			this.chain = reader.segment().previousChain();
 		}

@@ -70,7 +70,7 @@ public final class Lease {
 	/** Whether it was revoked by an applied request. Used by the apply thread. */
 	private boolean revoked;
 
-	/** Its place in the {@link LeaseDeadlines}, together with a unique number. */
+	/** Its position in the {@link LeaseDeadlines}, together with a unique number. */
 	long dueTick;
 
 	long dueNumber;

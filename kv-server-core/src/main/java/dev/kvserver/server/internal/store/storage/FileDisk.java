@@ -138,8 +138,8 @@ public final class FileDisk implements Disk {
 	/** Does not open a file, so that it works if too many are open. */
 	@Override
 	public long usableBytes(Path directory) {
-		File place = directory.toFile();
-		return (place.getTotalSpace() > 0) ? place.getUsableSpace() : Long.MAX_VALUE;
+		File file = directory.toFile();
+		return (file.getTotalSpace() > 0) ? file.getUsableSpace() : Long.MAX_VALUE;
 	}
 
 	@Override

@@ -60,7 +60,7 @@ public final class RocksStorage implements Storage {
 	private volatile boolean ending;
 
 	/** Read-locked by calls, write-locked by {@link #close()}. */
-	private final StampedLock life = new StampedLock();
+	private final StampedLock closeLock = new StampedLock();
 
 	private final Set<RocksScan> scans = Collections.newSetFromMap(new ConcurrentHashMap<>());
 
@@ -167,7 +167,7 @@ public final class RocksStorage implements Storage {
 
 	/** Releases a pinned state, unless the store was closed before. */
 	void closePin(RocksPin pin) {
-		long stamp = this.life.readLock();
+		long stamp = this.closeLock.readLock();
 		try {
 			if (this.pins.remove(pin)) {
 				pin.free();
@@ -180,7 +180,7 @@ public final class RocksStorage implements Storage {
 
 	/** Frees a scan, unless the store was closed before. */
 	void closeScan(RocksScan scan) {
-		long stamp = this.life.readLock();
+		long stamp = this.closeLock.readLock();
 		try {
 			if (this.scans.remove(scan)) {
 				scan.free();
@@ -290,16 +290,16 @@ public final class RocksStorage implements Storage {
 
 	/** Prevents the store from closing until the stamp is released. */
 	long holdOpen() {
-		long stamp = this.life.readLock();
+		long stamp = this.closeLock.readLock();
 		if (this.closed) {
-			this.life.unlockRead(stamp);
+			this.closeLock.unlockRead(stamp);
 			throw new StorageException("the store in " + this.directory + " is closed", null);
 		}
 		return stamp;
 	}
 
 	void release(long stamp) {
-		this.life.unlockRead(stamp);
+		this.closeLock.unlockRead(stamp);
 	}
 
 	StorageException failed(String what, RocksDBException ex) {
@@ -308,7 +308,7 @@ public final class RocksStorage implements Storage {
 
 	private void cancelDefragment() {
 		this.ending = true;
-		long stamp = this.life.readLock();
+		long stamp = this.closeLock.readLock();
 		try {
 			if (!this.closed) {
 				this.compactOptions.setCanceled(true);
@@ -326,7 +326,7 @@ public final class RocksStorage implements Storage {
 	@Override
 	public void close() {
 		cancelDefragment();
-		long stamp = this.life.writeLock();
+		long stamp = this.closeLock.writeLock();
 		try {
 			if (this.closed) {
 				return;
@@ -346,7 +346,7 @@ public final class RocksStorage implements Storage {
 			this.files.close();
 		}
 		finally {
-			this.life.unlockWrite(stamp);
+			this.closeLock.unlockWrite(stamp);
 		}
 	}
 
