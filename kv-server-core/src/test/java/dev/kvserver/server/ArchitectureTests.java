@@ -1,13 +1,15 @@
 package dev.kvserver.server;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -57,15 +59,21 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void grpcStaysInTheServicesAndThePort() {
-		noClasses()
-			.that(resideOutside("", "extension", "engine", "engine.serving", "engine.supervision", "engine.embedded",
-					"transport.gateway", "transport.peer", "transport.port", "transport.http", "service.coordination",
-					"service.rpc", "replication.consensus"))
+	void publicTypesDoNotExposeInternalOnes() {
+		List<JavaClass> api = CLASSES.stream().filter((type) -> !isInternal(type) && isPublic(type)).toList();
+		assertThat(api).isNotEmpty()
+			.allSatisfy(
+					(type) -> assertThat(exposedBy(type)).as(type.getName()).noneMatch(ArchitectureTests::isInternal));
+	}
+
+	@Test
+	void stateAndLogDoNotUseGrpc() {
+		noClasses().that()
+			.resideInAnyPackage("..internal.store..", "..internal.support..", "..service.watch..",
+					"..replication.apply..", "..replication.log..")
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")
-			.allowEmptyShould(true)
 			.check(CLASSES);
 	}
 
@@ -93,6 +101,27 @@ class ArchitectureTests {
 			.should(readNoClockAndNoRandomSource())
 			.allowEmptyShould(true)
 			.check(CLASSES);
+	}
+
+	private static boolean isInternal(JavaClass type) {
+		return type.getPackageName().startsWith(ROOT + ".internal");
+	}
+
+	private static boolean isPublic(HasModifiers element) {
+		return element.getModifiers().contains(JavaModifier.PUBLIC);
+	}
+
+	/**
+	 * The supertypes of a type, and the types in the signatures of its public members.
+	 */
+	private static Set<JavaClass> exposedBy(JavaClass type) {
+		Set<JavaClass> exposed = new HashSet<>(type.getAllRawInterfaces());
+		exposed.addAll(type.getAllRawSuperclasses());
+		type.getMembers()
+			.stream()
+			.filter(ArchitectureTests::isPublic)
+			.forEach((member) -> exposed.addAll(member.getAllInvolvedRawTypes()));
+		return exposed;
 	}
 
 	/** Includes gRPC's server with Netty, which is not used. */
@@ -142,16 +171,14 @@ class ArchitectureTests {
 		return ofTheJdk && (owner.getSimpleName().endsWith("Random") || CLOCK_METHODS.contains(access.getName()));
 	}
 
-	private static DescribedPredicate<JavaClass> resideOutside(String... layers) {
-		return DescribedPredicate.describe("reside outside of " + List.of(layers),
-				(type) -> !List.of(layers).contains(layer(type)));
-	}
-
 	private static boolean isOurs(JavaClass type) {
 		return type.getPackageName().equals(ROOT) || type.getPackageName().startsWith(ROOT + ".");
 	}
 
-	/** The package below the root, or the empty name for the root itself. */
+	/**
+	 * The package below the root and {@code internal}, or the empty name for the root
+	 * itself.
+	 */
 	private static String layer(JavaClass type) {
 		String name = type.getPackageName();
 		return name.equals(ROOT) ? "" : name.substring(ROOT.length() + 1).replace("internal.", "");
