@@ -195,7 +195,7 @@ public final class ClusterBootstrap {
 	}
 
 	private MemberIdentity begin(List<MemberList> responses) {
-		MemberIdentity self = InitialCluster.identity(this.options);
+		MemberIdentity self = ConfiguredCluster.identity(this.options);
 		requireUnused(self.memberId(), responses);
 		List<MemberList> others = ofOthers(responses);
 		List<MemberList> foreign = others.stream()

@@ -10,7 +10,7 @@ import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ClusterBootstrap;
-import dev.kvserver.server.internal.engine.membership.InitialCluster;
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.TermStart;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
@@ -133,7 +133,7 @@ public final class DirectoryOpener {
 				&& !Files.isDirectory(ofCluster(path, this.options.store().walDirectory()))) {
 			ClusterBootstrap.requireNoCluster(this.options, peers);
 		}
-		return InitialCluster.identity(cluster);
+		return ConfiguredCluster.identity(cluster);
 	}
 
 	/**
@@ -174,8 +174,8 @@ public final class DirectoryOpener {
 								+ "database. Start once without increasing it, or stop etcd with SIGTERM first",
 						null);
 			}
-			DataDirectory directory = this.closer.add(
-					DataDirectory.openToRestore(this.disk, path, wal, InitialCluster.identity(this.options.cluster())));
+			DataDirectory directory = this.closer.add(DataDirectory.openToRestore(this.disk, path, wal,
+					ConfiguredCluster.identity(this.options.cluster())));
 			Storage storage = this.closer.add(openStorage(directory));
 			restored.into(storage);
 			if (!unsaved.isEmpty()) {

@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.engine.startup;
 
 import java.nio.file.Path;
 
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.engine.membership.ForcedCluster;
-import dev.kvserver.server.internal.engine.membership.InitialCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
@@ -48,7 +48,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				InitialCluster.identity(options.cluster()), null, null, null, null);
+				ConfiguredCluster.identity(options.cluster()), null, null, null, null);
 	}
 
 	/**
@@ -60,7 +60,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		// A single server that becomes a member may have its own member only in its log.
 		Membership members = (this.log != null)
 				? Membership.load(this.storage, memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version())
-				: Membership.loadOfCluster(this.storage, memberId(), InitialCluster.members(options.cluster()),
+				: Membership.loadOfCluster(this.storage, memberId(), ConfiguredCluster.members(options.cluster()),
 						options.version());
 		if (peers == null) {
 			return members;

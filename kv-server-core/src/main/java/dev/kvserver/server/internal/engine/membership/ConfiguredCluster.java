@@ -12,9 +12,9 @@ import dev.kvserver.server.options.PeerOptions;
  * The cluster as the options describe it, with the ids that etcd computes from URLs and
  * token. It only matters until the ids and the members are stored with the data.
  */
-public final class InitialCluster {
+public final class ConfiguredCluster {
 
-	private InitialCluster() {
+	private ConfiguredCluster() {
 	}
 
 	/** Returns the ids for a member without data. */
