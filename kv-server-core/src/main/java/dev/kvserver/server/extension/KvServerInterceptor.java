@@ -10,13 +10,4 @@ import io.grpc.ServerInterceptor;
  */
 public interface KvServerInterceptor extends ServerInterceptor {
 
-	/**
-	 * Whether the interceptor currently needs to be called. Simple requests are processed
-	 * faster while no interceptor is active. Called for each request.
-	 * @return {@code true} by default
-	 */
-	default boolean isActive() {
-		return true;
-	}
-
 }

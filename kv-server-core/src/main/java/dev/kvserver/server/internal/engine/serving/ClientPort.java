@@ -9,16 +9,13 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.port.CallCounting;
-import dev.kvserver.server.internal.transport.port.DirectRequests;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -68,8 +65,7 @@ public final class ClientPort implements AutoCloseable {
 		CallMetrics calls = engine.metrics().calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				engine.memory(), new DirectRequests(engine.requests(), new SlowCalls(options.requestLog().slowCall()),
-						() -> isDirect(added)));
+				engine.memory());
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> engine.failure().report("kv-serve", failure));
@@ -97,22 +93,6 @@ public final class ClientPort implements AutoCloseable {
 			this.inProcess.complete(InProcessPort.guard(services, added.interceptors(), this.engine.metrics().calls()));
 		}
 		this.complete = true;
-	}
-
-	/**
-	 * Whether simple calls can bypass the interceptors, since none would have an effect.
-	 */
-	private boolean isDirect(KvServerExtensions added) {
-		if (this.options.requestLog().audit() || this.engine.failure().isBroken() || !this.engine.leaderGate().isOpen()
-				|| this.engine.auth().store().state().enabled()) {
-			return false;
-		}
-		for (KvServerInterceptor interceptor : added.interceptors()) {
-			if (interceptor.isActive()) {
-				return false;
-			}
-		}
-		return true;
 	}
 
 	private List<ServerServiceDefinition> services() {

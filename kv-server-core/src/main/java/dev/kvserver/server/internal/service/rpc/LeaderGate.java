@@ -69,15 +69,6 @@ public final class LeaderGate implements ServerInterceptor, Agent {
 		this.timeoutNanos = ELECTIONS_MAX * electionNanos;
 	}
 
-	/**
-	 * Whether all calls are accepted now.
-	 * @return {@code true} on a standalone server, and on a voting member that knows a
-	 * leader
-	 */
-	public boolean isOpen() {
-		return this.leadership.isAlone() || (this.leadership.hasLeader() && !this.membership.isLearner());
-	}
-
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {

@@ -32,35 +32,6 @@ public final class SlowCalls implements ServerInterceptor {
 		this.slow.limit(limit);
 	}
 
-	/**
-	 * Reports the end of a call that did not pass any interceptor. Any thread.
-	 * @param call an object with a text as from {@link #describe}, which is only used if
-	 * the call took too long
-	 * @param nanos the duration in nanoseconds
-	 */
-	public void ended(Object call, long nanos) {
-		this.slow.note(call, nanos);
-	}
-
-	/**
-	 * Describes a call for the log.
-	 * @param client the address of the client
-	 * @param method the full name of the method
-	 * @param request the request, {@code null} if none was received
-	 * @param response the response, {@code null} if there is none
-	 * @return the text, without values and passwords
-	 */
-	public static String describe(@Nullable Object client, String method, @Nullable Object request,
-			@Nullable Object response) {
-		return "client=" + client + " method=" + method
-				+ ((request instanceof Message known) ? AuditText.of(known) : "") + " request-size=" + size(request)
-				+ " response-size=" + size(response);
-	}
-
-	private static int size(@Nullable Object message) {
-		return (message instanceof MessageLite known) ? known.getSerializedSize() : 0;
-	}
-
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
@@ -76,6 +47,12 @@ public final class SlowCalls implements ServerInterceptor {
 				super.onMessage(message);
 			}
 
+			@Override
+			public void onCancel() {
+				timed.end();
+				super.onCancel();
+			}
+
 		};
 	}
 
@@ -86,6 +63,7 @@ public final class SlowCalls implements ServerInterceptor {
 
 		private long begin;
 
+		/** The request, from its arrival until the end of the call. */
 		private @Nullable Q request;
 
 		private @Nullable A response;
@@ -108,17 +86,33 @@ public final class SlowCalls implements ServerInterceptor {
 
 		@Override
 		public void close(Status status, Metadata trailers) {
-			if (this.request != null) {
-				this.slow.note(this, System.nanoTime() - this.begin);
-			}
+			end();
 			super.close(status, trailers);
 		}
 
-		/** The text for the log. */
+		/**
+		 * A cancelled call ends before its service closes it. If both happen at the same
+		 * time, the call may be noted twice.
+		 */
+		void end() {
+			if (this.request != null) {
+				this.slow.note(this, System.nanoTime() - this.begin);
+				this.request = null;
+			}
+		}
+
+		/** The text for the log, without values and passwords. */
 		@Override
 		public String toString() {
-			return describe(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-					getMethodDescriptor().getFullMethodName(), this.request, this.response);
+			Q known = this.request;
+			return "client=" + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + " method="
+					+ getMethodDescriptor().getFullMethodName()
+					+ ((known instanceof Message message) ? AuditText.of(message) : "") + " request-size=" + size(known)
+					+ " response-size=" + size(this.response);
+		}
+
+		private static int size(@Nullable Object message) {
+			return (message instanceof MessageLite known) ? known.getSerializedSize() : 0;
 		}
 
 	}

@@ -44,8 +44,6 @@ final class Connections {
 
 	private final GrpcMethods methods;
 
-	private final @Nullable DirectRequests direct;
-
 	private final int messageBytesMax;
 
 	private final AtomicInteger open = new AtomicInteger();
@@ -56,15 +54,13 @@ final class Connections {
 
 	private volatile boolean draining;
 
-	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, @Nullable DirectRequests direct,
-			EventExecutor executor) {
+	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, EventExecutor executor) {
 		this.max = options.limits().maxConnections();
 		this.httpOptions = new HttpOptions(options.limits().maxMetadataBytes(), options.httpIdleTimeout(),
 				options.httpAccess(), new MemoryBudget(Math.max(1, limits.memory().budget().bytesMax() / 2)),
 				limits.memory().budget());
 		this.limits = limits;
 		this.methods = methods;
-		this.direct = direct;
 		this.messageBytesMax = options.maxMessageBytes();
 		this.all = new DefaultChannelGroup(executor, true);
 	}
@@ -101,8 +97,7 @@ final class Connections {
 	void serveHttp2(ChannelHandlerContext before, @Nullable SSLSession session, @Nullable HttpRoutes pages) {
 		Http2Worker worker = this.workers.computeIfAbsent(before.executor(),
 				(executor) -> new Http2Worker(executor, this.limits.memory().budget()));
-		GrpcConnection grpc = new GrpcConnection(this.methods, this.direct, this.messageBytesMax, before.channel(),
-				session);
+		GrpcConnection grpc = new GrpcConnection(this.methods, this.messageBytesMax, before.channel(), session);
 		if (pages != null) {
 			grpc.withPages(pages, this.httpOptions);
 		}

@@ -25,8 +25,6 @@ final class GrpcConnection implements Http2Requests {
 
 	private final GrpcMethods methods;
 
-	private final @Nullable DirectRequests direct;
-
 	private final int messageBytesMax;
 
 	private final Attributes attributes;
@@ -40,15 +38,12 @@ final class GrpcConnection implements Http2Requests {
 	/**
 	 * Creates the handler for the requests of a connection.
 	 * @param methods the gRPC methods
-	 * @param direct the direct path of KV requests, {@code null} if there is none
 	 * @param messageBytesMax the maximum size of a message
 	 * @param channel the connection
 	 * @param session the TLS session, {@code null} without TLS
 	 */
-	GrpcConnection(GrpcMethods methods, @Nullable DirectRequests direct, int messageBytesMax, Channel channel,
-			@Nullable SSLSession session) {
+	GrpcConnection(GrpcMethods methods, int messageBytesMax, Channel channel, @Nullable SSLSession session) {
 		this.methods = methods;
-		this.direct = direct;
 		this.messageBytesMax = messageBytesMax;
 		this.securityLevel = (session != null) ? SecurityLevel.PRIVACY_AND_INTEGRITY : SecurityLevel.NONE;
 		this.attributes = attributes(channel, session);
@@ -109,7 +104,8 @@ final class GrpcConnection implements Http2Requests {
 		if (refusal != null) {
 			return new RefusedCall(connection, id, call, call.httpStatus(), refusal);
 		}
-		return (timeout != null) ? openLimited(connection, id, call, timeout) : openCall(connection, id, call, null);
+		return (timeout != null) ? openLimited(connection, id, call, timeout)
+				: new ServiceStream<>(connection, id, call, call.method(), this, null);
 	}
 
 	private Http2Stream openLimited(Http2Connection connection, int id, GrpcHead call, String timeout) {
@@ -121,19 +117,9 @@ final class GrpcConnection implements Http2Requests {
 		if (deadline - System.nanoTime() <= 0) {
 			return new RefusedCall(connection, id, call, 200, GrpcStream.DEADLINE_EXCEEDED);
 		}
-		Http2Stream stream = openCall(connection, id, call, timeout);
+		Http2Stream stream = new ServiceStream<>(connection, id, call, call.method(), this, timeout);
 		stream.setDeadline(deadline);
 		return stream;
-	}
-
-	private Http2Stream openCall(Http2Connection connection, int id, GrpcHead call, @Nullable String timeout) {
-		GrpcMethod<?, ?> method = call.method();
-		DirectRequests requests = this.direct;
-		if (requests != null && method.direct() != GrpcMethod.Direct.NO && !call.isCompressed() && call.versionIsText()
-				&& requests.open().getAsBoolean()) {
-			return new DirectCall(connection, id, call, requests, this.messageBytesMax);
-		}
-		return new ServiceStream<>(connection, id, call, method, this, timeout);
 	}
 
 }

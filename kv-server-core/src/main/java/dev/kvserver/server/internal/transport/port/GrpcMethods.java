@@ -46,7 +46,7 @@ final class GrpcMethods {
 
 	private void add(ServerMethodDefinition<?, ?> method) {
 		this.byPath.put('/' + method.getMethodDescriptor().getFullMethodName(),
-				GrpcMethod.of(method, CallCounters.of(this.calls, method.getMethodDescriptor())));
+				new GrpcMethod<>(method, CallCounters.of(this.calls, method.getMethodDescriptor())));
 	}
 
 	/** The method of a path, {@code null} if it does not exist. */

@@ -64,21 +64,6 @@ abstract class GrpcStream extends Http2Stream {
 		sendHeaders();
 	}
 
-	/**
-	 * Sends a message. It is encoded when there is room for it.
-	 * @param message the message
-	 * @param bytes its encoded size
-	 */
-	final void sendMessage(MessageLite message, int bytes) {
-		int at = beginData(MessageReader.PREFIX_BYTES + bytes);
-		if (at < 0) {
-			send(payload(message, bytes));
-		}
-		else {
-			writeMessage(message, bytes, buffer(), at);
-		}
-	}
-
 	/** Creates the payload for a message that has to wait. */
 	static Payload payload(MessageLite message, int bytes) {
 		return (message instanceof RangeResponse list && list.getUnknownFields().getSerializedSize() == 0)

@@ -51,8 +51,6 @@ public final class KvPort implements AutoCloseable {
 
 	private final GrpcMethods methods;
 
-	private final @Nullable DirectRequests direct;
-
 	private final MemoryBudget memory;
 
 	private volatile Runnable onFailure = () -> {
@@ -75,7 +73,7 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public KvPort(PortOptions options, List<ServerServiceDefinition> services, HttpRoutes routes,
 			List<ServerInterceptor> interceptors) {
-		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options), null);
+		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options));
 	}
 
 	/**
@@ -85,22 +83,20 @@ public final class KvPort implements AutoCloseable {
 	 * @param services the gRPC services, including their interceptors
 	 * @param calls the metrics of all calls
 	 * @param memory counts the memory that is used for clients
-	 * @param direct the direct path of KV requests, {@code null} for none
 	 * @throws IllegalArgumentException if two services have the same name
 	 */
 	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
-			MemoryBudget memory, @Nullable DirectRequests direct) {
-		this(PortUse.CLIENTS, options, routes, services, calls, memory, direct);
+			MemoryBudget memory) {
+		this(PortUse.CLIENTS, options, routes, services, calls, memory);
 	}
 
 	private KvPort(PortUse use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
-			CallMetrics calls, MemoryBudget memory, @Nullable DirectRequests direct) {
+			CallMetrics calls, MemoryBudget memory) {
 		this.use = use;
 		this.options = options;
 		this.routes = routes;
 		this.methods = new GrpcMethods(services, calls);
 		this.memory = memory;
-		this.direct = direct;
 	}
 
 	/**
@@ -111,7 +107,7 @@ public final class KvPort implements AutoCloseable {
 	 * @return the port, without gRPC services
 	 */
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes) {
-		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options), null);
+		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options));
 	}
 
 	/**
@@ -173,8 +169,7 @@ public final class KvPort implements AutoCloseable {
 			PortTls tls = tls();
 			EventLoops loops = new EventLoops(this.options.sockets().transport(),
 					this.options.sockets().eventLoopThreads(), this.use, this.onFailure);
-			Connections connections = new Connections(this.options, limits(), this.methods, this.direct,
-					loops.acceptor().next());
+			Connections connections = new Connections(this.options, limits(), this.methods, loops.acceptor().next());
 			Sockets sockets = new Sockets();
 			try {
 				open(sockets, new PortServer(loops, connections, this.options, tls), loops);

@@ -98,8 +98,12 @@ final class MessageReader {
 				| (in[at + 3] & 0xff);
 	}
 
-	/** Copies the data that was not read yet; returns the size of the buffer. */
+	/**
+	 * Copies the data that was not read yet, and forgets the current message; returns the
+	 * size of the buffer.
+	 */
 	int keep() {
+		this.message = NONE;
 		if (this.from == this.to) {
 			this.bytes = NONE;
 			this.from = 0;

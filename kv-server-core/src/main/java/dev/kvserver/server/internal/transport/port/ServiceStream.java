@@ -44,6 +44,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private static final Status UNEXPECTED = Status.UNKNOWN
 		.withDescription("unexpected error, see the log of the server");
 
+	private static final Status OUT_OF_MEMORY = Status.RESOURCE_EXHAUSTED
+		.withDescription("the server is out of memory");
+
 	private static final Status NO_REQUEST = Status.INTERNAL
 		.withDescription("cardinality violation: received no request message from non-client-streaming RPC");
 
@@ -146,7 +149,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected void onData(byte[] in, int from, int length) {
 		if (this.method.isUnary() && this.messageSeen) {
-			// Ignored, as by grpc-go.
+			// Like grpc-go, ignores what follows the request.
 			return;
 		}
 		this.reader.add(in, from, length);
@@ -156,9 +159,11 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private void keepUnread() {
 		int bytes = this.reader.keep();
-		if (!isOver()) {
-			hold(bytes - this.readerBytes);
-			this.readerBytes = bytes;
+		int more = bytes - this.readerBytes;
+		// First, since memory that is released may admit this call.
+		this.readerBytes = bytes;
+		if (more != 0 && !isOver()) {
+			hold(more);
 		}
 	}
 
@@ -227,6 +232,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	protected void onAdmitted() {
 		this.waitsForMemory = false;
 		deliver();
+		keepUnread();
 	}
 
 	/* Delivery to the service. */
@@ -305,6 +311,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			return false;
 		}
 		if (single && this.messageSeen) {
+			if (this.method.isUnary()) {
+				return false;
+			}
 			refuse(TOO_MANY_REQUESTS);
 			return true;
 		}
@@ -318,6 +327,10 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		if (!this.reader.next()) {
 			refuse(this.reader.refusal());
 			return true;
+		}
+		if (this.method.isUnary()) {
+			// The request is in memory until the call ends.
+			hold(this.reader.length());
 		}
 		Q message = parse();
 		if (message != null) {
@@ -369,7 +382,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected void onFailure(Throwable failure) {
 		FAILURES.report("A call failed unexpectedly", failure);
-		endWith(UNEXPECTED);
+		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : UNEXPECTED);
 	}
 
 	/** Ends the call instead of the service, to which it looks cancelled. */

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -325,14 +324,12 @@ class GrpcProtocolTests {
 		}
 	}
 
-	/** With the direct path of KV requests, and with services. */
-	@ParameterizedTest
-	@ValueSource(strings = { ECHO, RANGE })
-	void anExceededDeadlineIsReported(String method) throws IOException {
+	@Test
+	void anExceededDeadlineIsReported() throws IOException {
 		String late = "4 context deadline exceeded";
 		try (RawHttp2 client = connect()) {
-			assertThat(client.call(1, method, "grpc-timeout", "0S").outcome(1).status()).isEqualTo(late);
-			assertThat(client.call(3, method, "grpc-timeout", "50m").outcome(3).status()).isEqualTo(late);
+			assertThat(client.call(1, ECHO, "grpc-timeout", "0S").outcome(1).status()).isEqualTo(late);
+			assertThat(client.call(3, ECHO, "grpc-timeout", "50m").outcome(3).status()).isEqualTo(late);
 			assertThat(client.call(5, WATCH, "grpc-timeout", "50m").outcome(5).resetCode()).isEqualTo(8);
 			assertEventually("the service knows", () -> this.server.services.openWatches.get() == 0);
 			assertThat(client.call(7, ECHO, "grpc-timeout", "1H").message(7, EMPTY, true).outcome(7).status())

@@ -72,7 +72,7 @@ final class OpenPort implements AutoCloseable {
 		this.memory = KvPort.memory(built);
 		this.port = new KvPort(built, routes(),
 				List.of(this.health.bindService(), this.services.definition(), new KVImplBase() {
-				}.bindService(), new SilentWatch().bindService()), new CallMetrics(false), this.memory, null);
+				}.bindService(), new SilentWatch().bindService()), new CallMetrics(false), this.memory);
 		this.port.start();
 	}
 

@@ -44,6 +44,9 @@ final class TestServices {
 	private static final MethodDescriptor<byte[], byte[]> PAUSE = method("Pause",
 			MethodDescriptor.MethodType.BIDI_STREAMING);
 
+	/** Leaves its response to the test. */
+	private static final MethodDescriptor<byte[], byte[]> LATER = method("Later", MethodDescriptor.MethodType.UNARY);
+
 	/** Its encoding fails. */
 	private static final byte[] FAILING = {};
 
@@ -62,12 +65,16 @@ final class TestServices {
 	/** Calls for which the test requests messages. */
 	final BlockingQueue<ServerCall<byte[], byte[]>> paused = new LinkedBlockingQueue<>();
 
+	/** Unary calls that wait for the test's response. */
+	final BlockingQueue<WaitingCall> waiting = new LinkedBlockingQueue<>();
+
 	final AtomicInteger openWatches = new AtomicInteger();
 
 	ServerServiceDefinition definition() {
 		return ServerServiceDefinition.builder(NAME)
 			.addMethod(ECHO, ServerCalls.asyncUnaryCall(this::echo))
 			.addMethod(FAIL, TestServices::fail)
+			.addMethod(LATER, ServerCalls.asyncUnaryCall(this::later))
 			.addMethod(PAUSE, this::pause)
 			.addMethod(WATCH, remembering(ServerCalls.asyncBidiStreamingCall(this::watch)))
 			.build();
@@ -100,6 +107,10 @@ final class TestServices {
 	private void echo(byte[] request, StreamObserver<byte[]> responses) {
 		responses.onNext(request);
 		responses.onCompleted();
+	}
+
+	private void later(byte[] request, StreamObserver<byte[]> responses) {
+		this.waiting.add(new WaitingCall(responses, Context.current()));
 	}
 
 	private ServerCall.Listener<byte[]> pause(ServerCall<byte[], byte[]> call, Metadata headers) {
@@ -186,6 +197,10 @@ final class TestServices {
 			.setRequestMarshaller(new Bytes())
 			.setResponseMarshaller(new Bytes())
 			.build();
+	}
+
+	/** A unary call without a response, and its context. */
+	record WaitingCall(StreamObserver<byte[]> responses, Context context) {
 	}
 
 	private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {

@@ -38,11 +38,6 @@ final class KvObservationInterceptor implements KvServerInterceptor, Ordered {
 	}
 
 	@Override
-	public boolean isActive() {
-		return !this.registry.isNoop();
-	}
-
-	@Override
 	@SuppressWarnings("try")
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {

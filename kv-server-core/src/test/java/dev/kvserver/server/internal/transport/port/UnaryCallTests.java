@@ -1,0 +1,66 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+import com.google.common.primitives.Bytes;
+import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Unary calls, with a service that responds on the thread of the test. */
+class UnaryCallTests {
+
+	private static final String LATER = "/test.Service/Later";
+
+	private static final byte[] EMPTY = {};
+
+	private final OpenPort server = new OpenPort(UnaryOperator.identity());
+
+	@AfterEach
+	void close() {
+		this.server.close();
+	}
+
+	@Test
+	void aSecondMessageInTheFrameOfTheRequestIsIgnored() throws IOException {
+		byte[] two = Bytes.concat(RawHttp2.delimited(EMPTY), RawHttp2.delimited(EMPTY));
+		try (RawHttp2 client = connect()) {
+			client.call(1, "/test.Service/Echo").frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, two);
+			assertThat(client.outcome(1).status()).isEqualTo("0 ");
+		}
+	}
+
+	@Test
+	void aRequestIsCountedUntilItsCallEnds() throws Exception {
+		byte[] request = RawHttp2.delimited(new byte[60_000]);
+		try (RawHttp2 client = connect()) {
+			client.call(1, LATER);
+			for (int from = 0; from < request.length; from += 16_000) {
+				client.frame(RawHttp2.DATA, 0, 1,
+						Arrays.copyOfRange(request, from, Math.min(request.length, from + 16_000)));
+			}
+			WaitingCall call = waitingCall();
+			client.ping(1).await(RawHttp2.PING);
+			assertThat(this.server.memory.bytes()).isGreaterThan(40_000);
+			call.responses().onNext(EMPTY);
+			call.responses().onCompleted();
+			assertThat(client.outcome(1).status()).isEqualTo("0 ");
+			assertThat(this.server.memory.bytes()).isZero();
+		}
+	}
+
+	private WaitingCall waitingCall() throws InterruptedException {
+		return requireNonNull(this.server.services.waiting.poll(60, TimeUnit.SECONDS));
+	}
+
+	private RawHttp2 connect() throws IOException {
+		return new RawHttp2(this.server.port.port());
+	}
+
+}
