@@ -111,7 +111,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 		Credentials credentials = (known != null) ? known : read(call, headers);
 		Context context = Context.current().withValue(CREDENTIALS, credentials);
 		ServerCall.Listener<Q> listener = Contexts.interceptCall(context, call, headers, next);
-		return guarded ? new Guard<>(call, listener, credentials, rule) : listener;
+		return (guarded && rule.isCheckedByInterceptor()) ? new Guard<>(call, listener, credentials, rule) : listener;
 	}
 
 	/**

@@ -59,6 +59,11 @@ enum MethodRule {
 		return this == USER || this == ADMIN || this == USER_TO_GET;
 	}
 
+	/** Whether the interceptor may have to reject a call. */
+	boolean isCheckedByInterceptor() {
+		return this != ANYONE && this != PER_REQUEST;
+	}
+
 	/** The rule of a method, by its full name without a leading slash. */
 	static MethodRule of(String fullMethodName) {
 		return RULES.getOrDefault(fullMethodName, NONE);

@@ -64,8 +64,30 @@ abstract class GrpcStream extends Http2Stream {
 		sendHeaders();
 	}
 
+	/**
+	 * Sends a message, at once or when the client can receive it. Calls
+	 * {@link #onSent(int)} in both cases.
+	 * @param encoded the result of {@link MessageEncoder#encode}
+	 */
+	final void sendMessage(Object encoded) {
+		int size = MessageEncoder.size(encoded);
+		int at = beginData(size);
+		if (at < 0) {
+			send((encoded instanceof MessageLite message) ? payload(message, size - MessageReader.PREFIX_BYTES)
+					: new BytesPayload((byte[]) encoded));
+			return;
+		}
+		if (encoded instanceof MessageLite message) {
+			writeMessage(message, size - MessageReader.PREFIX_BYTES, buffer(), at);
+		}
+		else {
+			System.arraycopy((byte[]) encoded, 0, buffer(), at, size);
+		}
+		onSent(size);
+	}
+
 	/** Creates the payload for a message that has to wait. */
-	static Payload payload(MessageLite message, int bytes) {
+	private static Payload payload(MessageLite message, int bytes) {
 		return (message instanceof RangeResponse list && list.getUnknownFields().getSerializedSize() == 0)
 				? new RangePayload(list, bytes) : new MessagePayload(message, bytes);
 	}

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageEncoder {
 
-	private volatile @Nullable Compressor compressor;
+	private @Nullable Compressor compressor;
 
-	private volatile boolean enabled = true;
+	private boolean enabled = true;
 
 	/** Uses the compression of the client, as grpc-go does. */
 	MessageEncoder(GrpcHead head) {
@@ -71,6 +71,12 @@ final class MessageEncoder {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
 		}
 		return target.toByteArray();
+	}
+
+	/** The size of a result of {@link #encode}, including the prefixes. */
+	static int size(Object encoded) {
+		return (encoded instanceof MessageLite message) ? MessageReader.PREFIX_BYTES + message.getSerializedSize()
+				: ((byte[]) encoded).length;
 	}
 
 	private static void add(InputStream message, @Nullable Compressor compressor, ByteArrayOutputStream target)

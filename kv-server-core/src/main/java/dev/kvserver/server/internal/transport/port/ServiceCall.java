@@ -1,19 +1,16 @@
 package dev.kvserver.server.internal.transport.port;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
+import com.google.protobuf.MessageLite;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import io.grpc.Attributes;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
 import io.grpc.ServerCall;
-import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request
  * @param <S> the response
  */
-final class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder {
-
-	private static final int READY_BYTES = 32 << 10;
+abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder
+		permits SingleResponseCall, StreamingResponseCall {
 
 	/** Marks that the memory was released. */
 	private static final ResponseMemory RELEASED = ResponseMemory.uncounted(0);
@@ -37,146 +33,111 @@ final class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder
 
 	private final GrpcConnection connection;
 
+	private final MessageEncoder encoder;
+
 	/** The operations of other threads that the event loop has not performed yet. */
 	private final AtomicInteger steps = new AtomicInteger();
-
-	/** Bytes that were not sent yet. */
-	private final AtomicInteger unsent = new AtomicInteger();
 
 	/** Reserved for the response. */
 	private final AtomicReference<@Nullable ResponseMemory> memory = new AtomicReference<>();
 
-	/** Whether the call becomes ready when there is memory. */
-	private final AtomicBoolean waiting = new AtomicBoolean();
-
-	/** Whether the call becomes ready when all messages are sent. */
-	private volatile boolean unsentRefused;
-
-	private volatile int readyBytes = READY_BYTES;
-
 	private volatile boolean cancelled;
-
-	private volatile boolean closed;
 
 	ServiceCall(ServiceStream<Q, S> stream, GrpcMethod<Q, S> method, GrpcConnection connection) {
 		this.stream = stream;
 		this.method = method;
 		this.connection = connection;
+		this.encoder = new MessageEncoder(stream.head());
+	}
+
+	final ServiceStream<Q, S> stream() {
+		return this.stream;
 	}
 
 	@Override
-	public void request(int messages) {
-		perform(Kind.REQUEST, messages, null, 0);
+	public final void request(int messages) {
+		perform(() -> this.stream.request(messages), 0);
 	}
 
+	/** Encodes the message on the thread of the service, unless that is cheap. */
 	@Override
-	public void sendHeaders(Metadata headers) {
-		perform(Kind.HEADERS, headers, null, 0);
-	}
-
-	@Override
-	public void sendMessage(S message) {
+	public final void sendMessage(S message) {
 		Object encoded;
 		try {
-			encoded = this.stream.encode(message);
+			encoded = this.encoder.encode(this.method.descriptor(), message);
 		}
 		catch (Throwable ex) {
-			perform(Kind.FAILURE, ex, null, 0);
+			fail(ex);
 			return;
 		}
-		int bytes = ServiceStream.size(encoded);
-		this.unsent.addAndGet(bytes);
-		perform(Kind.MESSAGE, encoded, null, bytes);
+		sendEncoded(encoded);
 	}
 
-	@Override
-	public void close(Status status, Metadata trailers) {
-		this.closed = true;
-		perform(Kind.CLOSE, status, trailers, 0);
+	/** Sends a result of {@link MessageEncoder#encode}. */
+	abstract void sendEncoded(Object encoded);
+
+	/** Called on the event loop when bytes of messages were sent. */
+	abstract void onSent(int bytes);
+
+	/** The compression of messages, {@code null} for none. */
+	final @Nullable String encoding() {
+		return this.encoder.encoding();
 	}
 
-	/** Performs an operation, at once if no earlier one is waiting. */
-	private void perform(Kind kind, Object what, @Nullable Metadata metadata, int bytes) {
-		if (this.steps.get() == 0 && this.stream.isOnEventLoop()) {
-			this.stream.perform(kind, what, metadata);
-			return;
-		}
-		performLater(kind, what, metadata, bytes);
-	}
-
-	private void performLater(Kind kind, Object what, @Nullable Metadata metadata, int bytes) {
-		this.steps.incrementAndGet();
-		this.stream.handOver(new Step(kind, what, metadata), bytes);
-	}
-
-	@Override
-	public boolean isReady() {
-		int bytes = this.unsent.get();
-		return !this.closed && !this.cancelled && bytes < this.readyBytes
-				&& (this.readyBytes <= READY_BYTES || hasMemory(bytes));
+	/** Ends the call because of a fault of its service. */
+	final void fail(Throwable failure) {
+		perform(() -> this.stream.onFailure(failure), 0);
 	}
 
 	/**
-	 * Services that want more to be on its way can send large messages on many streams at
-	 * once. If memory is short, they have to wait until the last message was sent, and
-	 * otherwise until there is memory.
+	 * Performs an operation on the event loop, at once if no earlier one is waiting.
+	 * @param operation the operation
+	 * @param bytes the memory that it uses while it waits
 	 */
-	private boolean hasMemory(int unsentBytes) {
-		MemoryBudget budget = this.stream.memory();
-		if (budget.bytes() < budget.bytesMax() / 4) {
-			return true;
+	final void perform(Runnable operation, int bytes) {
+		if (this.steps.get() == 0 && this.stream.isOnEventLoop()) {
+			performNow(operation);
 		}
-		if (unsentBytes > 0) {
-			this.unsentRefused = true;
-			// It may have been sent before the flag was set.
-			return this.unsent.get() == 0 && hasMemory(0);
+		else {
+			performLater(operation, bytes);
 		}
-		if (budget.bytes() < budget.bytesMax()) {
-			return true;
-		}
-		if (this.waiting.compareAndSet(false, true)) {
-			budget.whenFree(1, () -> {
-				budget.release(1);
-				this.waiting.set(false);
-				performLater(Kind.READY, this, null, 0);
-			});
-		}
-		return false;
 	}
 
-	@Override
-	public void setOnReadyThreshold(int bytes) {
-		this.readyBytes = bytes;
+	private void performNow(Runnable operation) {
+		if (!this.stream.isClosing()) {
+			operation.run();
+		}
 	}
 
-	/** Counts sent bytes; returns whether the call becomes ready again. */
-	boolean sent(int bytes) {
-		int left = this.unsent.addAndGet(-bytes);
-		if (left == 0 && this.unsentRefused) {
-			this.unsentRefused = false;
-			return true;
+	/** Performs an operation after the current task of the event loop. */
+	final void performLater(Runnable operation, int bytes) {
+		this.steps.incrementAndGet();
+		this.stream.handOver(new Step(operation), bytes);
+	}
+
+	/**
+	 * Passes a message to the connection, which counts its encoded size from now on.
+	 * Called on the event loop.
+	 */
+	final void write(Object encoded) {
+		ResponseMemory taken = this.memory.get();
+		if (taken != null && encoded instanceof MessageLite) {
+			// The objects of the message are needed until it is encoded.
+			taken.releasePart(MessageEncoder.size(encoded));
 		}
-		return left < this.readyBytes && left + bytes >= this.readyBytes;
+		else if (taken != null) {
+			releaseMemory();
+		}
+		this.stream.sendMessage(encoded);
 	}
 
 	/**
 	 * Memory for a call that has ended is released, since nothing else would release it.
 	 */
 	@Override
-	public void hold(ResponseMemory taken) {
+	public final void hold(ResponseMemory taken) {
 		if (!this.memory.compareAndSet(null, taken)) {
 			taken.release();
-		}
-	}
-
-	/**
-	 * Releases the memory of the response except for its encoded size, which the
-	 * connection counts. Called on the event loop.
-	 */
-	void releasePart(int encodedBytes) {
-		ResponseMemory taken = this.memory.get();
-		if (taken != null) {
-			taken.releasePart(encodedBytes);
 		}
 	}
 
@@ -184,7 +145,7 @@ final class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder
 	 * Releases the memory of the response, also if it is reserved later. Called on the
 	 * event loop.
 	 */
-	void releaseMemory() {
+	final void releaseMemory() {
 		ResponseMemory taken = this.memory.getAndSet(RELEASED);
 		if (taken != null) {
 			taken.release();
@@ -192,81 +153,57 @@ final class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder
 	}
 
 	@Override
-	public boolean isCancelled() {
+	public final boolean isCancelled() {
 		return this.cancelled;
 	}
 
-	void setCancelled() {
+	final void setCancelled() {
 		this.cancelled = true;
 	}
 
 	@Override
-	public void setMessageCompression(boolean enabled) {
-		this.stream.setMessageCompression(enabled);
+	public final void setMessageCompression(boolean enabled) {
+		this.encoder.setEnabled(enabled);
 	}
 
 	@Override
-	public void setCompression(String compressor) {
-		this.stream.setCompression(compressor);
+	public final void setCompression(String compressor) {
+		this.encoder.setCompression(compressor);
 	}
 
 	@Override
-	public MethodDescriptor<Q, S> getMethodDescriptor() {
+	public final MethodDescriptor<Q, S> getMethodDescriptor() {
 		return this.method.descriptor();
 	}
 
 	@Override
-	public Attributes getAttributes() {
+	public final Attributes getAttributes() {
 		return this.connection.attributes();
 	}
 
 	@Override
-	public String getAuthority() {
+	public final String getAuthority() {
 		return this.stream.head().authority();
 	}
 
 	@Override
-	public SecurityLevel getSecurityLevel() {
+	public final SecurityLevel getSecurityLevel() {
 		return this.connection.securityLevel();
-	}
-
-	/** The operations of a service. */
-	enum Kind {
-
-		/** Requests messages. */
-		REQUEST,
-		/** Reports that the call may be ready again. */
-		READY,
-		/** Sends headers. */
-		HEADERS,
-		/** Sends a message. */
-		MESSAGE,
-		/** Ends the call. */
-		CLOSE,
-		/** Reports that a message cannot be encoded. */
-		FAILURE
-
 	}
 
 	/** An operation of another thread. */
 	private final class Step extends Handoff {
 
-		private final Kind kind;
+		private final Runnable operation;
 
-		private final Object what;
-
-		private final @Nullable Metadata metadata;
-
-		Step(Kind kind, Object what, @Nullable Metadata metadata) {
-			this.kind = kind;
-			this.what = what;
-			this.metadata = metadata;
+		Step(Runnable operation) {
+			this.operation = operation;
 		}
 
 		@Override
 		protected void run() {
 			ServiceCall.this.steps.decrementAndGet();
-			ServiceCall.this.stream.perform(this.kind, this.what, this.metadata);
+			performNow(this.operation);
 		}
 
 		@Override

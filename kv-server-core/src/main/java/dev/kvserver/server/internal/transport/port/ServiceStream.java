@@ -1,11 +1,11 @@
 package dev.kvserver.server.internal.transport.port;
 
-import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import com.google.protobuf.MessageLite;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -14,7 +14,6 @@ import dev.kvserver.server.internal.transport.http2.Handoff;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Error;
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call that passes interceptors and is handled by a service. Delivers the events of the
- * call to the service, in its context and one at a time, and performs the operations of
- * the service. Confined to the connection's event loop, unless stated otherwise.
+ * The HTTP/2 stream of a gRPC call. Delivers the events of the call to its interceptors
+ * and its service, in its context and one at a time. They respond through a
+ * {@link ServiceCall}. Confined to the connection's event loop, unless stated otherwise.
  * <p>
  * Events are recorded first. {@link #deliver()} then delivers them in order. Events that
  * occur while the service handles another one, such as those that it causes itself, are
@@ -53,6 +52,12 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private static final Status TOO_MANY_REQUESTS = Status.INTERNAL
 		.withDescription("cardinality violation: received multiple request messages for non-client-streaming RPC");
 
+	/**
+	 * Discards the timer that a context wants for its deadline. The connection has one
+	 * timer for all calls, which cancels the context in {@link #onDeadline()}.
+	 */
+	private static final ScheduledExecutorService NO_TIMERS = discardingScheduler();
+
 	private final GrpcMethod<Q, S> method;
 
 	private final ServiceCall<Q, S> call;
@@ -61,13 +66,11 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private final @Nullable String timeout;
 
-	private final MessageEncoder encoder;
-
 	private final MessageReader reader;
 
 	private int readerBytes;
 
-	private Context.CancellableContext context;
+	private final Context.CancellableContext context;
 
 	private ServerCall.@Nullable Listener<Q> listener;
 
@@ -92,8 +95,6 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** Whether operations of the service are ignored. */
 	private boolean closing;
 
-	private boolean messageSent;
-
 	private End end = End.NONE;
 
 	/** The status that the client has received instead of the service's. */
@@ -104,11 +105,20 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		super(connection, id, head);
 		this.method = method;
 		this.timeout = timeout;
-		this.call = new ServiceCall<>(this, method, owner);
-		this.context = Context.ROOT.withValue(ResponseHolder.CURRENT, this.call).withCancellation();
+		this.call = method.descriptor().getType().serverSendsOneMessage()
+				? new SingleResponseCall<>(this, method, owner) : new StreamingResponseCall<>(this, method, owner);
+		Context base = Context.ROOT.withValue(ResponseHolder.CURRENT, this.call);
+		this.context = (timeout != null)
+				? base.withDeadlineAfter(CallTimeout.nanos(timeout), TimeUnit.NANOSECONDS, NO_TIMERS)
+				: base.withCancellation();
 		this.counted = new CountedCall<>(this.call, method.counters(), head.version());
-		this.encoder = new MessageEncoder(head);
 		this.reader = new MessageReader(head, owner.messageBytesMax());
+	}
+
+	private static ScheduledExecutorService discardingScheduler() {
+		ScheduledExecutorService scheduler = new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
+		scheduler.shutdown();
+		return scheduler;
 	}
 
 	@Override
@@ -116,9 +126,6 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		Metadata headers = head().metadata();
 		if (this.timeout != null) {
 			MetadataFields.addTimeout(headers, this.timeout);
-			this.context = this.context.withDeadline(
-					Deadline.after(CallTimeout.nanos(this.timeout), TimeUnit.NANOSECONDS),
-					(ScheduledExecutorService) connection().channel().eventLoop());
 		}
 		if (!this.method.isUnary()) {
 			this.counted.begin();
@@ -126,6 +133,17 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		// Events that occur meanwhile are delivered when there is a listener.
 		this.delivering = true;
 		Context before = this.context.attach();
+		try {
+			start(headers);
+			deliverAll();
+		}
+		finally {
+			this.context.detach(before);
+			this.delivering = false;
+		}
+	}
+
+	private void start(Metadata headers) {
 		try {
 			if (head().versionIsText()) {
 				this.listener = this.method.definition().getServerCallHandler().startCall(this.counted, headers);
@@ -137,24 +155,23 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		catch (Throwable ex) {
 			onFailure(ex);
 		}
-		finally {
-			this.context.detach(before);
-			this.delivering = false;
-		}
-		deliver();
 	}
 
 	/* Events of the client. */
 
 	@Override
 	protected void onData(byte[] in, int from, int length) {
-		if (this.method.isUnary() && this.messageSeen) {
+		if (hasUnaryRequest()) {
 			// Like grpc-go, ignores what follows the request.
 			return;
 		}
 		this.reader.add(in, from, length);
 		deliver();
 		keepUnread();
+	}
+
+	private boolean hasUnaryRequest() {
+		return this.messageSeen && this.method.isUnary();
 	}
 
 	private void keepUnread() {
@@ -179,7 +196,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected @Nullable Http2Error incomplete() {
 		boolean refused = !isReading() && this.readerBytes > UNREAD_BYTES_MAX;
-		if (!refused && (!this.reader.hasRest() || this.reader.hasNext())) {
+		if (hasUnaryRequest() || (!refused && (!this.reader.hasRest() || this.reader.hasNext()))) {
 			return null;
 		}
 		return this.method.descriptor().getType().clientSendsOneMessage() ? Http2Error.REFUSED_STREAM
@@ -189,7 +206,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected void onEnd() {
 		this.bodyEnded = true;
-		deliver();
+		if (!this.halfClosed) {
+			deliver();
+		}
 	}
 
 	@Override
@@ -222,10 +241,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	@Override
 	protected void onSent(int bytes) {
-		if (this.call.sent(bytes)) {
-			this.ready = true;
-			deliver();
-		}
+		this.call.onSent(bytes);
 	}
 
 	@Override
@@ -244,14 +260,18 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		this.delivering = true;
 		Context before = this.context.attach();
 		try {
-			boolean more = true;
-			while (more) {
-				more = deliverNext();
-			}
+			deliverAll();
 		}
 		finally {
 			this.context.detach(before);
 			this.delivering = false;
+		}
+	}
+
+	private void deliverAll() {
+		boolean more = true;
+		while (more) {
+			more = deliverNext();
 		}
 	}
 
@@ -307,13 +327,11 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private boolean deliverMessage(ServerCall.Listener<Q> target) {
 		boolean single = this.method.descriptor().getType().clientSendsOneMessage();
-		if (this.halfClosed || this.waitsForMemory || !this.reader.hasNext()) {
+		if (this.halfClosed || this.waitsForMemory || hasUnaryRequest() || !this.reader.hasNext()) {
 			return false;
 		}
 		if (single && this.messageSeen) {
-			if (this.method.isUnary()) {
-				return false;
-			}
+
 			refuse(TOO_MANY_REQUESTS);
 			return true;
 		}
@@ -357,7 +375,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	/** The half-close of a unary call follows its message immediately. */
 	private boolean deliverHalfClose(ServerCall.Listener<Q> target) {
-		boolean due = (this.method.isUnary() && this.messageSeen) || (this.bodyEnded && !this.reader.hasNext());
+		boolean due = hasUnaryRequest() || (this.bodyEnded && !this.reader.hasNext());
 		if (this.halfClosed || this.waitsForMemory || !due) {
 			return false;
 		}
@@ -418,79 +436,31 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		submit(step, bytes);
 	}
 
-	void setCompression(String name) {
-		this.encoder.setCompression(name);
+	/** Whether operations of the service are ignored. */
+	boolean isClosing() {
+		return this.closing;
 	}
 
-	void setMessageCompression(boolean enabled) {
-		this.encoder.setEnabled(enabled);
-	}
-
-	/** Encodes a message, on the thread of the service. */
-	Object encode(S message) {
-		return this.encoder.encode(this.method.descriptor(), message);
-	}
-
-	/** The size of an encoded message, including its prefix. */
-	static int size(Object encoded) {
-		return (encoded instanceof MessageLite message) ? MessageReader.PREFIX_BYTES + message.getSerializedSize()
-				: ((byte[]) encoded).length;
-	}
-
-	void perform(ServiceCall.Kind kind, Object what, @Nullable Metadata metadata) {
-		if (this.closing) {
-			return;
-		}
-		switch (kind) {
-			case REQUEST -> {
-				this.requested = (int) Math.min(Integer.MAX_VALUE, (long) this.requested + (Integer) what);
-				updateWindow();
-				deliver();
-				if (!this.delivering) {
-					keepUnread();
-				}
-			}
-			case READY -> {
-				this.ready = true;
-				deliver();
-			}
-			case HEADERS -> sendHeaders(this.encoder.encoding(), (Metadata) what);
-			case MESSAGE -> sendEncoded(what);
-			case CLOSE -> close((Status) what, Objects.requireNonNull(metadata));
-			case FAILURE -> onFailure((Throwable) what);
+	/** Lets the service receive more messages. */
+	void request(int messages) {
+		this.requested = (int) Math.min(Integer.MAX_VALUE, (long) this.requested + messages);
+		updateWindow();
+		if (!this.delivering) {
+			deliver();
+			keepUnread();
 		}
 	}
 
-	private void sendEncoded(Object encoded) {
-		sendHeaders(this.encoder.encoding(), null);
-		this.messageSent = true;
-		int size = size(encoded);
-		if (encoded instanceof MessageLite) {
-			this.call.releasePart(size);
-		}
-		else {
-			this.call.releaseMemory();
-		}
-		int at = beginData(size);
-		if (at < 0) {
-			send((encoded instanceof MessageLite message) ? payload(message, size - MessageReader.PREFIX_BYTES)
-					: new BytesPayload((byte[]) encoded));
-			return;
-		}
-		if (encoded instanceof MessageLite message) {
-			writeMessage(message, size - MessageReader.PREFIX_BYTES, buffer(), at);
-		}
-		else {
-			System.arraycopy((byte[]) encoded, 0, buffer(), at, size);
-		}
-		onSent(size);
+	/** Tells the service that it may send again. */
+	void ready() {
+		this.ready = true;
+		deliver();
 	}
 
-	private void close(Status status, Metadata trailers) {
+	/** Ends the call with the status of the service. */
+	void close(Status status, Metadata trailers) {
 		this.closing = true;
-		boolean incomplete = status.isOk() && !this.messageSent
-				&& this.method.descriptor().getType().serverSendsOneMessage();
-		finish(incomplete ? Status.INTERNAL.withDescription("Completed without a response") : status, trailers);
+		finish(status, trailers);
 	}
 
 	/** How a call has ended. */

@@ -3,10 +3,12 @@ package dev.kvserver.server.internal.transport.port;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 import com.google.common.primitives.Bytes;
 import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
+import io.grpc.Context;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +54,41 @@ class UnaryCallTests {
 			call.responses().onCompleted();
 			assertThat(client.outcome(1).status()).isEqualTo("0 ");
 			assertThat(this.server.memory.bytes()).isZero();
+		}
+	}
+
+	@Test
+	void aCallWithoutAResponseFails() throws Exception {
+		try (RawHttp2 client = connect()) {
+			client.call(1, LATER).message(1, EMPTY, true);
+			waitingCall().responses().onCompleted();
+			assertThat(client.outcome(1).status()).isEqualTo("13 Completed without a response");
+		}
+	}
+
+	@Test
+	void aCallWithTwoResponsesFails() throws Exception {
+		try (RawHttp2 client = connect()) {
+			client.call(1, LATER).message(1, EMPTY, true);
+			WaitingCall call = waitingCall();
+			call.responses().onNext(EMPTY);
+			call.responses().onNext(EMPTY);
+			call.responses().onCompleted();
+			assertThat(client.outcome(1).status()).isEqualTo("2 unexpected error, see the log of the server");
+		}
+	}
+
+	@Test
+	void theContextHasTheDeadlineAndIsCancelledByIt() throws Exception {
+		try (RawHttp2 client = connect()) {
+			client.frames(
+					RawHttp2.bytes(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1,
+							RawHttp2.grpcHead(LATER, "grpc-timeout", "2S")),
+					RawHttp2.bytes(RawHttp2.DATA, RawHttp2.END_STREAM, 1, RawHttp2.delimited(EMPTY)));
+			Context context = waitingCall().context();
+			assertThat(context.getDeadline()).isNotNull();
+			assertThat(client.outcome(1).status()).isEqualTo("4 context deadline exceeded");
+			assertThat(context.cancellationCause()).isInstanceOf(TimeoutException.class);
 		}
 	}
 

@@ -1,0 +1,113 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.grpc.Metadata;
+import io.grpc.Status;
+
+/**
+ * A call with a stream of responses. Each one is sent at once. The call is ready for more
+ * as long as its client keeps up and the server has memory.
+ *
+ * @param <Q> the request
+ * @param <S> the response
+ */
+final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
+
+	private static final int READY_BYTES = 32 << 10;
+
+	/** Bytes that were not sent yet. */
+	private final AtomicInteger unsent = new AtomicInteger();
+
+	/** Whether the call becomes ready when there is memory. */
+	private final AtomicBoolean waiting = new AtomicBoolean();
+
+	/** Whether the call becomes ready when all messages are sent. */
+	private volatile boolean unsentRefused;
+
+	private volatile int readyBytes = READY_BYTES;
+
+	private volatile boolean closed;
+
+	StreamingResponseCall(ServiceStream<Q, S> stream, GrpcMethod<Q, S> method, GrpcConnection connection) {
+		super(stream, method, connection);
+	}
+
+	@Override
+	public void sendHeaders(Metadata headers) {
+		String encoding = encoding();
+		perform(() -> stream().sendHeaders(encoding, headers), 0);
+	}
+
+	@Override
+	void sendEncoded(Object encoded) {
+		String encoding = encoding();
+		int bytes = MessageEncoder.size(encoded);
+		this.unsent.addAndGet(bytes);
+		perform(() -> {
+			stream().sendHeaders(encoding, null);
+			write(encoded);
+		}, bytes);
+	}
+
+	@Override
+	public void close(Status status, Metadata trailers) {
+		this.closed = true;
+		perform(() -> stream().close(status, trailers), 0);
+	}
+
+	@Override
+	public boolean isReady() {
+		int bytes = this.unsent.get();
+		return !this.closed && !isCancelled() && bytes < this.readyBytes
+				&& (this.readyBytes <= READY_BYTES || hasMemory(bytes));
+	}
+
+	/**
+	 * Services that want more to be on its way can send large messages on many streams at
+	 * once. If memory is short, they have to wait until the last message was sent, and
+	 * otherwise until there is memory.
+	 */
+	private boolean hasMemory(int unsentBytes) {
+		MemoryBudget budget = stream().memory();
+		if (budget.bytes() < budget.bytesMax() / 4) {
+			return true;
+		}
+		if (unsentBytes > 0) {
+			this.unsentRefused = true;
+			// It may have been sent before the flag was set.
+			return this.unsent.get() == 0 && hasMemory(0);
+		}
+		if (budget.bytes() < budget.bytesMax()) {
+			return true;
+		}
+		if (this.waiting.compareAndSet(false, true)) {
+			budget.whenFree(1, () -> {
+				budget.release(1);
+				this.waiting.set(false);
+				performLater(stream()::ready, 0);
+			});
+		}
+		return false;
+	}
+
+	@Override
+	public void setOnReadyThreshold(int bytes) {
+		this.readyBytes = bytes;
+	}
+
+	@Override
+	void onSent(int bytes) {
+		int left = this.unsent.addAndGet(-bytes);
+		if (left == 0 && this.unsentRefused) {
+			this.unsentRefused = false;
+			stream().ready();
+		}
+		else if (left < this.readyBytes && left + bytes >= this.readyBytes) {
+			stream().ready();
+		}
+	}
+
+}
