@@ -1,8 +1,5 @@
 package dev.kvserver.server.internal.transport.http;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,144 +7,155 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpBody;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
 
 /**
- * A request, the part of its body that has arrived, and its route. Confined to the
- * connection's event loop.
+ * One request and its response, over HTTP/1 or HTTP/2. Confined to the connection's event
+ * loop.
+ * <ol>
+ * <li>{@link #begin} checks the head and finds the route.</li>
+ * <li>{@link #addBody} receives the body. One that the route does not need is read and
+ * discarded, as Go does, so that an HTTP/1 connection can be reused. This step is skipped
+ * if the body is too long, if the client has not sent a body that is not needed, and if
+ * the handler reads the body itself.</li>
+ * <li>The handler runs, and may complete on any thread.</li>
+ * <li>The {@link HttpTransport} sends its reply, whole or as a stream.</li>
+ * </ol>
  */
-final class Exchange {
+public final class Exchange {
 
-	/** How much of a body is read and discarded if the route does not need it. */
-	static final int MAX_UNWANTED_BYTES = 256 * 1024;
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Exchange.class));
 
-	private static final int SMALL_BYTES = 4 << 10;
-
-	private final @Nullable SocketAddress client;
+	private final Channel channel;
 
 	private final HttpRequest head;
 
-	private final RequestTarget target;
+	private final RequestFilter filter;
 
-	private final HttpRoute route;
+	private final MemoryBudget bodies;
 
-	private final ByteString.Output body = ByteString.newOutput();
+	private final HttpTransport transport;
 
-	private final MemoryBudget memory;
+	private Phase phase = Phase.RECEIVING;
 
-	/** Memory taken for the body. */
-	private long takenBytes;
+	/** {@code null} before the head was checked, and if it is malformed. */
+	private @Nullable Routed routed;
 
-	/** Whether the body was truncated for lack of memory. */
-	private boolean cut;
+	private @Nullable HttpStream stream;
 
-	private long bodyBytes;
+	/** Whether the client no longer waits for the response. */
+	private boolean abandoned;
 
-	private boolean bodyIsComplete;
-
-	/**
-	 * Passes the body to the handler while it arrives; {@code null} if the body is
-	 * collected.
-	 */
-	private final @Nullable StreamedBody streamed;
+	/** Tells the handler or its stream about that. */
+	private @Nullable Runnable onAbandoned;
 
 	/**
-	 * Creates an exchange for a request.
+	 * Creates an exchange when the head of its request has arrived.
 	 * @param channel the connection
-	 * @param head a head that has passed {@link HeadCheck}
-	 * @param target its target
-	 * @param route its route
-	 * @param memory the budget for the bodies of all requests
-	 * @param onWanted called when the handler requests a part of the body
+	 * @param head the head, in the form of HTTP/1
+	 * @param filter decides which requests of the connection are served
+	 * @param bodies the budget for the bodies of all requests
+	 * @param transport sends the response
 	 */
-	Exchange(Channel channel, HttpRequest head, RequestTarget target, HttpRoute route, MemoryBudget memory,
-			Runnable onWanted) {
-		this.client = channel.remoteAddress();
+	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, MemoryBudget bodies,
+			HttpTransport transport) {
+		this.channel = channel;
 		this.head = head;
-		this.target = target;
-		this.route = route;
-		this.memory = memory;
-		this.streamed = route.readsBody() ? new StreamedBody(channel, onWanted) : null;
+		this.filter = filter;
+		this.bodies = bodies;
+		this.transport = transport;
 	}
 
-	HttpRequest head() {
-		return this.head;
-	}
-
-	boolean wantsBody() {
-		return this.route.maxBodyBytes() > 0 || isStreamed();
-	}
-
-	/** Whether the handler reads the body while it arrives. */
-	boolean isStreamed() {
-		return this.streamed != null;
-	}
-
-	/** Whether the handler waits for a part of the body. */
-	boolean wantsPiece() {
-		return this.streamed != null && this.streamed.isWanted() && !this.bodyIsComplete;
-	}
-
-	/** Whether the received or declared body is larger than the route accepts. */
-	boolean bodyIsTooLong() {
-		if (isStreamed()) {
-			return false;
-		}
-		int max = wantsBody() ? this.route.maxBodyBytes() : MAX_UNWANTED_BYTES;
-		return this.cut || Math.max(this.bodyBytes, HttpUtil.getContentLength(this.head, 0L)) > max;
-	}
-
-	/** The size of the part of the body that was collected for the handler. */
-	int collectedBytes() {
-		return this.body.size();
-	}
-
-	/** Whether the body is known not to be empty. */
-	boolean hasBody() {
-		return this.bodyBytes > 0;
-	}
-
-	boolean bodyIsComplete() {
-		return this.bodyIsComplete;
+	/** Starts to process the request. The response may be sent before this returns. */
+	public void begin() {
+		begin(false, this.filter::route);
 	}
 
 	/**
-	 * Adds a part of the body.
-	 * @param part the bytes, which the caller releases
+	 * Starts to process the request.
+	 * @param first whether the head is the first input of its connection
+	 * @param router finds the route of a request that the filter accepts
+	 */
+	void begin(boolean first, BiFunction<HttpRequest, RequestTarget, HttpRoute> router) {
+		HeadCheck.Refusal malformed = HeadCheck.check(this.head, first);
+		RequestTarget target = (malformed == null) ? RequestTarget.of(this.head) : null;
+		if (target == null) {
+			refuse((malformed != null) ? malformed : HeadCheck.BAD_REQUEST);
+			return;
+		}
+		HttpReply refusal = this.filter.refusal(this.head, target);
+		HttpRoute route = (refusal != null) ? HttpRoute.always(refusal) : router.apply(this.head, target);
+		RequestBody body = new RequestBody(this.channel, this.head, route, this.bodies, this.transport::onPartWanted);
+		this.routed = new Routed(target, route, body, (refusal != null) ? null : this.filter.origin(this.head));
+		boolean waits = HttpUtil.is100ContinueExpected(this.head);
+		boolean skipsBody = body.isTooLong() || (waits && !body.isWanted());
+		if (waits && !skipsBody) {
+			this.transport.sendContinue();
+		}
+		if (skipsBody || body.isStreamed()) {
+			handle(this.routed);
+		}
+	}
+
+	/** Ends a malformed request. */
+	void refuse(HeadCheck.Refusal refusal) {
+		close();
+		this.transport.refuse(refusal.isSilent() ? null : ResponseEncoder.refusal(refusal));
+	}
+
+	/**
+	 * Adds a part of the body. Only called while {@link #wantsPart()}.
+	 * @param part the bytes, which are copied if they are needed later
 	 * @param last whether it is the last part
 	 */
-	void addBody(ByteBuf part, boolean last) {
-		this.bodyBytes += part.readableBytes();
-		this.bodyIsComplete = last;
-		if (this.streamed != null) {
-			this.streamed.give(ByteString.copyFrom(part.nioBuffer()), last);
-		}
-		else if (wantsBody() && !bodyIsTooLong()) {
-			copy(part);
+	public void addBody(ByteBuf part, boolean last) {
+		Routed request = requireNonNull(this.routed);
+		request.body().add(part, last);
+		if (this.phase == Phase.RECEIVING && (last || request.body().isTooLong())) {
+			handle(request);
 		}
 	}
 
-	/**
-	 * Calls the route's handler.
-	 * @return its response, failed if the handler throws
-	 */
-	CompletionStage<HttpReply> handle() {
+	private void handle(Routed request) {
+		if (request.body().isWanted() && request.body().isTooLong()) {
+			send(request, HttpReply.error(413, "Request Entity Too Large"));
+			return;
+		}
+		this.phase = Phase.HANDLING;
+		CompletionStage<HttpReply> result = callHandler(request);
+		onAbandoned((result instanceof PendingReply pending) ? pending::abandon : null);
+		result.whenComplete((reply, failure) -> {
+			if (this.channel.eventLoop().inEventLoop()) {
+				onReply(request, reply, failure);
+			}
+			else if (this.channel.isActive()) {
+				this.channel.eventLoop().execute(() -> onReply(request, reply, failure));
+			}
+		});
+	}
+
+	private CompletionStage<HttpReply> callHandler(Routed request) {
 		try {
-			ByteString collected = this.body.toByteString();
-			return this.route.handler()
-				.handle(new HttpQuery(this.head.method().name(), this.target.path(), this.target.parameters(),
-						headers(), collected, (this.streamed != null) ? this.streamed : HttpBody.of(collected),
-						this.client));
+			ByteString collected = request.body().collected();
+			return request.route()
+				.handler()
+				.handle(new HttpQuery(this.head.method().name(), request.target().path(), request.target().parameters(),
+						headers(), collected, request.body().content(collected), this.channel.remoteAddress()));
 		}
 		catch (Throwable ex) {
 			return CompletableFuture.failedFuture(ex);
@@ -163,33 +171,133 @@ final class Exchange {
 		return headers;
 	}
 
-	/** Releases the memory of the body. Has no effect if called again. */
-	void release() {
-		this.memory.release(this.takenBytes);
-		this.takenBytes = 0;
-	}
-
-	/** Small bodies are accepted even if others have exhausted the memory. */
-	private void copy(ByteBuf part) {
-		if (this.bodyBytes <= SMALL_BYTES) {
-			this.memory.take(part.readableBytes());
-		}
-		else if (!this.memory.tryTake(part.readableBytes())) {
-			this.cut = true;
+	private void onReply(Routed request, @Nullable HttpReply reply, @Nullable Throwable failure) {
+		if (this.phase != Phase.HANDLING) {
 			return;
 		}
-		this.takenBytes += part.readableBytes();
-		try {
-			part.getBytes(part.readerIndex(), this.body, part.readableBytes());
+		if (reply == null) {
+			FAILURES.report("Failed to respond to " + this.head.method() + " " + request.target().escapedPath(),
+					requireNonNull(failure));
 		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		send(request, (reply != null) ? reply : HttpReply.error(500, "Internal Server Error"));
+	}
+
+	private void send(Routed request, HttpReply reply) {
+		request.body().release();
+		this.onAbandoned = null;
+		HttpStream streamed = reply.stream();
+		if (streamed == null) {
+			this.phase = Phase.DONE;
+			this.transport.send(ResponseEncoder.complete(this.head, reply, request.origin()));
+			return;
+		}
+		this.phase = Phase.STREAMING;
+		this.stream = streamed;
+		streamed.start(this.transport.stream(ResponseEncoder.head(this.head, reply, request.origin())));
+		onAbandoned(streamed::abandon);
+	}
+
+	private void onAbandoned(@Nullable Runnable callback) {
+		this.onAbandoned = callback;
+		if (this.abandoned) {
+			abandon();
 		}
 	}
 
-	@Override
-	public String toString() {
-		return this.head.method() + " " + this.target.escapedPath();
+	/** Called when more of a streamed response can be sent. */
+	public void ready() {
+		if (this.phase == Phase.STREAMING) {
+			requireNonNull(this.stream).ready();
+		}
+	}
+
+	/**
+	 * Tells the handler, now or when it starts, that the client no longer waits. A reply
+	 * is still sent.
+	 */
+	void abandon() {
+		this.abandoned = true;
+		Runnable callback = this.onAbandoned;
+		if (callback != null) {
+			this.onAbandoned = null;
+			callback.run();
+		}
+	}
+
+	/** Ends the exchange when nothing can be sent any more, and releases its memory. */
+	public void close() {
+		this.phase = Phase.DONE;
+		if (this.routed != null) {
+			this.routed.body().release();
+		}
+		abandon();
+	}
+
+	/**
+	 * Whether the next part of the body can be processed.
+	 * @return {@code true} while the body is collected, or the handler waits for a part
+	 */
+	public boolean wantsPart() {
+		return isReceiving() || (isRunning() && requireNonNull(this.routed).body().wantsPart());
+	}
+
+	/**
+	 * Whether the handler reads the body itself. Parts then have to be kept until
+	 * {@link #wantsPart()}.
+	 * @return {@code false} if the body is collected or discarded
+	 */
+	public boolean isBodyStreamed() {
+		return this.routed != null && this.routed.body().isStreamed();
+	}
+
+	/**
+	 * How much of the body waits for its rest.
+	 * @return the size in bytes, 0 when the handler has been called
+	 */
+	public int collectedBytes() {
+		return (isReceiving() && this.routed != null) ? this.routed.body().collectedBytes() : 0;
+	}
+
+	boolean isBodyComplete() {
+		return this.routed != null && this.routed.body().isComplete();
+	}
+
+	/** Whether the exchange waits for the client. */
+	boolean isReceiving() {
+		return this.phase == Phase.RECEIVING;
+	}
+
+	/**
+	 * Whether the exchange waits for its handler or its stream, for any length of time.
+	 */
+	boolean isRunning() {
+		return this.phase == Phase.HANDLING || this.phase == Phase.STREAMING;
+	}
+
+	/** What the exchange is doing. */
+	private enum Phase {
+
+		/** Waits for the body. */
+		RECEIVING,
+		/** Waits for the handler. */
+		HANDLING,
+		/** Sends the response in parts. */
+		STREAMING,
+		/** Has passed the whole response to the transport, or was closed. */
+		DONE
+
+	}
+
+	/**
+	 * A request with a valid head.
+	 *
+	 * @param target its target
+	 * @param route its route
+	 * @param body its body
+	 * @param origin the value of {@code Access-Control-Allow-Origin}, {@code null} for
+	 * none
+	 */
+	private record Routed(RequestTarget target, HttpRoute route, RequestBody body, @Nullable String origin) {
 	}
 
 }

@@ -1,24 +1,26 @@
 package dev.kvserver.server.internal.transport.http;
 
-import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.options.HttpAccess;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
@@ -34,16 +36,15 @@ import org.slf4j.LoggerFactory;
 import static java.util.Objects.requireNonNull;
 
 /**
- * An HTTP/1 connection, confined to its event loop.
+ * An HTTP/1 connection, confined to its event loop. Passes each request to an
+ * {@link Exchange}, and decides when the connection is closed.
  * <p>
  * Requests are processed one at a time, in their order. Nothing is read meanwhile, so
  * further requests wait in the socket. What was decoded together with the current request
  * waits in a queue, which holds at most the content of one read. Only a handler that
  * reads the body itself receives input while it runs.
  * <p>
- * A body that the route does not need is read and discarded before the response is sent,
- * as Go does, so that the connection can be reused. If it is long, or if the client waits
- * for a status 100 (Continue), the response is sent at once, and the connection is closed
+ * If a response is sent before the body of its request was read, the connection is closed
  * (see {@link LingeringClose}).
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
@@ -64,8 +65,6 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private static final Logger logger = LoggerFactory.getLogger(HttpConnection.class);
 
-	private static final FailureLog FAILURES = new FailureLog(logger);
-
 	private final HttpRoutes routes;
 
 	private final long idleNanos;
@@ -74,26 +73,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private final MemoryBudget bodies;
 
-	private final ResponseEncoder encoder;
-
 	/** Decoded messages that wait until the current response is written. */
 	private final ArrayDeque<HttpObject> queue = new ArrayDeque<>();
-
-	private State state = State.READING;
 
 	/** Set when the handler is added. */
 	private @Nullable RequestFilter filter;
 
 	/** The current request, {@code null} between two requests. */
 	private @Nullable Exchange exchange;
-
-	/** Cancels the current response if the client disconnects. */
-	private @Nullable Runnable onDisconnect;
-
-	private @Nullable StreamedResponse streamed;
-
-	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
-	private @Nullable String origin;
 
 	/** Switches to WebSocket when the request is complete. */
 	private @Nullable Runnable upgrade;
@@ -111,12 +98,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private boolean inputEnded;
 
+	/** Whether all further input is discarded. */
+	private boolean ended;
+
 	private HttpConnection(HttpRoutes routes, HttpOptions options) {
 		this.routes = routes;
 		this.idleNanos = options.idleTimeout().toNanos();
 		this.access = options.access();
 		this.bodies = options.bodies();
-		this.encoder = new ResponseEncoder(InstantSource.system());
 	}
 
 	/**
@@ -150,40 +139,35 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	public void userEventTriggered(ChannelHandlerContext context, Object event) {
 		if (event == DRAIN) {
 			this.draining = true;
-			if (this.state == State.READING && this.exchange == null) {
+			if (!this.ended && this.exchange == null) {
 				context.close();
 			}
 		}
 		else if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
 			this.inputEnded = true;
-			if (this.state == State.READING || this.state == State.ENDED) {
+			if (this.ended || isReading()) {
 				context.close();
 			}
-			disconnected();
-		}
-	}
-
-	/** Like Go, treats a client that has closed its output as disconnected. */
-	private void disconnected() {
-		Runnable callback = this.onDisconnect;
-		if (callback != null) {
-			this.onDisconnect = null;
-			callback.run();
+			if (this.exchange != null) {
+				// Like Go, treats a client that has closed its output as disconnected.
+				this.exchange.abandon();
+			}
 		}
 	}
 
 	@Override
 	public void channelWritabilityChanged(ChannelHandlerContext context) {
-		StreamedResponse current = this.streamed;
-		if (current != null && context.channel().isWritable()) {
-			current.ready();
+		if (this.exchange != null && context.channel().isWritable()) {
+			this.exchange.ready();
 		}
 	}
 
 	@Override
 	public void channelInactive(ChannelHandlerContext context) {
-		this.state = State.ENDED;
-		disconnected();
+		this.ended = true;
+		if (this.exchange != null) {
+			this.exchange.close();
+		}
 	}
 
 	@Override
@@ -191,7 +175,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		this.queue.forEach(ReferenceCountUtil::release);
 		this.queue.clear();
 		if (this.exchange != null) {
-			this.exchange.release();
+			this.exchange.close();
 		}
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel(false);
@@ -213,7 +197,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			return;
 		}
 		this.processing = true;
-		while ((isReading() || bodyIsWanted()) && !this.queue.isEmpty()) {
+		while (wantsInput() && !this.queue.isEmpty()) {
 			HttpObject message = this.queue.remove();
 			try {
 				process(context, message);
@@ -239,82 +223,47 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * notice when the client disconnects.
 	 */
 	private boolean isStreamed() {
-		return this.exchange != null && this.exchange.isStreamed();
+		return this.exchange != null && this.exchange.isBodyStreamed();
 	}
 
-	private boolean bodyIsWanted() {
-		boolean responding = this.state == State.HANDLING || this.state == State.STREAMING;
-		return responding && this.exchange != null && this.exchange.wantsPiece();
+	/** Whether the next message in the queue can be processed. */
+	private boolean wantsInput() {
+		return !this.ended && (this.exchange == null || this.exchange.wantsPart());
 	}
 
+	/** Whether the connection waits for a request, or for the rest of one. */
 	private boolean isReading() {
-		return this.state == State.READING;
+		return !this.ended && (this.exchange == null || this.exchange.isReceiving());
 	}
 
 	/** A message can be both head and end of a request. */
 	private void process(ChannelHandlerContext context, HttpObject message) {
-		if (message instanceof HttpRequest head && this.state == State.READING) {
+		if (message instanceof HttpRequest head && isReading()) {
 			onHead(context, head);
 		}
-		Exchange current = this.exchange;
-		if (!(message instanceof HttpContent content) || current == null) {
-			return;
+		if (message instanceof HttpContent content && this.exchange != null && wantsInput()) {
+			onContent(context, this.exchange, content);
 		}
-		if (this.state == State.READING && !current.isStreamed()) {
-			onContent(context, current, content);
-		}
-		else if (bodyIsWanted()) {
-			onPiece(context, current, content);
-		}
-	}
-
-	/**
-	 * Closes the connection if the part is malformed, since the rest of the input cannot
-	 * be trusted.
-	 */
-	private static void onPiece(ChannelHandlerContext context, Exchange current, HttpContent content) {
-		if (content.decoderResult().isFailure()) {
-			context.close();
-			return;
-		}
-		current.addBody(content.content(), content instanceof LastHttpContent);
 	}
 
 	private void onHead(ChannelHandlerContext context, HttpRequest head) {
-		HeadCheck.Refusal refusal = HeadCheck.check(head, this.first);
-		RequestTarget target = (refusal == null) ? RequestTarget.of(head) : null;
+		boolean isFirst = this.first;
 		this.first = false;
-		if (target == null) {
-			refuse(context, (refusal != null) ? refusal : HeadCheck.BAD_REQUEST);
-			return;
-		}
-		HttpRoute route = route(context, head, target);
-		Exchange current = new Exchange(context.channel(), head, target, route, this.bodies, () -> process(context));
+		this.upgrade = null;
+		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.bodies,
+				new Response(context, HttpUtil.isKeepAlive(head)));
 		this.exchange = current;
-		boolean waits = HttpUtil.is100ContinueExpected(head);
-		if (current.bodyIsTooLong() || (waits && !current.wantsBody())) {
-			respond(context, current);
+		if (this.inputEnded) {
+			current.abandon();
 		}
-		else if (waits) {
-			context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
-		}
-		if (current.isStreamed()) {
-			respond(context, current);
-		}
+		current.begin(isFirst, (request, target) -> route(context, request, target));
 	}
 
+	/** The route of an upgrade to WebSocket is only used if its request has a body. */
 	private HttpRoute route(ChannelHandlerContext context, HttpRequest head, RequestTarget target) {
-		// That of a request with a body was not used.
-		this.upgrade = null;
-		RequestFilter requestFilter = requireNonNull(this.filter);
-		HttpReply refusal = requestFilter.refusal(head, target);
-		this.origin = (refusal == null) ? requestFilter.origin(head) : null;
-		if (refusal != null) {
-			return HttpRoute.always(refusal);
-		}
 		HttpRoute webSocketRoute = WebSocketUpgrade.isRequested(head) ? this.routes.findForWebSocket(target) : null;
 		if (webSocketRoute == null) {
-			return this.routes.find(head.method().name(), target);
+			return requireNonNull(this.filter).route(head, target);
 		}
 		WebSocketUpgrade request = new WebSocketUpgrade(head);
 		HttpReply refused = request.refusal();
@@ -326,114 +275,39 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	}
 
 	private void onContent(ChannelHandlerContext context, Exchange current, HttpContent content) {
-		if (content.decoderResult().isFailure()) {
-			refuse(context, HeadCheck.BAD_REQUEST);
-			return;
+		boolean last = content instanceof LastHttpContent;
+		if (content.decoderResult().isFailure() && current.isReceiving()) {
+			current.refuse(HeadCheck.BAD_REQUEST);
 		}
-		current.addBody(content.content(), content instanceof LastHttpContent);
-		if (this.upgrade != null && current.bodyIsComplete() && !current.hasBody()) {
-			this.state = State.ENDED;
-			this.upgrade.run();
-		}
-		else if (current.bodyIsComplete() || current.bodyIsTooLong()) {
-			respond(context, current);
-		}
-	}
-
-	private void respond(ChannelHandlerContext context, Exchange current) {
-		if (current.wantsBody() && current.bodyIsTooLong()) {
-			write(context, current, HttpReply.error(413, "Request Entity Too Large"));
-			return;
-		}
-		this.state = State.HANDLING;
-		CompletionStage<HttpReply> result = current.handle();
-		this.onDisconnect = (result instanceof PendingReply pending) ? pending::abandon : null;
-		if (this.inputEnded) {
-			disconnected();
-		}
-		result.whenComplete((reply, failure) -> {
-			if (context.executor().inEventLoop()) {
-				onReply(context, current, reply, failure);
-			}
-			else {
-				context.executor().execute(() -> onReply(context, current, reply, failure));
-			}
-		});
-	}
-
-	private void onReply(ChannelHandlerContext context, Exchange current, @Nullable HttpReply reply,
-			@Nullable Throwable failure) {
-		if (this.state != State.HANDLING) {
-			return;
-		}
-		if (reply != null) {
-			write(context, current, reply);
-			return;
-		}
-		FAILURES.report("Failed to respond to " + current, requireNonNull(failure));
-		write(context, current, HttpReply.error(500, "Internal Server Error"));
-	}
-
-	private void write(ChannelHandlerContext context, Exchange current, HttpReply reply) {
-		current.release();
-		this.state = State.WRITING;
-		this.deadlineNanos = now(context) + this.idleNanos;
-		this.onDisconnect = null;
-		boolean keepAlive = current.bodyIsComplete() && !this.draining && HttpUtil.isKeepAlive(current.head());
-		HttpStream stream = reply.stream();
-		if (stream != null) {
-			stream(context, current, reply, stream, keepAlive);
-			return;
-		}
-		context.writeAndFlush(this.encoder.complete(current.head(), reply, this.origin, keepAlive))
-			.addListener((written) -> onWritten(context, current, keepAlive, written.isSuccess()));
-	}
-
-	private void stream(ChannelHandlerContext context, Exchange current, HttpReply reply, HttpStream stream,
-			boolean keepAlive) {
-		boolean old = current.head().protocolVersion().minorVersion() == 0;
-		boolean staysOpen = keepAlive && !old;
-		StreamedResponse sending = new StreamedResponse(context, stream,
-				(sent) -> onWritten(context, current, staysOpen, sent));
-		this.state = State.STREAMING;
-		this.streamed = sending;
-		this.onDisconnect = sending::abandon;
-		context.writeAndFlush(this.encoder.head(current.head(), reply, this.origin, staysOpen));
-		stream.start(sending);
-		if (this.inputEnded) {
-			disconnected();
-		}
-	}
-
-	private void onWritten(ChannelHandlerContext context, Exchange current, boolean keepAlive, boolean success) {
-		this.streamed = null;
-		this.onDisconnect = null;
-		if (!success) {
+		else if (content.decoderResult().isFailure()) {
+			// The response may have begun, and the rest of the input cannot be trusted.
 			context.close();
 		}
-		else if (!keepAlive || this.draining) {
-			end(context, !current.bodyIsComplete());
+		else if (this.upgrade != null && last && !content.content().isReadable()) {
+			this.ended = true;
+			this.upgrade.run();
+		}
+		else {
+			this.upgrade = null;
+			current.addBody(content.content(), last);
+		}
+	}
+
+	private void onWritten(ChannelHandlerContext context, boolean keepAlive, boolean success) {
+		boolean unread = !requireNonNull(this.exchange).isBodyComplete();
+		this.exchange = null;
+		if (!success || !keepAlive || this.draining) {
+			end(context, success && unread);
 		}
 		else {
 			this.deadlineNanos = now(context) + this.idleNanos;
-			this.exchange = null;
-			this.state = State.READING;
 			process(context);
 		}
 	}
 
-	private void refuse(ChannelHandlerContext context, HeadCheck.Refusal refusal) {
-		if (refusal.isSilent()) {
-			end(context, false);
-			return;
-		}
-		this.state = State.WRITING;
-		context.writeAndFlush(this.encoder.refusal(refusal)).addListener((written) -> end(context, true));
-	}
-
 	/** Closes the connection, with a delay if the client may still be sending. */
 	private void end(ChannelHandlerContext context, boolean linger) {
-		this.state = State.ENDED;
+		this.ended = true;
 		if (!linger || this.inputEnded) {
 			context.close();
 			return;
@@ -449,7 +323,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** Uses one timer per idle period instead of one per request. */
 	private void checkIdle(ChannelHandlerContext context) {
 		long leftNanos = this.deadlineNanos - now(context);
-		if (this.state == State.HANDLING || this.state == State.STREAMING) {
+		if (this.exchange != null && this.exchange.isRunning()) {
 			checkIdleLater(context, this.idleNanos);
 		}
 		else if (leftNanos > 0) {
@@ -468,19 +342,84 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		return context.executor().ticker().nanoTime();
 	}
 
-	/** What the connection is doing. */
-	private enum State {
+	/** Sends the response of the current exchange. */
+	private final class Response implements HttpTransport, HttpSink {
 
-		/** Reads a request, or waits for one. */
-		READING,
-		/** Waits for a handler. */
-		HANDLING,
-		/** Writes the response. */
-		WRITING,
-		/** Sends a response in parts, for any length of time. */
-		STREAMING,
-		/** Discards all further input. */
-		ENDED
+		private final ChannelHandlerContext context;
+
+		/** Whether the connection stays open, as far as known. */
+		private boolean keepAlive;
+
+		Response(ChannelHandlerContext context, boolean keepAlive) {
+			this.context = context;
+			this.keepAlive = keepAlive;
+		}
+
+		@Override
+		public void sendContinue() {
+			this.context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+		}
+
+		@Override
+		public void send(FullHttpResponse response) {
+			prepare(response);
+			writeLast(response);
+		}
+
+		@Override
+		public HttpSink stream(HttpResponse head) {
+			// In HTTP/1.0, the end of the connection marks the end of the body.
+			this.keepAlive &= head.protocolVersion().minorVersion() > 0;
+			prepare(head);
+			this.context.writeAndFlush(head);
+			return this;
+		}
+
+		private void prepare(HttpResponse response) {
+			HttpConnection.this.deadlineNanos = now(this.context) + HttpConnection.this.idleNanos;
+			this.keepAlive &= !HttpConnection.this.draining
+					&& requireNonNull(HttpConnection.this.exchange).isBodyComplete();
+			ResponseEncoder.addConnection(response, this.keepAlive);
+		}
+
+		@Override
+		public boolean isWritable() {
+			return this.context.channel().isWritable();
+		}
+
+		/** Ignores an empty part, which would end a chunked body. */
+		@Override
+		public void write(ByteString piece) {
+			if (!piece.isEmpty()) {
+				this.context
+					.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(piece.asReadOnlyByteBuffer())));
+			}
+		}
+
+		@Override
+		public void end() {
+			writeLast(LastHttpContent.EMPTY_LAST_CONTENT);
+		}
+
+		private void writeLast(LastHttpContent last) {
+			this.context.writeAndFlush(last)
+				.addListener((written) -> onWritten(this.context, this.keepAlive, written.isSuccess()));
+		}
+
+		@Override
+		public void refuse(@Nullable FullHttpResponse response) {
+			if (response == null) {
+				HttpConnection.this.end(this.context, false);
+				return;
+			}
+			ResponseEncoder.addConnection(response, false);
+			this.context.writeAndFlush(response).addListener((written) -> HttpConnection.this.end(this.context, true));
+		}
+
+		@Override
+		public void onPartWanted() {
+			process(this.context);
+		}
 
 	}
 

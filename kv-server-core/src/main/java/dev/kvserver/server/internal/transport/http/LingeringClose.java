@@ -65,7 +65,7 @@ public final class LingeringClose extends ChannelInboundHandlerAdapter {
 	public void channelRead(ChannelHandlerContext context, Object message) {
 		this.droppedBytes += (message instanceof ByteBuf bytes) ? bytes.readableBytes() : 0;
 		ReferenceCountUtil.release(message);
-		if (this.droppedBytes < Exchange.MAX_UNWANTED_BYTES) {
+		if (this.droppedBytes < RequestBody.MAX_UNWANTED_BYTES) {
 			context.read();
 		}
 	}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which requests of a connection are served. Immutable.
  */
-final class RequestFilter {
+public final class RequestFilter {
 
 	private final HttpRoutes routes;
 
@@ -25,7 +25,13 @@ final class RequestFilter {
 	 */
 	private final @Nullable String commonName;
 
-	RequestFilter(Channel channel, HttpRoutes routes, HttpAccess access) {
+	/**
+	 * Creates the filter of a connection.
+	 * @param channel the connection, after its TLS handshake
+	 * @param routes the routes
+	 * @param access the hosts and origins that are allowed
+	 */
+	public RequestFilter(Channel channel, HttpRoutes routes, HttpAccess access) {
 		SslHandler handler = channel.pipeline().get(SslHandler.class);
 		this.routes = routes;
 		this.access = new AccessCheck(access);
@@ -33,8 +39,9 @@ final class RequestFilter {
 		this.commonName = (handler != null) ? TlsContext.commonName(handler.engine().getSession()) : null;
 	}
 
-	HttpRoutes routes() {
-		return this.routes;
+	/** The route of a request that is accepted. */
+	HttpRoute route(HttpRequest head, RequestTarget target) {
+		return this.routes.find(head.method().name(), target);
 	}
 
 	/** The response to a refused request, {@code null} if the request is accepted. */

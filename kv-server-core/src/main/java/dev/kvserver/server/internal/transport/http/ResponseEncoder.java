@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.transport.http;
 
-import java.time.InstantSource;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the HTTP messages for responses. The names of headers have the same case as in
- * Go. Confined to the connection's event loop.
+ * Go. Thread-safe.
  */
 final class ResponseEncoder {
 
@@ -40,49 +40,49 @@ final class ResponseEncoder {
 
 	private static final AsciiString CONNECTION = AsciiString.of("Connection");
 
-	private final InstantSource clock;
-
-	ResponseEncoder(InstantSource clock) {
-		this.clock = clock;
+	private ResponseEncoder() {
 	}
 
 	/**
-	 * Creates the head of a response with a streamed body: in chunks, or up to the end of
-	 * the connection for HTTP/1.0.
+	 * Creates the head of a response with a streamed body.
 	 * @param request the request
 	 * @param reply the response
 	 * @param origin the value of {@code Access-Control-Allow-Origin}, {@code null} for
 	 * none
-	 * @param keepAlive whether the connection stays open
 	 * @return the message
 	 */
-	HttpResponse head(HttpRequest request, HttpReply reply, @Nullable String origin, boolean keepAlive) {
-		boolean old = isOld(request);
-		HttpResponse response = new DefaultHttpResponse(old ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
-				HttpResponseStatus.valueOf(reply.status()));
+	static HttpResponse head(HttpRequest request, HttpReply reply, @Nullable String origin) {
+		HttpResponse response = new DefaultHttpResponse(version(request), HttpResponseStatus.valueOf(reply.status()));
 		addHeaders(response.headers(), origin, reply);
-		if (!old) {
-			response.headers().set(TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-		}
-		addConnection(response.headers(), keepAlive, old);
 		return response;
 	}
 
-	private static boolean isOld(HttpRequest request) {
-		return request.protocolVersion().minorVersion() == 0;
+	private static HttpVersion version(HttpRequest request) {
+		return (request.protocolVersion().minorVersion() == 0) ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
 	}
 
-	private void addHeaders(HttpHeaders headers, @Nullable String origin, HttpReply reply) {
+	private static void addHeaders(HttpHeaders headers, @Nullable String origin, HttpReply reply) {
 		if (origin != null) {
 			headers.set("Access-Control-Allow-Headers", "accept, content-type, authorization");
 			headers.set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
 			headers.set("Access-Control-Allow-Origin", origin);
 		}
 		reply.headers().forEach(headers::set);
-		headers.set("Date", DATE.format(this.clock.instant()));
+		headers.set("Date", DATE.format(Instant.now()));
 	}
 
-	private static void addConnection(HttpHeaders headers, boolean keepAlive, boolean old) {
+	/**
+	 * Adds the headers that only HTTP/1 has. A streamed body is sent in chunks, or up to
+	 * the end of the connection for HTTP/1.0.
+	 * @param response the response
+	 * @param keepAlive whether the connection stays open
+	 */
+	static void addConnection(HttpResponse response, boolean keepAlive) {
+		HttpHeaders headers = response.headers();
+		boolean old = response.protocolVersion().minorVersion() == 0;
+		if (!old && !(response instanceof FullHttpResponse)) {
+			headers.set(TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+		}
 		if (keepAlive && old) {
 			headers.set(CONNECTION, HttpHeaderValues.KEEP_ALIVE);
 		}
@@ -97,17 +97,14 @@ final class ResponseEncoder {
 	 * @param reply the response
 	 * @param origin the value of {@code Access-Control-Allow-Origin}, {@code null} for
 	 * none
-	 * @param keepAlive whether the connection stays open
 	 * @return the message
 	 */
-	FullHttpResponse complete(HttpRequest request, HttpReply reply, @Nullable String origin, boolean keepAlive) {
-		boolean old = isOld(request);
+	static FullHttpResponse complete(HttpRequest request, HttpReply reply, @Nullable String origin) {
 		ByteBuf body = request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : wrap(reply.body());
-		FullHttpResponse response = new DefaultFullHttpResponse(old ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
+		FullHttpResponse response = new DefaultFullHttpResponse(version(request),
 				HttpResponseStatus.valueOf(reply.status()), body);
 		addHeaders(response.headers(), origin, reply);
 		response.headers().setInt(CONTENT_LENGTH, reply.body().size());
-		addConnection(response.headers(), keepAlive, old);
 		return response;
 	}
 
@@ -116,7 +113,7 @@ final class ResponseEncoder {
 	 * @param refusal the reason
 	 * @return the message
 	 */
-	FullHttpResponse refusal(HeadCheck.Refusal refusal) {
+	static FullHttpResponse refusal(HeadCheck.Refusal refusal) {
 		FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
 				HttpResponseStatus.valueOf(refusal.status()), wrap(ByteString.copyFromUtf8(refusal.text())));
 		HttpHeaders headers = response.headers();
@@ -124,7 +121,6 @@ final class ResponseEncoder {
 			headers.set(CONTENT_TYPE, "text/plain; charset=utf-8");
 		}
 		headers.setInt(CONTENT_LENGTH, refusal.text().length());
-		headers.set(CONNECTION, HttpHeaderValues.CLOSE);
 		return response;
 	}
 

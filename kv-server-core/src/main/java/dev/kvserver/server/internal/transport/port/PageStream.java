@@ -1,22 +1,30 @@
 package dev.kvserver.server.internal.transport.port;
 
+import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.internal.transport.http.Exchange;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
-import dev.kvserver.server.internal.transport.http.SingleRequest;
+import dev.kvserver.server.internal.transport.http.HttpTransport;
+import dev.kvserver.server.internal.transport.http.RequestFilter;
 import dev.kvserver.server.internal.transport.http2.HeaderField;
 import dev.kvserver.server.internal.transport.http2.HpackEncoder;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Error;
 import dev.kvserver.server.internal.transport.http2.Http2Head;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -25,10 +33,11 @@ import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request over HTTP/2 that is not a gRPC call. It gets the same response as over
- * HTTP/1. Confined to the connection's event loop.
+ * A request over HTTP/2 that is not a gRPC call. Passes it to an {@link Exchange}, as an
+ * HTTP/1 connection does. Confined to the connection's event loop, unless stated
+ * otherwise.
  */
-final class PageStream extends Http2Stream implements SingleRequest.ResponseWriter {
+final class PageStream extends Http2Stream implements HttpTransport {
 
 	private static final int WRITABLE_BYTES = 64 << 10;
 
@@ -38,7 +47,17 @@ final class PageStream extends Http2Stream implements SingleRequest.ResponseWrit
 	/** Requests with less do not block others. */
 	private static final int SMALL_BYTES = 16 << 10;
 
-	private final SingleRequest request;
+	/** The memory for a part of a body, in addition to its content. */
+	private static final int PART_BYTES = 128;
+
+	private final Exchange exchange;
+
+	/** Parts of the body that the handler has not requested yet. */
+	private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
+
+	private int waitingBytes;
+
+	private boolean bodyEnded;
 
 	/** The part of the body that waits, and is counted as memory of the connection. */
 	private int unread;
@@ -48,7 +67,9 @@ final class PageStream extends Http2Stream implements SingleRequest.ResponseWrit
 
 	PageStream(Http2Connection connection, int id, Http2Head head, HttpRoutes routes, HttpOptions options) {
 		super(connection, id);
-		this.request = new SingleRequest(connection.channel(), routes, options, head(head), this);
+		Channel channel = connection.channel();
+		this.exchange = new Exchange(channel, head(head), new RequestFilter(channel, routes, options.access()),
+				options.bodies(), this);
 	}
 
 	private static HttpRequest head(Http2Head head) {
@@ -69,28 +90,52 @@ final class PageStream extends Http2Stream implements SingleRequest.ResponseWrit
 		return request;
 	}
 
+	/* The request. */
+
 	@Override
 	protected void onOpen() {
-		this.request.begin();
+		this.exchange.begin();
 	}
 
 	@Override
 	protected void onData(byte[] in, int from, int length) {
-		this.request.body(Unpooled.wrappedBuffer(in, from, length), false);
-		count();
+		addBody(Unpooled.wrappedBuffer(in, from, length));
 	}
 
 	@Override
 	protected void onEnd() {
-		this.request.body(Unpooled.EMPTY_BUFFER, true);
+		this.bodyEnded = true;
+		addBody(Unpooled.EMPTY_BUFFER);
+	}
+
+	private void addBody(ByteBuf part) {
+		if (this.exchange.isBodyStreamed()) {
+			this.waiting.add(Unpooled.copiedBuffer(part));
+			this.waitingBytes += PART_BYTES + part.readableBytes();
+			onPartWanted();
+		}
+		else if (this.exchange.wantsPart()) {
+			this.exchange.addBody(part, this.bodyEnded);
+			count();
+		}
+	}
+
+	@Override
+	public void onPartWanted() {
+		while (this.exchange.wantsPart() && !this.waiting.isEmpty()) {
+			ByteBuf part = this.waiting.remove();
+			this.waitingBytes -= PART_BYTES + part.readableBytes();
+			this.exchange.addBody(part, this.bodyEnded && this.waiting.isEmpty());
+		}
 		count();
+		updateWindow();
 	}
 
 	private void count() {
 		if (!isOver()) {
-			int now = this.request.unreadBytes();
-			hold(now - this.unread);
-			this.unread = now;
+			int more = this.waitingBytes + this.exchange.collectedBytes() - this.unread;
+			this.unread += more;
+			hold(more);
 		}
 	}
 
@@ -101,29 +146,52 @@ final class PageStream extends Http2Stream implements SingleRequest.ResponseWrit
 
 	@Override
 	protected boolean isReading() {
-		return this.request.isReading();
+		return this.waiting.isEmpty();
 	}
 
 	@Override
 	protected void onCancelled() {
-		this.request.disconnected();
-	}
-
-	@Override
-	protected void onSent(int bytes) {
-		int before = this.unsent.getAndAdd(-bytes);
-		if (before >= WRITABLE_BYTES && before - bytes < WRITABLE_BYTES) {
-			this.request.ready();
-		}
+		this.waiting.clear();
+		this.exchange.close();
 	}
 
 	/* The response. */
 
 	@Override
-	public void head(HttpResponse reply) {
+	public void sendContinue() {
+		beginHeaders().status(100);
+		sendHeaders();
+	}
+
+	@Override
+	public void send(FullHttpResponse response) {
+		sendHead(response);
+		if (response.content().isReadable()) {
+			send(new BytesPayload(ByteBufUtil.getBytes(response.content())));
+		}
+		finish();
+	}
+
+	@Override
+	public HttpSink stream(HttpResponse head) {
+		sendHead(head);
+		return new Sink();
+	}
+
+	@Override
+	public void refuse(@Nullable FullHttpResponse response) {
+		if (response != null) {
+			send(response);
+		}
+		else {
+			reset(Http2Error.PROTOCOL_ERROR);
+		}
+	}
+
+	private void sendHead(HttpResponse head) {
 		HpackEncoder fields = beginHeaders();
-		fields.status(reply.status().code());
-		for (Map.Entry<String, String> field : reply.headers()) {
+		fields.status(head.status().code());
+		for (Map.Entry<String, String> field : head.headers()) {
 			String name = field.getKey().toLowerCase(Locale.ROOT);
 			if (!OF_HTTP1.contains(name)) {
 				fields.add(name, field.getValue());
@@ -133,27 +201,46 @@ final class PageStream extends Http2Stream implements SingleRequest.ResponseWrit
 	}
 
 	@Override
-	public void body(ByteString piece) {
-		if (!piece.isEmpty()) {
-			this.unsent.addAndGet(piece.size());
-			send(new BytesPayload(piece.toByteArray()));
+	protected void onSent(int bytes) {
+		int before = this.unsent.getAndAdd(-bytes);
+		if (before >= WRITABLE_BYTES && before - bytes < WRITABLE_BYTES) {
+			this.exchange.ready();
 		}
 	}
 
-	@Override
-	public void end() {
-		finish();
-	}
+	/** Sends a response in parts. Any thread. */
+	private final class Sink implements HttpSink {
 
-	@Override
-	public void requestMore() {
-		count();
-		updateWindow();
-	}
+		@Override
+		public boolean isWritable() {
+			return PageStream.this.unsent.get() < WRITABLE_BYTES;
+		}
 
-	@Override
-	public boolean isWritable() {
-		return this.unsent.get() < WRITABLE_BYTES;
+		@Override
+		public void write(ByteString piece) {
+			if (!piece.isEmpty()) {
+				PageStream.this.unsent.addAndGet(piece.size());
+				onEventLoop(() -> send(new BytesPayload(piece.toByteArray())));
+			}
+		}
+
+		@Override
+		public void end() {
+			onEventLoop(PageStream.this::finish);
+		}
+
+		private void onEventLoop(Runnable step) {
+			if (isOver()) {
+				return;
+			}
+			if (isOwnThread()) {
+				step.run();
+			}
+			else if (connection().channel().isActive()) {
+				connection().channel().eventLoop().execute(() -> onEventLoop(step));
+			}
+		}
+
 	}
 
 }

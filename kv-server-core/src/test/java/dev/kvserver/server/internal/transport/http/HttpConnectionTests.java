@@ -160,7 +160,7 @@ class HttpConnectionTests {
 
 	@Test
 	void aShortUnneededBodyIsDiscarded() {
-		String body = "x".repeat(Exchange.MAX_UNWANTED_BYTES);
+		String body = "x".repeat(RequestBody.MAX_UNWANTED_BYTES);
 		String response = this.connection.send(get("/path", "Content-Length: " + body.length()) + body);
 		assertThat(response).endsWith("/path").doesNotContain("Connection: close");
 		assertThat(this.connection.send(get("/path"))).endsWith("/path");
@@ -168,7 +168,7 @@ class HttpConnectionTests {
 
 	@Test
 	void aLongUnneededBodyClosesTheConnectionAfterTheResponse() {
-		String response = this.connection.send(get("/path", "Content-Length: " + (Exchange.MAX_UNWANTED_BYTES + 1)));
+		String response = this.connection.send(get("/path", "Content-Length: " + (RequestBody.MAX_UNWANTED_BYTES + 1)));
 		assertThat(response).endsWith("/path").contains("Connection: close");
 		assertThat(this.connection.isOpen()).isFalse();
 	}

@@ -12,6 +12,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.CapturedLog;
@@ -149,6 +150,18 @@ class TlsPortTests {
 				.containsEntry("content-type", "text/plain; charset=utf-8");
 			http2.call(7, "/test.Service/Echo");
 			assertThat(http2.message(7, new byte[0], true).outcome(7).status()).startsWith("0");
+		}
+	}
+
+	@Test
+	void aClientThatWaitsWithItsBodyIsToldToContinueOverHttp2Too() throws IOException {
+		start(UnaryOperator.identity());
+		byte[] head = Bytes.concat(head("POST", "/length"), RawHttp2.headers("expect", "100-continue"));
+		try (RawHttp2 http2 = new RawHttp2(new RawConnection(this.client.connect(this.server.port.port(), "h2")))) {
+			http2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, head);
+			assertThat(http2.decode(http2.await(RawHttp2.HEADERS))).containsEntry(":status", "100");
+			http2.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[6]);
+			assertThat(http2.await(RawHttp2.DATA).payload().toStringUtf8()).isEqualTo("6");
 		}
 	}
 

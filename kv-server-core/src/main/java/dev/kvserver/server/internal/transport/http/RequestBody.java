@@ -1,0 +1,149 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpBody;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a request's body that has arrived. It is collected, passed on to a handler
+ * that reads it itself, or discarded, depending on the route. Confined to the
+ * connection's event loop.
+ */
+final class RequestBody {
+
+	/** How much of a body is read and discarded if the route does not need it. */
+	static final int MAX_UNWANTED_BYTES = 256 * 1024;
+
+	private static final int SMALL_BYTES = 4 << 10;
+
+	private final HttpRoute route;
+
+	/** The length in the head of the request, 0 if it has none. */
+	private final long declaredBytes;
+
+	private final ByteString.Output collected = ByteString.newOutput();
+
+	private final MemoryBudget memory;
+
+	/** Memory taken for the body. */
+	private long takenBytes;
+
+	/** Whether the body was truncated for lack of memory. */
+	private boolean cut;
+
+	private long receivedBytes;
+
+	private boolean complete;
+
+	/**
+	 * Passes the body to the handler while it arrives; {@code null} if the body is
+	 * collected.
+	 */
+	private final @Nullable StreamedBody streamed;
+
+	/**
+	 * Creates an empty body.
+	 * @param channel the connection
+	 * @param head a head that has passed {@link HeadCheck}
+	 * @param route its route
+	 * @param memory the budget for the bodies of all requests
+	 * @param onWanted called when the handler requests a part of the body
+	 */
+	RequestBody(Channel channel, HttpRequest head, HttpRoute route, MemoryBudget memory, Runnable onWanted) {
+		this.declaredBytes = HttpUtil.getContentLength(head, 0L);
+		this.route = route;
+		this.memory = memory;
+		this.streamed = route.readsBody() ? new StreamedBody(channel, onWanted) : null;
+	}
+
+	boolean isWanted() {
+		return this.route.maxBodyBytes() > 0 || isStreamed();
+	}
+
+	/** Whether the handler reads the body while it arrives. */
+	boolean isStreamed() {
+		return this.streamed != null;
+	}
+
+	/** Whether the handler waits for a part of the body. */
+	boolean wantsPart() {
+		return this.streamed != null && this.streamed.isWanted() && !this.complete;
+	}
+
+	/** Whether the received or declared body is larger than the route accepts. */
+	boolean isTooLong() {
+		if (isStreamed()) {
+			return false;
+		}
+		int max = isWanted() ? this.route.maxBodyBytes() : MAX_UNWANTED_BYTES;
+		return this.cut || Math.max(this.receivedBytes, this.declaredBytes) > max;
+	}
+
+	/** The size of the part of the body that was collected for the handler. */
+	int collectedBytes() {
+		return this.collected.size();
+	}
+
+	boolean isComplete() {
+		return this.complete;
+	}
+
+	/**
+	 * Adds a part of the body.
+	 * @param part the bytes, which the caller releases
+	 * @param last whether it is the last part
+	 */
+	void add(ByteBuf part, boolean last) {
+		this.receivedBytes += part.readableBytes();
+		this.complete = last;
+		if (this.streamed != null) {
+			this.streamed.give(ByteString.copyFrom(part.nioBuffer()), last);
+		}
+		else if (isWanted() && !isTooLong()) {
+			copy(part);
+		}
+	}
+
+	/** What was collected; empty if the handler reads the body itself. */
+	ByteString collected() {
+		return this.collected.toByteString();
+	}
+
+	/** The body as the handler reads it, given the result of {@link #collected()}. */
+	HttpBody content(ByteString collected) {
+		return (this.streamed != null) ? this.streamed : HttpBody.of(collected);
+	}
+
+	/** Releases the memory of the body. Has no effect if called again. */
+	void release() {
+		this.memory.release(this.takenBytes);
+		this.takenBytes = 0;
+	}
+
+	/** Small bodies are accepted even if others have exhausted the memory. */
+	private void copy(ByteBuf part) {
+		if (this.receivedBytes <= SMALL_BYTES) {
+			this.memory.take(part.readableBytes());
+		}
+		else if (!this.memory.tryTake(part.readableBytes())) {
+			this.cut = true;
+			return;
+		}
+		this.takenBytes += part.readableBytes();
+		try {
+			part.getBytes(part.readerIndex(), this.collected, part.readableBytes());
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+	}
+
+}
