@@ -43,6 +43,9 @@ class Member:
     def status(self):
         return post(self.address, '/v3/maintenance/status', {}, 5)
 
+    def h2load_target(self, path):
+        return [f'http://{self.address}{path}']
+
     def await_read(self):
         """Waits for a linearizable read, so until the member has all writes that were acknowledged before."""
         for _ in range(3000):

@@ -3,6 +3,7 @@ import json
 import os
 import re
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -60,10 +61,15 @@ def output(command):
     return done.stdout
 
 
-def post(address, path, body, timeout=30):
-    """Sends a request to the JSON gateway. Raises an OSError if it fails."""
-    with urllib.request.urlopen(f'http://{address}{path}', json.dumps(body).encode(), timeout) as response:
+def post(address, path, body, timeout=30, certificate=None):
+    """Sends a request to the JSON gateway, over TLS if the server has a certificate. Raises an OSError if it fails."""
+    with open_url(address, path, json.dumps(body).encode(), timeout, certificate) as response:
         return json.load(response)
+
+
+def open_url(address, path, body, timeout, certificate):
+    scheme, context = ('https', ssl.create_default_context(cafile=certificate)) if certificate else ('http', None)
+    return urllib.request.urlopen(f'{scheme}://{address}{path}', body, timeout, context=context)
 
 
 class H2load:
@@ -96,7 +102,7 @@ class H2load:
         with tempfile.NamedTemporaryFile(buffering=0) as body:
             body.write(self.body)
             yield ['h2load', f'--duration={seconds}', f'--data={body.name}', *self.arguments,
-                   f'http://{server.address}{self.path}']
+                   *server.h2load_target(self.path)]
 
 
 def grpc(method, message, streams=32, connections=8):
