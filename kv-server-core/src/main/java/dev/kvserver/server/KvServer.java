@@ -233,7 +233,7 @@ public final class KvServer implements AutoCloseable {
 		synchronized (this.lock) {
 			KvGrpcServices services = new KvGrpcServices(this.engine.await(),
 					(on) -> new Services(this.options, on, this::clientUrls),
-					(on) -> Services.gates(this.options, on, authenticator), this::forget);
+					(on) -> Services.interceptors(this.options, on, authenticator), this::forget);
 			this.grpcServices.add(services);
 			return services;
 		}

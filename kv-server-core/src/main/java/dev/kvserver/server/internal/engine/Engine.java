@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.Access;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.KvRequests;
-import dev.kvserver.server.internal.service.rpc.LeaderGate;
+import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.LeaseTimes;
 import dev.kvserver.server.internal.service.rpc.MaintenanceParts;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
@@ -211,8 +211,8 @@ public final class Engine implements AutoCloseable {
 	}
 
 	/** Returns the interceptor of a member of a cluster. */
-	public LeaderGate leaderGate() {
-		return this.replication.leaderGate();
+	public LeaderInterceptor leaderInterceptor() {
+		return this.replication.leaderInterceptor();
 	}
 
 	/** Sets the client URLs, which are written to the log for the other members. */

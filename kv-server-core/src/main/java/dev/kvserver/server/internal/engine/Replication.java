@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.HashComparison;
 import dev.kvserver.server.internal.service.rpc.LeaderCalls;
-import dev.kvserver.server.internal.service.rpc.LeaderGate;
+import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
@@ -51,7 +51,7 @@ final class Replication {
 
 	private final LeaderCalls leaderCalls;
 
-	private final LeaderGate leaderGate;
+	private final LeaderInterceptor leaderInterceptor;
 
 	private final LeaderDuties duties;
 
@@ -79,9 +79,9 @@ final class Replication {
 				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
 						this.consensus.proposer(), resources.workers().maintenance()),
 				options.clock());
-		this.leaderGate = new LeaderGate(this.consensus.leadership(), state.membership(), options.clock(),
+		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
 				cluster.electionTimeout().toNanos());
-		this.duties = new LeaderDuties(options, this.consensus, state, this.leaderGate);
+		this.duties = new LeaderDuties(options, this.consensus, state, this.leaderInterceptor);
 		this.dutiesThread = resources.make("kv-lease", this.duties);
 	}
 
@@ -141,8 +141,8 @@ final class Replication {
 		return this.barrier;
 	}
 
-	LeaderGate leaderGate() {
-		return this.leaderGate;
+	LeaderInterceptor leaderInterceptor() {
+		return this.leaderInterceptor;
 	}
 
 	ApplyMetrics applyMetrics() {

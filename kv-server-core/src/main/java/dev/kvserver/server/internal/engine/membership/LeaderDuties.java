@@ -6,7 +6,7 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ProposingLeaseCheckpointer;
 import dev.kvserver.server.internal.replication.log.ProposingLeaseRevoker;
-import dev.kvserver.server.internal.service.rpc.LeaderGate;
+import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.lease.LeaseExpiry;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -38,7 +38,8 @@ public final class LeaderDuties implements Agent {
 	/** Only used in a cluster. */
 	private final Agent clusterChecks;
 
-	public LeaderDuties(KvServerOptions options, Consensus consensus, ReplicatedState state, LeaderGate gate) {
+	public LeaderDuties(KvServerOptions options, Consensus consensus, ReplicatedState state,
+			LeaderInterceptor interceptor) {
 		this.term = new LeaderTerm(consensus);
 		this.expiry = new LeaseExpiry(state.lessor(), options.clock(), new ProposingLeaseRevoker(this.term));
 		this.extensionNanos = options.cluster().electionTimeout().toNanos();
@@ -48,7 +49,7 @@ public final class LeaderDuties implements Agent {
 		this.versions = new VersionMonitor(state.membership(), consensus, this.term, options.clock());
 		this.members = consensus.leadership().isAlone() ? null
 				: new MemberEntries(options, state.membership(), this.term, consensus.proposer());
-		this.clusterChecks = new TurnAgent(gate, new ClockCheck(consensus, options.clock()));
+		this.clusterChecks = new TurnAgent(interceptor, new ClockCheck(consensus, options.clock()));
 		if (!this.term.isLeading()) {
 			this.expiry.follow();
 		}

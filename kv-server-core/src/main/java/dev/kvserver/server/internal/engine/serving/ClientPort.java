@@ -61,7 +61,7 @@ public final class ClientPort implements AutoCloseable {
 		this.etcd = new Services(options, engine, this::advertisedUrls);
 		List<ServerServiceDefinition> services = services();
 		List<ServerInterceptor> interceptors = new ArrayList<>(added.interceptors());
-		interceptors.addAll(Services.gates(options, engine, added.authenticator()));
+		interceptors.addAll(Services.interceptors(options, engine, added.authenticator()));
 		CallMetrics calls = engine.metrics().calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,

@@ -86,22 +86,22 @@ public final class Services {
 	}
 
 	/** Returns the interceptors of the services in their order. */
-	public static List<ServerInterceptor> gates(KvServerOptions options, Engine engine,
+	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
 			@Nullable KvAuthenticator authenticator) {
 		AuthInterceptor callers = engine.auth().interceptor(authenticator);
-		List<ServerInterceptor> gates = new ArrayList<>();
-		gates.add(new SlowCalls(options.requestLog().slowCall()));
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
 		if (options.requestLog().audit()) {
-			gates.add(new CallAudit(callers));
+			interceptors.add(new CallAudit(callers));
 		}
-		gates.add(new FailureInterceptor(engine.failure()::isBroken));
+		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
 		if (!engine.consensus().leadership().isAlone()) {
-			gates.add(engine.leaderGate());
-			gates.add(
+			interceptors.add(engine.leaderInterceptor());
+			interceptors.add(
 					new NewTokens(engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
 		}
-		gates.add(callers);
-		return gates;
+		interceptors.add(callers);
+		return interceptors;
 	}
 
 	private SnapshotMember member() {

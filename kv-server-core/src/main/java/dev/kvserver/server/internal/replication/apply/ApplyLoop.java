@@ -45,7 +45,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final Applier applier;
 
-	private final ResponseHeaders headers;
+	private final AppliedHeaders headers;
 
 	private final ApplyMetrics metrics = ApplyMetrics.create(RequestKind.names());
 
@@ -73,7 +73,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		AuthRequests authRequests = new AuthRequests(this.store, this.auth, () -> this.applyingIndex);
 		this.applier = new AlarmApplier(state.alarms(),
 				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
-		this.headers = new ResponseHeaders(clusterId, memberId);
+		this.headers = new AppliedHeaders(clusterId, memberId);
 	}
 
 	/**

@@ -112,7 +112,7 @@ final class AuthRequests {
 	}
 
 	private Message.Builder headed(Message.Builder response) {
-		return ResponseHeaders.withRevision(response, this.store.revision());
+		return AppliedHeaders.withRevision(response, this.store.revision());
 	}
 
 }

@@ -85,8 +85,8 @@ abstract class CoordinationCall<T> {
 	}
 
 	/**
-	 * Returns the outcome after a cleanup, if that is needed. Failures of the cleanup are
-	 * ignored.
+	 * Returns the outcome after a cleanup, if that is needed. CoordinationStatuses of the
+	 * cleanup are ignored.
 	 */
 	static <T> CompletableFuture<T> undoing(CompletableFuture<T> outcome, Predicate<@Nullable Throwable> needed,
 			Supplier<CompletableFuture<?>> undo) {

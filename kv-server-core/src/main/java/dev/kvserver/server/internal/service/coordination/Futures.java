@@ -18,7 +18,7 @@ final class Futures {
 	static <T> void respond(CompletableFuture<T> outcome, StreamObserver<T> observer) {
 		onDone(outcome, (response, failure) -> {
 			if (response == null) {
-				observer.onError(Failures.status(requireNonNull(failure)));
+				observer.onError(CoordinationStatuses.status(requireNonNull(failure)));
 			}
 			else {
 				observer.onNext(response);

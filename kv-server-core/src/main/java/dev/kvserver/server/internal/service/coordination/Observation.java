@@ -155,7 +155,7 @@ final class Observation {
 		if (!finish()) {
 			return;
 		}
-		StatusRuntimeException error = Failures.status(failure);
+		StatusRuntimeException error = CoordinationStatuses.status(failure);
 		if (error.getStatus().getCode() == Status.Code.UNKNOWN) {
 			this.observer.onCompleted();
 		}

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies {@link HttpAccess} to requests (etcd-contract section 4.1, access controller).
  * <p>
- * The origin of a page only contains a host name, and the owner of {@code evil.example}
- * can resolve it to 127.0.0.1 ("DNS rebinding"). The server's own pages are therefore
- * recognized by an IP address, {@code localhost}, TLS, or a configured name.
+ * The origin of a web page only contains a host name, and the owner of
+ * {@code evil.example} can resolve it to 127.0.0.1 ("DNS rebinding"). The server's own
+ * web pages are therefore recognized by an IP address, {@code localhost}, TLS, or a
+ * configured name.
  */
 final class AccessCheck {
 

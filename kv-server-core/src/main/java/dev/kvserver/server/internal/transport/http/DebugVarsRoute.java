@@ -38,7 +38,7 @@ public final class DebugVarsRoute {
 	}
 
 	private static String variables(String raftStatus) {
-		List<String> words = CommandLine.ofThisProcess();
+		List<String> words = PublicCommandLine.ofThisProcess();
 		String commandLine = words.stream().map(Json::quote).collect(Collectors.joining(",", "[", "]"));
 		return "{\n\"cmdline\": " + commandLine + ",\n\"file_descriptor_limit\": " + descriptorLimit()
 				+ ",\n\"memstats\": " + memory() + ",\n\"raft.status\": " + raftStatus + "\n}\n";

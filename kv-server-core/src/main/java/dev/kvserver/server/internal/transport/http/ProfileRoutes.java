@@ -26,7 +26,7 @@ import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
 /**
- * The JVM's equivalents of Go's pages below {@code /debug/pprof/}: a thread dump, a
+ * The JVM's equivalents of Go's endpoints below {@code /debug/pprof/}: a thread dump, a
  * histogram of the heap, and a recording of Java Flight Recorder. They are expensive and
  * reveal much about the application. So they have to be enabled, and only one is created
  * at a time.
@@ -76,7 +76,8 @@ public final class ProfileRoutes {
 		ProfileRoutes routes = new ProfileRoutes(executor);
 		return List.of(HttpRoute.any(PREFIX, (query) -> completed(typed("text/html; charset=utf-8", INDEX))),
 				HttpRoute.any(PREFIX + "cmdline",
-						(query) -> completed(HttpReply.text(200, String.join("\0", CommandLine.ofThisProcess())))),
+						(query) -> completed(
+								HttpReply.text(200, String.join("\0", PublicCommandLine.ofThisProcess())))),
 				HttpRoute.any(PREFIX + "goroutine", (query) -> routes.diagnose("threadPrint")),
 				HttpRoute.any(PREFIX + "heap", routes::heap), HttpRoute.any(PREFIX + "profile", routes::profile));
 	}

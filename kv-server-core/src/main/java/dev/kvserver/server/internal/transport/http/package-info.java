@@ -1,5 +1,5 @@
 /**
- * The HTTP endpoints of a port: version, health, metrics and debug pages, and the routes
+ * The HTTP endpoints of a port: version, health, metrics and debugging, and the routes
  * for the JSON gateway.
  * <p>
  * Internal: may change in every release.

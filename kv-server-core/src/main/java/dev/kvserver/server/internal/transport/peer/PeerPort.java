@@ -55,8 +55,8 @@ public final class PeerPort implements AutoCloseable {
 	 * engine is replaced
 	 */
 	public void serve(Supplier<@Nullable PeerMember> member, List<ServerServiceDefinition> services) {
-		PeerPages pages = new PeerPages(member);
-		this.routes.complete(pages.routes(), pages.trees());
+		PeerEndpoints endpoints = new PeerEndpoints(member);
+		this.routes.complete(endpoints.routes(), endpoints.trees());
 		this.port.complete(services);
 	}
 

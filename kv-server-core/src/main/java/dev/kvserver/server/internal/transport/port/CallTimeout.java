@@ -44,7 +44,7 @@ final class CallTimeout {
 	}
 
 	private static String malformed(String reason, String value, String rest) {
-		return "malformed grpc-timeout: " + reason + GoText.quoted(value) + rest;
+		return "malformed grpc-timeout: " + reason + HeaderText.quoted(value) + rest;
 	}
 
 	/**

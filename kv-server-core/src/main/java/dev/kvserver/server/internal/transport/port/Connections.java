@@ -92,14 +92,15 @@ final class Connections {
 	 * Adds the handler for HTTP/2 to a connection. Called on its event loop.
 	 * @param before the handler after which it is added
 	 * @param session the TLS session, {@code null} without TLS
-	 * @param pages the routes for requests that are not gRPC calls, {@code null} for none
+	 * @param routes the routes for requests that are not gRPC calls, {@code null} for
+	 * none
 	 */
-	void serveHttp2(ChannelHandlerContext before, @Nullable SSLSession session, @Nullable HttpRoutes pages) {
+	void serveHttp2(ChannelHandlerContext before, @Nullable SSLSession session, @Nullable HttpRoutes routes) {
 		Http2Worker worker = this.workers.computeIfAbsent(before.executor(),
 				(executor) -> new Http2Worker(executor, this.limits.memory().budget()));
 		GrpcConnection grpc = new GrpcConnection(this.methods, this.messageBytesMax, before.channel(), session);
-		if (pages != null) {
-			grpc.withPages(pages, this.httpOptions);
+		if (routes != null) {
+			grpc.withEndpoints(routes, this.httpOptions);
 		}
 		before.pipeline().addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc));
 		drainIfLate(before.channel());

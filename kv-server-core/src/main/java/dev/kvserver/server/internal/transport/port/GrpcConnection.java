@@ -31,9 +31,9 @@ final class GrpcConnection implements Http2Requests {
 
 	private final SecurityLevel securityLevel;
 
-	private @Nullable HttpRoutes pages;
+	private @Nullable HttpRoutes routes;
 
-	private @Nullable HttpOptions pageOptions;
+	private @Nullable HttpOptions httpOptions;
 
 	/**
 	 * Creates the handler for the requests of a connection.
@@ -55,9 +55,9 @@ final class GrpcConnection implements Http2Requests {
 	 * @param options the options of HTTP/1 connections
 	 * @return this
 	 */
-	GrpcConnection withPages(HttpRoutes routes, HttpOptions options) {
-		this.pages = routes;
-		this.pageOptions = options;
+	GrpcConnection withEndpoints(HttpRoutes routes, HttpOptions options) {
+		this.routes = routes;
+		this.httpOptions = options;
 		return this;
 	}
 
@@ -97,8 +97,8 @@ final class GrpcConnection implements Http2Requests {
 				head.setAttachment(call);
 			}
 		}
-		if (this.pages != null && this.pageOptions != null && !call.hasGrpcType()) {
-			return new PageStream(connection, id, head, this.pages, this.pageOptions);
+		if (this.routes != null && this.httpOptions != null && !call.hasGrpcType()) {
+			return new EndpointStream(connection, id, head, this.routes, this.httpOptions);
 		}
 		Status refusal = call.refusal();
 		if (refusal != null) {

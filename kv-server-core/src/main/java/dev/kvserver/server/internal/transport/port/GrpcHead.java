@@ -105,8 +105,8 @@ final class GrpcHead {
 			return null;
 		}
 		int at = BinaryValue.malformedAt(field.value());
-		return (at < 0) ? null : "malformed binary metadata " + GoText.quoted(field.value()) + " in header "
-				+ GoText.quoted(field.name()) + ": illegal base64 data at input byte " + at;
+		return (at < 0) ? null : "malformed binary metadata " + HeaderText.quoted(field.value()) + " in header "
+				+ HeaderText.quoted(field.name()) + ": illegal base64 data at input byte " + at;
 	}
 
 	/** Checks in the same order as grpc-go. */
@@ -116,7 +116,7 @@ final class GrpcHead {
 					+ ", num values of host: " + hosts + ", both must only have 1 value as per HTTP/2 spec");
 		}
 		else if (!validType) {
-			refuse(415, Status.INVALID_ARGUMENT, "invalid gRPC request content-type " + GoText.quoted(invalidType));
+			refuse(415, Status.INVALID_ARGUMENT, "invalid gRPC request content-type " + HeaderText.quoted(invalidType));
 		}
 		else if (malformed != null) {
 			refuse(400, Status.INTERNAL, malformed);
@@ -125,8 +125,8 @@ final class GrpcHead {
 			refuse(400, Status.INTERNAL, "no host or :authority header present");
 		}
 		else if (!this.head.method().equals("POST")) {
-			refuse(405, Status.INTERNAL, "Received a HEADERS frame with :method " + GoText.quoted(this.head.method())
-					+ " which should be POST");
+			refuse(405, Status.INTERNAL, "Received a HEADERS frame with :method "
+					+ HeaderText.quoted(this.head.method()) + " which should be POST");
 		}
 	}
 
@@ -137,7 +137,7 @@ final class GrpcHead {
 		}
 		else if (isCompressed() && !isGzip()) {
 			refuse(200, Status.UNIMPLEMENTED,
-					"grpc: Decompressor is not installed for grpc-encoding " + GoText.quoted(this.encoding));
+					"grpc: Decompressor is not installed for grpc-encoding " + HeaderText.quoted(this.encoding));
 		}
 	}
 

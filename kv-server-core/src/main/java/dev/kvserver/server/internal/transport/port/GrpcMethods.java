@@ -57,7 +57,7 @@ final class GrpcMethods {
 	/** Why a method does not exist, with the message of grpc-go. */
 	Status missing(String path) {
 		Status status = path.startsWith("/") ? this.services.missing(path.substring(1))
-				: Status.UNIMPLEMENTED.withDescription("malformed method name: " + GoText.quoted(path));
+				: Status.UNIMPLEMENTED.withDescription("malformed method name: " + HeaderText.quoted(path));
 		// It may have been added since the lookup.
 		return this.byPath.containsKey(path) ? KnownServices.STARTING : status;
 	}

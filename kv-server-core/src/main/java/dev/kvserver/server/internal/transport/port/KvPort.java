@@ -186,11 +186,11 @@ public final class KvPort implements AutoCloseable {
 	private void open(Sockets sockets, PortServer server, EventLoops loops) {
 		HttpRoutes beside = this.options.servesHttpBesideGrpc() ? this.routes : null;
 		HttpRoutes metrics = this.routes.forMetrics();
-		for (PortAddress place : this.options.listenAddresses()) {
-			if (place.address() instanceof UnixDomainSocketAddress file) {
+		for (PortAddress listenAddress : this.options.listenAddresses()) {
+			if (listenAddress.address() instanceof UnixDomainSocketAddress file) {
 				UnixSocket.prepare(file.getPath(), loops);
 			}
-			sockets.add(place, server.open(place, switch (place.serves()) {
+			sockets.add(listenAddress, server.open(listenAddress, switch (listenAddress.serves()) {
 				case ALL -> beside;
 				case HTTP -> this.routes;
 				case METRICS -> metrics;

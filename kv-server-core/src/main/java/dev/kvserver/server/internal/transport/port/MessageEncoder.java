@@ -110,7 +110,7 @@ final class MessageEncoder {
 		return target.toByteArray();
 	}
 
-	/** A buffer with room for the prefix before the message. */
+	/** A buffer with space for the prefix before the message. */
 	private static final class Message extends ByteArrayOutputStream {
 
 		Message() {

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *   | compressed? | length of the message (4 bytes) | message ... | compressed? | ...
  * </pre>
  *
- * Complete messages are read in place. The rest is copied to a buffer, which grows with
- * what has arrived and not with the declared size. Confined to the connection's event
- * loop.
+ * Complete messages are read without a copy. The rest is copied to a buffer, which grows
+ * with what has arrived and not with the declared size. Confined to the connection's
+ * event loop.
  */
 final class MessageReader {
 

@@ -67,17 +67,17 @@ final class PortServer {
 
 	/**
 	 * Starts to listen. Blocks until the socket is open.
-	 * @param place the address, and what is served there
+	 * @param listenAddress the address, and what is served there
 	 * @param http the HTTP routes, {@code null} for none
 	 * @return the socket, to be closed by the caller
 	 * @throws PortException if the socket cannot be opened
 	 */
-	Channel open(PortAddress place, @Nullable HttpRoutes http) {
-		boolean unix = !place.isInNetwork();
-		SocketAddress address = (place.address() instanceof UnixDomainSocketAddress file)
-				? new DomainSocketAddress(file.getPath().toFile()) : place.address();
-		PortTls settings = this.options.speaksTls(place) ? this.tls : null;
-		boolean plaintext = this.options.speaksPlaintext(place);
+	Channel open(PortAddress listenAddress, @Nullable HttpRoutes http) {
+		boolean unix = !listenAddress.isInNetwork();
+		SocketAddress address = (listenAddress.address() instanceof UnixDomainSocketAddress file)
+				? new DomainSocketAddress(file.getPath().toFile()) : listenAddress.address();
+		PortTls settings = this.options.speaksTls(listenAddress) ? this.tls : null;
+		boolean plaintext = this.options.speaksPlaintext(listenAddress);
 		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
 			.channel(unix ? this.loops.unixChannelType() : this.loops.channelType())
 			.childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -85,7 +85,8 @@ final class PortServer {
 
 				@Override
 				protected void initChannel(Channel channel) {
-					channel.pipeline().addLast(new Sniffer(settings, plaintext, http, place.serves() == Serves.ALL));
+					channel.pipeline()
+						.addLast(new Sniffer(settings, plaintext, http, listenAddress.serves() == Serves.ALL));
 				}
 
 			});

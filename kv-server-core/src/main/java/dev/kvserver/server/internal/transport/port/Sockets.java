@@ -20,10 +20,11 @@ final class Sockets implements AutoCloseable {
 
 	private final Map<Serves, List<SocketAddress>> addresses = new EnumMap<>(Serves.class);
 
-	void add(PortAddress place, Channel channel) {
+	void add(PortAddress listenAddress, Channel channel) {
 		this.all.add(channel);
-		if (place.isInNetwork()) {
-			this.addresses.computeIfAbsent(place.serves(), (any) -> new ArrayList<>()).add(channel.localAddress());
+		if (listenAddress.isInNetwork()) {
+			this.addresses.computeIfAbsent(listenAddress.serves(), (any) -> new ArrayList<>())
+				.add(channel.localAddress());
 		}
 	}
 

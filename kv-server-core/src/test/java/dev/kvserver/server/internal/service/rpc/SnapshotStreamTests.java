@@ -96,7 +96,7 @@ class SnapshotStreamTests {
 
 	@Test
 	void callCancelledDuringTheFirstReadReleasesTheStore() throws Exception {
-		this.storage.gate = new CountDownLatch(1);
+		this.storage.resume = new CountDownLatch(1);
 		try (LocalServer server = open()) {
 			Call call = new Call(server);
 			assertThat(this.storage.reached.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
@@ -107,7 +107,7 @@ class SnapshotStreamTests {
 			waiting.cancel();
 			// The server is notified later than the client.
 			assertThat(this.cancelled.tryAcquire(2, 60, TimeUnit.SECONDS)).isTrue();
-			this.storage.gate.countDown();
+			this.storage.resume.countDown();
 			awaitUnpinned();
 			assertThat(this.storage.values.get()).isLessThan(VALUES);
 		}
@@ -277,7 +277,7 @@ class SnapshotStreamTests {
 
 		private final Semaphore reached = new Semaphore(0);
 
-		private volatile CountDownLatch gate = new CountDownLatch(0);
+		private volatile CountDownLatch resume = new CountDownLatch(0);
 
 		@Override
 		public byte @Nullable [] get(Bucket bucket, byte[] key) {
@@ -333,7 +333,7 @@ class SnapshotStreamTests {
 					valuesOfPin.incrementAndGet();
 					CountingStorage.this.reached.release();
 					try {
-						CountingStorage.this.gate.await();
+						CountingStorage.this.resume.await();
 					}
 					catch (InterruptedException ex) {
 						Thread.currentThread().interrupt();

@@ -50,7 +50,7 @@ class GatewayCallTests {
 		}
 	}
 
-	/** Otherwise, a watch or a place in the queue of a lock would remain. */
+	/** Otherwise, a watch or an entry in the queue of a lock would remain. */
 	@Test
 	void aFailedCallIsCanceled() throws Exception {
 		AtomicBoolean canceled = new AtomicBoolean();

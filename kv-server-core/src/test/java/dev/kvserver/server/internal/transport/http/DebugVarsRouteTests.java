@@ -43,7 +43,7 @@ class DebugVarsRouteTests {
 	/** No list of secret options could be complete. */
 	@Test
 	void onlyListedOptionsOfTheCommandLineArePublic() {
-		assertThat(CommandLine.publicPart(List.of("/home/alice/jdk/bin/java", "-Xmx1g", "-XX:+UseZGC",
+		assertThat(PublicCommandLine.publicPart(List.of("/home/alice/jdk/bin/java", "-Xmx1g", "-XX:+UseZGC",
 				"-XX:MaxRAMPercentage=50.0", "-XX:OnOutOfMemoryError=curl https://u:pw@h", "-Dx=1", "-cp", "pw", "-jar",
 				"app.jar", "--spring.application.json={\"db\":{\"pw\":\"x\"}}", "--webhook=https://h/T0/B1/xyz",
 				"--kv.server.name=kv", "--kv.server.listen.addresses=*:2379,[::1]:1", "--kv.server.name=u:pw@h",

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Host names and origins (etcd-contract section 4.1), compared with etcd 3.7 with {@code
  * --host-whitelist=foo.com,bar,::1 --cors=http://a:1,http://b:2}, except that etcd also
- * serves pages of other origins.
+ * serves web pages of other origins.
  */
 class HttpAccessTests {
 
@@ -105,7 +105,7 @@ class HttpAccessTests {
 			localhost:2379 | Sec-Fetch-Site: cross-site; Sec-Fetch-Dest: document | 200
 			localhost:2379 | Origin: null; Sec-Fetch-Site: cross-site; Sec-Fetch-Dest: document | 403
 			""")
-	void onlyPagesOfTheServerMaySendRequests(String host, @Nullable String said, int status) {
+	void onlyWebPagesOfTheServerMaySendRequests(String host, @Nullable String said, int status) {
 		String headers = (said != null) ? said.replace("; ", "\r\n") + "\r\n" : "";
 		try (TestConnection usual = new TestConnection(HttpAccess.SAME_ORIGIN,
 				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))))) {
@@ -126,7 +126,7 @@ class HttpAccessTests {
 
 	/** Only the owner of the server can list a name. */
 	@Test
-	void pagesOfAListedHostMaySendRequests() {
+	void webPagesOfAListedHostMaySendRequests() {
 		assertThat(get("foo.com:99", "Origin: http://foo.com:99\r\n")).contains("200 OK");
 	}
 

@@ -26,8 +26,8 @@ class ProfileRoutesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "'', goroutine", "goroutine, ProfileRoutesTests", "heap, java.lang.String", "cmdline, java" })
-	void pagesContainDataOfTheJvm(String page, String content) {
-		HttpReply response = ask(ProfileRoutes.of(Runnable::run), page, Map.of()).join();
+	void profilesContainDataOfTheJvm(String profile, String content) {
+		HttpReply response = ask(ProfileRoutes.of(Runnable::run), profile, Map.of()).join();
 		assertThat(response.status()).isEqualTo(200);
 		assertThat(response.body().toStringUtf8()).contains(content);
 	}
@@ -71,9 +71,9 @@ class ProfileRoutesTests {
 		assertThat(ask(ProfileRoutes.of(never), "heap", Map.of())).isNotDone();
 	}
 
-	private static CompletableFuture<HttpReply> ask(List<HttpRoute> routes, String page,
+	private static CompletableFuture<HttpReply> ask(List<HttpRoute> routes, String profile,
 			Map<String, List<String>> parameters) {
-		String path = "/debug/pprof/" + page;
+		String path = "/debug/pprof/" + profile;
 		HttpRoute route = routes.stream().filter((each) -> each.path().equals(path)).findFirst().orElseThrow();
 		return route.handler()
 			.handle(new HttpQuery("GET", path, parameters, Map.of(), ByteString.EMPTY))

@@ -150,11 +150,11 @@ class ListenersTests {
 		TlsOptions tls = CERTIFICATES.options().clientAuth(ClientAuthentication.REQUIRE).build();
 		TlsClient known = new TlsClient(CERTIFICATES.authority(), CERTIFICATES.client("alice"));
 		TlsClient unknown = new TlsClient(CERTIFICATES.authority(), null);
-		List<PortAddress> places = List.of(new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.DEFAULT),
+		List<PortAddress> addresses = List.of(new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.DEFAULT),
 				new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.NONE),
 				new PortAddress(OpenPort.loopback(), Serves.ALL, Encryption.OPTIONAL),
 				new PortAddress(OpenPort.loopback(), Serves.METRICS, Encryption.NONE));
-		try (OpenPort server = new OpenPort((options) -> options.listenAddresses(places).tls(tls))) {
+		try (OpenPort server = new OpenPort((options) -> options.listenAddresses(addresses).tls(tls))) {
 			List<Integer> ports = server.port.addresses()
 				.stream()
 				.map((address) -> ((InetSocketAddress) address).getPort())

@@ -133,7 +133,7 @@ class TlsPortTests {
 	/** As in etcd, requests without the content type of gRPC are not calls. */
 	@ParameterizedTest
 	@EnumSource(TlsProvider.class)
-	void plainRequestsOverHttp2GetTheSamePages(TlsProvider provider) throws IOException {
+	void plainRequestsOverHttp2ReachTheSameEndpoints(TlsProvider provider) throws IOException {
 		start((tls) -> tls.provider(provider));
 		SSLSocket socket = this.client.connect(this.server.port.port(), "h2");
 		assertThat(socket.getApplicationProtocol()).isEqualTo("h2");
@@ -172,7 +172,7 @@ class TlsPortTests {
 
 	@ParameterizedTest
 	@CsvSource({ "https://localhost, 200", "https://evil.example, 403", "null, 403" })
-	void pagesOfOtherOriginsAreRefusedOverHttp2Too(String origin, String status) throws IOException {
+	void webPagesOfOtherOriginsAreRefusedOverHttp2Too(String origin, String status) throws IOException {
 		start(UnaryOperator.identity());
 		byte[] said = RawHttp2.headers("origin", origin, "content-type", "text/plain");
 		byte[] head = ByteString.copyFrom(head("POST", "/length")).concat(ByteString.copyFrom(said)).toByteArray();

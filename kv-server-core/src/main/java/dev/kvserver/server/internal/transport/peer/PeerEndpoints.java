@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * cluster, so the responses are those of an etcd that belongs to another cluster. Callers
  * are not authenticated on this port, so lease requests are rejected.
  */
-final class PeerPages {
+final class PeerEndpoints {
 
 	private static final HttpReply NO_MEMBER = HttpReply.error(503, EtcdError.STOPPED.text());
 
@@ -38,19 +38,19 @@ final class PeerPages {
 	 * The supplier is called for each request. It returns null while an engine is
 	 * replaced.
 	 */
-	PeerPages(Supplier<@Nullable PeerMember> member) {
+	PeerEndpoints(Supplier<@Nullable PeerMember> member) {
 		this.member = member;
 	}
 
 	List<HttpRoute> routes() {
-		return List.of(HttpRoute.get("/version", page(PeerPages::version)), HttpRoute.get("/members", this::members),
-				HttpRoute.any("/raft/probing", page(this.raft::probe)), post("/raft", this.raft::message),
-				post("/raft/snapshot", this.raft::snapshot), post("/leases", (self, query) -> NO_LEASE),
-				post("/leases/internal", (self, query) -> NO_LEASE));
+		return List.of(HttpRoute.get("/version", handler(PeerEndpoints::version)),
+				HttpRoute.get("/members", this::members), HttpRoute.any("/raft/probing", handler(this.raft::probe)),
+				post("/raft", this.raft::message), post("/raft/snapshot", this.raft::snapshot),
+				post("/leases", (self, query) -> NO_LEASE), post("/leases/internal", (self, query) -> NO_LEASE));
 	}
 
 	List<HttpTree> trees() {
-		HttpRoute stream = HttpRoute.get("/raft/stream/", page(this.raft::stream));
+		HttpRoute stream = HttpRoute.get("/raft/stream/", handler(this.raft::stream));
 		return List.of(new HttpTree() {
 
 			@Override
@@ -68,10 +68,10 @@ final class PeerPages {
 	}
 
 	private HttpRoute post(String path, BiFunction<PeerMember, HttpQuery, HttpReply> reply) {
-		return new HttpRoute("POST", path, 0, page(reply));
+		return new HttpRoute("POST", path, 0, handler(reply));
 	}
 
-	private HttpHandler page(BiFunction<PeerMember, HttpQuery, HttpReply> reply) {
+	private HttpHandler handler(BiFunction<PeerMember, HttpQuery, HttpReply> reply) {
 		return (query) -> {
 			PeerMember self = this.member.get();
 			return CompletableFuture.completedFuture((self != null) ? reply.apply(self, query) : NO_MEMBER);
@@ -128,7 +128,7 @@ final class PeerPages {
 			.json(self.membership()
 				.members(self.clientUrls())
 				.stream()
-				.map(PeerPages::json)
+				.map(PeerEndpoints::json)
 				.collect(Collectors.joining(",", "[", "]\n")))
 			.with(PeerMember.CLUSTER_ID, self.cluster());
 	}

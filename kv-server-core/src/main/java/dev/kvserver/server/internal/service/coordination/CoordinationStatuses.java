@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
  * Converts failures to the status for clients. etcd implements these services as a client
  * of itself, and returns the messages of errors, but not their codes.
  */
-final class Failures {
+final class CoordinationStatuses {
 
-	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Failures.class));
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(CoordinationStatuses.class));
 
-	private Failures() {
+	private CoordinationStatuses() {
 	}
 
 	static StatusRuntimeException status(Throwable failure) {

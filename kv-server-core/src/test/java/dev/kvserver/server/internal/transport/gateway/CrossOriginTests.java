@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** By default, web pages of other origins cannot use the gateway. */
-class ForeignPagesTests {
+class CrossOriginTests {
 
 	private static final String PUT = "{\"key\":\"YQ==\"}";
 

@@ -14,13 +14,13 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import static java.util.Objects.requireNonNull;
 
 /** Adds the ids of cluster and member and the term to response headers. */
-final class ResponseHeaders {
+final class AppliedHeaders {
 
 	private final long clusterId;
 
 	private final long memberId;
 
-	ResponseHeaders(long clusterId, long memberId) {
+	AppliedHeaders(long clusterId, long memberId) {
 		this.clusterId = clusterId;
 		this.memberId = memberId;
 	}

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * application can contain a password, also within a URL or JSON. So only the options that
  * are listed here are included, and nothing else, not even the number of options.
  */
-final class CommandLine {
+final class PublicCommandLine {
 
 	/**
 	 * JVM options for memory and garbage collection, and the name and the addresses of
@@ -21,7 +21,7 @@ final class CommandLine {
 		.compile("-X(ms|mx|mn|ss)\\d+[kKmMgGtT]?|-XX:[+-]\\w+|-XX:\\w+=\\d+(\\.\\d+)?[kKmMgGtT]?"
 				+ "|--kv\\.(cluster\\.name|server\\.(name|version|listen\\.addresses))=[\\w.:*,/\\[\\]-]*");
 
-	private CommandLine() {
+	private PublicCommandLine() {
 	}
 
 	/**

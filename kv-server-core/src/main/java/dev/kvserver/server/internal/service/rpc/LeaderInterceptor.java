@@ -27,7 +27,7 @@ import io.grpc.health.v1.HealthGrpc;
  * 3.3): calls that require a leader while there is none, and most calls on a learner.
  * Streams that require a leader are closed after some time without one.
  */
-public final class LeaderGate implements ServerInterceptor, Agent {
+public final class LeaderInterceptor implements ServerInterceptor, Agent {
 
 	private static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader",
 			Metadata.ASCII_STRING_MARSHALLER);
@@ -56,13 +56,13 @@ public final class LeaderGate implements ServerInterceptor, Agent {
 	private long lostNanos;
 
 	/**
-	 * Creates the gate.
+	 * Creates the interceptor.
 	 * @param leadership the current leader
 	 * @param membership whether this member is a learner
 	 * @param clock the time
 	 * @param electionNanos the maximum duration of an election in nanoseconds
 	 */
-	public LeaderGate(Leadership leadership, Membership membership, Clock clock, long electionNanos) {
+	public LeaderInterceptor(Leadership leadership, Membership membership, Clock clock, long electionNanos) {
 		this.leadership = leadership;
 		this.membership = membership;
 		this.clock = clock;
@@ -174,13 +174,13 @@ public final class LeaderGate implements ServerInterceptor, Agent {
 
 				@Override
 				public void onCancel() {
-					LeaderGate.this.streams.remove(Stream.this);
+					LeaderInterceptor.this.streams.remove(Stream.this);
 					super.onCancel();
 				}
 
 				@Override
 				public void onComplete() {
-					LeaderGate.this.streams.remove(Stream.this);
+					LeaderInterceptor.this.streams.remove(Stream.this);
 					if (Stream.this.ended) {
 						super.onCancel();
 					}
@@ -190,7 +190,7 @@ public final class LeaderGate implements ServerInterceptor, Agent {
 				}
 
 			};
-			LeaderGate.this.streams.add(this);
+			LeaderInterceptor.this.streams.add(this);
 			return listener;
 		}
 

@@ -24,11 +24,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Streams that require a leader when there is none. */
 @Timeout(300)
-class LeaderGateTests {
+class LeaderInterceptorTests {
 
 	private final Leadership leadership = new Leadership(1, 1);
 
-	private final LeaderGate gate = new LeaderGate(this.leadership,
+	private final LeaderInterceptor interceptor = new LeaderInterceptor(this.leadership,
 			Membership.load(new MemoryStorage(), 1, List.of(), "3.7.0"), Clock.system(), 0);
 
 	private final BlockingQueue<String> service = new LinkedBlockingQueue<>();
@@ -38,7 +38,7 @@ class LeaderGateTests {
 	@Test
 	void serviceIsNotifiedAfterTheCurrentMessage() throws Exception {
 		this.leadership.follow(1, 2);
-		try (LocalServer server = new LocalServer(() -> ServerInterceptors.intercept(new Leases(), this.gate))) {
+		try (LocalServer server = new LocalServer(() -> ServerInterceptors.intercept(new Leases(), this.interceptor))) {
 			Metadata headers = new Metadata();
 			headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
 			LeaseGrpc.newStub(server.channel())
@@ -56,12 +56,12 @@ class LeaderGateTests {
 
 		@Override
 		public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
-			return new Recorder<>(LeaderGateTests.this.service) {
+			return new Recorder<>(LeaderInterceptorTests.this.service) {
 
 				@Override
 				public void onNext(LeaseKeepAliveRequest request) {
-					LeaderGateTests.this.leadership.follow(1, Leadership.NO_LEADER);
-					CompletableFuture.runAsync(LeaderGateTests.this.gate::doWork).join();
+					LeaderInterceptorTests.this.leadership.follow(1, Leadership.NO_LEADER);
+					CompletableFuture.runAsync(LeaderInterceptorTests.this.interceptor::doWork).join();
 					super.onNext(request);
 				}
 

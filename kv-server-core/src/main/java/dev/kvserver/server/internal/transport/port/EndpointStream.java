@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * HTTP/1 connection does. Confined to the connection's event loop, unless stated
  * otherwise.
  */
-final class PageStream extends Http2Stream implements HttpTransport {
+final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	private static final int WRITABLE_BYTES = 64 << 10;
 
@@ -65,7 +65,7 @@ final class PageStream extends Http2Stream implements HttpTransport {
 	/** Bytes that were not sent yet. */
 	private final AtomicInteger unsent = new AtomicInteger();
 
-	PageStream(Http2Connection connection, int id, Http2Head head, HttpRoutes routes, HttpOptions options) {
+	EndpointStream(Http2Connection connection, int id, Http2Head head, HttpRoutes routes, HttpOptions options) {
 		super(connection, id);
 		Channel channel = connection.channel();
 		this.exchange = new Exchange(channel, head(head), new RequestFilter(channel, routes, options.access()),
@@ -213,20 +213,20 @@ final class PageStream extends Http2Stream implements HttpTransport {
 
 		@Override
 		public boolean isWritable() {
-			return PageStream.this.unsent.get() < WRITABLE_BYTES;
+			return EndpointStream.this.unsent.get() < WRITABLE_BYTES;
 		}
 
 		@Override
 		public void write(ByteString piece) {
 			if (!piece.isEmpty()) {
-				PageStream.this.unsent.addAndGet(piece.size());
+				EndpointStream.this.unsent.addAndGet(piece.size());
 				onEventLoop(() -> send(new BytesPayload(piece.toByteArray())));
 			}
 		}
 
 		@Override
 		public void end() {
-			onEventLoop(PageStream.this::finish);
+			onEventLoop(EndpointStream.this::finish);
 		}
 
 		private void onEventLoop(Runnable step) {
