@@ -34,7 +34,7 @@ public final class KvGrpcServices implements AutoCloseable {
 
 	private final Function<Engine, Services> source;
 
-	private final Function<Engine, List<ServerInterceptor>> gates;
+	private final Function<Engine, List<ServerInterceptor>> interceptors;
 
 	private final Consumer<KvGrpcServices> onClose;
 
@@ -60,14 +60,14 @@ public final class KvGrpcServices implements AutoCloseable {
 	 * Creates the services.
 	 * @param engine the current engine
 	 * @param source creates the services of an engine
-	 * @param gates creates the interceptors of an engine
+	 * @param interceptors creates the interceptors of an engine
 	 * @param onClose removes the services from their server, and detaches them
 	 */
-	KvGrpcServices(Engine engine, Function<Engine, Services> source, Function<Engine, List<ServerInterceptor>> gates,
-			Consumer<KvGrpcServices> onClose) {
+	KvGrpcServices(Engine engine, Function<Engine, Services> source,
+			Function<Engine, List<ServerInterceptor>> interceptors, Consumer<KvGrpcServices> onClose) {
 		this.onClose = onClose;
 		this.source = source;
-		this.gates = gates;
+		this.interceptors = interceptors;
 		attach(engine);
 		this.definitions = requireNonNull(this.running).definitions.stream().map(this::delegating).toList();
 	}
@@ -84,7 +84,7 @@ public final class KvGrpcServices implements AutoCloseable {
 	}
 
 	private Running run(Engine on) {
-		List<ServerInterceptor> interceptors = new ArrayList<>(this.gates.apply(on));
+		List<ServerInterceptor> interceptors = new ArrayList<>(this.interceptors.apply(on));
 		interceptors.add(0, new CallCounting(on.metrics().calls()));
 		Services services = this.source.apply(on);
 		return new Running(services,

@@ -15,8 +15,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.kvserver.server.internal.service.rpc.KvRequests;
 import org.junit.jupiter.api.Test;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,6 +87,16 @@ class ArchitectureTests {
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("org.rocksdb..")
+			.check(CLASSES);
+	}
+
+	/** Otherwise a request could bypass the interceptors. */
+	@Test
+	void transportsReachTheStoreOnlyThroughServices() {
+		noClasses().that()
+			.resideInAnyPackage("..transport.port..", "..transport.gateway..")
+			.should()
+			.dependOnClassesThat(type(KvRequests.class).or(resideInAnyPackage("..replication..", "..store..")))
 			.check(CLASSES);
 	}
 

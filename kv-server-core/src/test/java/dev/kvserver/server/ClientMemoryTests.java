@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -29,7 +28,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
-import dev.kvserver.server.options.RequestLogOptions;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -68,7 +66,7 @@ class ClientMemoryTests {
 
 	/** Small keys need several times their encoded size. */
 	@Test
-	void unreadResponseOfCallWithInterceptorsCounts() throws Exception {
+	void unreadResponseCounts() throws Exception {
 		Server server = new Server(5 << 20);
 		server.fill(SMALL_KEYS, 1);
 		ClientCall<?, ?> unread = server.callWithoutReading(KVGrpc.getRangeMethod());
@@ -138,7 +136,7 @@ class ClientMemoryTests {
 
 	}
 
-	/** A server on which all calls pass interceptors. */
+	/** A server with little memory for its clients. */
 	private final class Server {
 
 		private final Engine engine;
@@ -149,7 +147,6 @@ class ClientMemoryTests {
 
 		Server(int memoryBytes) {
 			KvServerOptions options = KvServerOptions.builder()
-				.requestLog(new RequestLogOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), true))
 				.maxTxnOps(SMALL_KEYS)
 				.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(memoryBytes)).build())
 				.build();

@@ -30,6 +30,8 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.service.rpc.CallAudit;
+import dev.kvserver.server.internal.service.rpc.KvService;
+import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -51,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 /** Options for optional services, syncs and the logging of requests. */
 @Timeout(300)
@@ -133,6 +136,22 @@ class OperationOptionsTests {
 				.asString()
 				.matches("request stats: client=/127\\.0\\.0\\.1:\\d+ method=etcdserverpb\\.KV/Put key=\"a\" "
 						+ "request-size=11 response-size=\\d+ took \\d+ ms where 0 ms are expected");
+		}
+	}
+
+	/** An invalid put is rejected, and logged as slow, before the service returns. */
+	@Test
+	void putPassesInterceptorsAndServiceWithoutAuthAndExtensions() {
+		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
+				AuthServer server = AuthServer.open(options()
+					.requestLog(
+							new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1), false))
+					.build())) {
+			assertThatRuntimeException()
+				.isThrownBy(() -> KVGrpc.newBlockingStub(server.anonymous()).put(put("", "no key")))
+				.withMessageContaining("key is not provided");
+			assertThat(logged.callers).contains(KvService.class.getName() + ".put",
+					SlowCalls.class.getName() + "$Timed.close");
 		}
 	}
 
@@ -235,7 +254,19 @@ class OperationOptionsTests {
 
 		private final @Nullable Level before;
 
-		private final ListAppender<ILoggingEvent> events = new ListAppender<>();
+		/** The methods that were running when the lines were logged. */
+		private final List<String> callers = new CopyOnWriteArrayList<>();
+
+		private final ListAppender<ILoggingEvent> events = new ListAppender<>() {
+
+			@Override
+			protected void append(ILoggingEvent event) {
+				StackWalker.getInstance()
+					.forEach((frame) -> Logged.this.callers.add(frame.getClassName() + "." + frame.getMethodName()));
+				super.append(event);
+			}
+
+		};
 
 		Logged(String category) {
 			this.logger = (Logger) LoggerFactory.getLogger(category);

@@ -24,13 +24,15 @@ import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.service.rpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's services for one engine and one gRPC server. New ones are needed after
- * {@link #endStreams()}.
+ * etcd's services and their interceptors, for one engine and one gRPC server. Every call
+ * passes those of the application, then {@link #interceptors}, and then reaches a service
+ * of {@link #bind()}. New services are needed after {@link #endStreams()}.
  */
 public final class Services {
 
@@ -64,35 +66,32 @@ public final class Services {
 		this.locks = new LockService(engine::callerStore);
 	}
 
+	/** Returns the services, without interceptors. */
 	public List<ServerServiceDefinition> bind() {
-		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
-				this.engine.workers().readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
-				this.engine.auth().access());
-		MaintenanceService maintenance = new MaintenanceService(this.options.version(), this.engine.maintenanceParts(),
-				this.engine.proposer(), this.engine.headers(), this.engine.workers().maintenance(),
-				new Snapshots(this.engine.data().storage(), this::member, this.engine.workers().snapshots(),
-						this.engine.store().metrics().maintenance()));
-		List<ServerServiceDefinition> services = new ArrayList<>(
-				List.of(new KvService(this.engine.requests(), streams).bindService(), this.watch.bindService(),
-						this.leases.bindService(), this.engine.auth().service(this.engine).bindService(),
-						maintenance.bindService(), this.cluster.bindService()));
+		List<BindableService> services = new ArrayList<>();
+		services.add(kv());
+		services.add(this.watch);
+		services.add(this.leases);
+		services.add(this.engine.auth().service(this.engine));
+		services.add(maintenance());
+		services.add(this.cluster);
 		if (this.options.services().election()) {
-			services.add(this.elections.bindService());
+			services.add(this.elections);
 		}
 		if (this.options.services().lock()) {
-			services.add(this.locks.bindService());
+			services.add(this.locks);
 		}
-		return services;
+		return services.stream().map(BindableService::bindService).toList();
 	}
 
-	/** Returns the interceptors of the services in their order. */
+	/** Returns the interceptors in the order in which a call passes them. */
 	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
 			@Nullable KvAuthenticator authenticator) {
-		AuthInterceptor callers = engine.auth().interceptor(authenticator);
+		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
 		if (options.requestLog().audit()) {
-			interceptors.add(new CallAudit(callers));
+			interceptors.add(new CallAudit(auth));
 		}
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
 		if (!engine.consensus().leadership().isAlone()) {
@@ -100,8 +99,21 @@ public final class Services {
 			interceptors.add(
 					new NewTokens(engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
 		}
-		interceptors.add(callers);
+		interceptors.add(auth);
 		return interceptors;
+	}
+
+	private KvService kv() {
+		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
+				this.engine.workers().readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
+				this.engine.auth().access());
+		return new KvService(this.engine.requests(), streams);
+	}
+
+	private MaintenanceService maintenance() {
+		return new MaintenanceService(this.options.version(), this.engine.maintenanceParts(), this.engine.proposer(),
+				this.engine.headers(), this.engine.workers().maintenance(), new Snapshots(this.engine.data().storage(),
+						this::member, this.engine.workers().snapshots(), this.engine.store().metrics().maintenance()));
 	}
 
 	private SnapshotMember member() {
