@@ -57,8 +57,6 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	private volatile boolean failed;
 
-	private volatile boolean expectsEntry;
-
 	/**
 	 * Creates it.
 	 * @param state the state machine
@@ -105,9 +103,7 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 
 	private void commit(List<LogEntry> batch) {
 		LogEntry last = batch.get(batch.size() - 1);
-		boolean leading = last.term() == this.leadership.leadingTerm();
-		this.expectsEntry = batch.size() == 1 && (leading || last.completion() != null);
-		if (leading) {
+		if (last.term() == this.leadership.leadingTerm()) {
 			// Other members can apply the entries at the same time as this one.
 			this.peers.committed(batch);
 		}
@@ -119,14 +115,6 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 			this.broken = true;
 			throw ex;
 		}
-	}
-
-	/**
-	 * Whether a client seems to send one write after the other, and waits for this member
-	 * to apply each of them. Any thread.
-	 */
-	boolean expectsEntry() {
-		return this.expectsEntry;
 	}
 
 	/**
@@ -233,7 +221,7 @@ final class Applier implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/** Only reports the first failure, which is the cause of all others. */
-	synchronized void fail(Throwable cause) {
+	private synchronized void fail(Throwable cause) {
 		if (!this.failed) {
 			this.failed = true;
 			this.state.failed(cause);

@@ -31,16 +31,6 @@ final class EngineFields {
 		}
 	}
 
-	/** Changes a field that the class of an object declares. */
-	static void set(Object owner, String name, Object value) {
-		try {
-			of(owner.getClass(), name).set(owner, value);
-		}
-		catch (IllegalAccessException ex) {
-			throw unexpected(ex);
-		}
-	}
-
 	private static IllegalStateException unexpected(ReflectiveOperationException cause) {
 		return new IllegalStateException("this is another version of SOFAJRaft than expected", cause);
 	}

@@ -25,7 +25,6 @@ import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,7 @@ final class EngineNode {
 	private static final Logger logger = LoggerFactory.getLogger(EngineNode.class);
 
 	/** Allows an entry to be appended in any term. */
-	private static final long ANY_TERM = -1;
+	static final long ANY_TERM = -1;
 
 	/** The engine's message for an entry that it has certainly not appended. */
 	private static final String NOT_LEADER = "Is not leader.";
@@ -59,23 +58,19 @@ final class EngineNode {
 
 	private final RaftLog log;
 
-	/** {@code null} until the engine starts. */
-	private volatile @Nullable EngineQueues queues;
-
 	private volatile boolean running;
 
 	/** Guarded by this. */
 	private boolean closed;
 
-	EngineNode(MemberIdentity identity, NodeOptions options, MemberFiles files, VoteFile vote, Applier applier) {
+	EngineNode(MemberIdentity identity, NodeOptions options, MemberFiles files, VoteFile vote) {
 		String group = MemberNames.group(identity.clusterId());
 		EngineThreads.register(group);
 		this.name = MemberNames.of(identity.memberId());
 		this.options = options;
 		this.log = files.log();
 		this.node = new NodeImpl(group, this.name);
-		options.setServiceFactory(
-				new EngineStorage(files, vote, () -> this.queues = EngineQueues.replace(this.node, applier)));
+		options.setServiceFactory(new EngineStorage(files, vote));
 	}
 
 	/** The engine, which must be running when it is used. */
@@ -179,7 +174,7 @@ final class EngineNode {
 	/**
 	 * Appends an entry if this member leads. Any thread; does not block.
 	 * @param entry the entry, which must not be changed afterwards
-	 * @param term the only term in which it may be appended
+	 * @param term the only term in which it may be appended, or {@link #ANY_TERM}
 	 * @param notTaken run if the entry was certainly not appended and never will be
 	 */
 	void log(ByteBuffer entry, long term, Runnable notTaken) {
@@ -197,36 +192,6 @@ final class EngineNode {
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("The engine is stopping, and has reported that", ex);
-		}
-	}
-
-	/**
-	 * Appends an entry in any term, as {@link #log}. An event loop also sends a single
-	 * one to the other members. Other threads do not, since an interrupt would close the
-	 * connection or the file that they use.
-	 * @param single whether no other entries are expected, to be sent together with it
-	 */
-	void logInAnyTerm(ByteBuffer entry, boolean single, Runnable notTaken) {
-		EngineQueues current = this.queues;
-		if (single && current != null && Thread.currentThread() instanceof FastThreadLocalThread) {
-			current.appending().processAfter(() -> log(entry, ANY_TERM, notTaken));
-		}
-		else {
-			log(entry, ANY_TERM, notTaken);
-		}
-	}
-
-	/**
-	 * Runs a task that passes entries of the leader to the engine. While the disk is
-	 * fast, the calling thread also writes them.
-	 */
-	void writeAfter(Runnable task) {
-		EngineQueues current = this.queues;
-		if (current != null && this.log.isFast()) {
-			current.writing().processAfter(task);
-		}
-		else {
-			task.run();
 		}
 	}
 
@@ -278,14 +243,10 @@ final class EngineNode {
 	private void stop() {
 		this.node.shutdown();
 		join();
-		EngineQueues current = this.queues;
-		if (current != null) {
-			current.close();
-		}
 		NodeManager.getInstance().removeAddress(this.name.getEndpoint());
 	}
 
-	/** Ignores interrupts, since the engine needs its queues until it has stopped. */
+	/** Ignores interrupts, since the engine uses the log until it has stopped. */
 	private void join() {
 		boolean interrupted = false;
 		boolean stopped = false;

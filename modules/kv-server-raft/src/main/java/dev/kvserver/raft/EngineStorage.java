@@ -14,10 +14,8 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
  *
  * @param files the log and the snapshots
  * @param vote the term and the vote
- * @param beforeUse run when the engine requests the storage for snapshots. It has created
- * its queues then, and has not used them yet
  */
-record EngineStorage(MemberFiles files, VoteFile vote, Runnable beforeUse) implements JRaftServiceFactory {
+record EngineStorage(MemberFiles files, VoteFile vote) implements JRaftServiceFactory {
 
 	@Override
 	public LogStorage createLogStorage(String uri, RaftOptions options) {
@@ -31,7 +29,6 @@ record EngineStorage(MemberFiles files, VoteFile vote, Runnable beforeUse) imple
 
 	@Override
 	public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-		this.beforeUse.run();
 		return this.files.snapshots();
 	}
 

@@ -144,7 +144,7 @@ final class RaftMember implements Consensus {
 		Applier applier = new Applier(state, this.proposals, this.life, this.leadership, this.peers,
 				member.limits().batchBytesMax(), blocking);
 		this.engine = new EngineNode(member.identity(), EngineOptions.of(this.options, this.peers, applier,
-				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote, applier);
+				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote);
 		NodeImpl node = this.engine.node();
 		this.electionTimerFix = new ElectionTimerFix(node, (int) this.options.heartbeatInterval().toMillis());
 		this.reads = new ReadRounds(node, this::canReadIndex, () -> !applier.isBroken(), member.clock(), timeoutNanos,
@@ -152,9 +152,8 @@ final class RaftMember implements Consensus {
 		this.voters = new Voters(this.engine, this.memberId, state, this.leadership, this.peers,
 				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
 		this.transfers = new Transfers(node, this.leadership, member.clock(), timeoutNanos);
-		this.receiver = new PeerReceiver(
-				member.identity(), this.version, this.life, state::isRemoved, new PeerRequests(this.engine::running,
-						vote::storedTerm, new RequestsToLeader(), blocking, this.engine::writeAfter),
+		this.receiver = new PeerReceiver(member.identity(), this.version, this.life, state::isRemoved,
+				new PeerRequests(this.engine::running, vote::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.metrics);
 		this.receivers = receivers;
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(node, this.memberId, state, this.snapshots,
@@ -284,7 +283,7 @@ final class RaftMember implements Consensus {
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
 		}
 		else if (this.engine.leads()) {
-			this.engine.logInAnyTerm(ByteBuffer.wrap(entry), this.peers.expectsSingleEntry(), () -> notTaken(id));
+			this.engine.log(ByteBuffer.wrap(entry), EngineNode.ANY_TERM, () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
@@ -450,7 +449,7 @@ final class RaftMember implements Consensus {
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
 			LoggedRequest.requireReadable(entry);
-			RaftMember.this.engine.logInAnyTerm(entry, RaftMember.this.peers.expectsSingleEntry(), notTaken);
+			RaftMember.this.engine.log(entry, EngineNode.ANY_TERM, notTaken);
 		}
 
 		@Override

@@ -263,8 +263,7 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		List<String> urls = List.of(this.cluster.url(0));
 		PeerReceiver receiver = new PeerReceiver(MemberIdentity.of(urls, List.of(urls), "test"), "3.7.0", 1,
-				(id) -> false, new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run, Runnable::run),
-				(sink) -> {
+				(id) -> false, new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), (sink) -> {
 				}, new ClusterMetrics(1));
 		PeerService service = new PeerService(() -> receiver, Runnable::run);
 		try (KvPort first = new KvPort(port(0), List.of(service.definition()), new HttpRoutes(List.of()), List.of())) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,7 +23,6 @@ import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.FileDisk;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,27 +61,6 @@ class RaftMemberTests {
 		answers.forEach(CompletableFuture::join);
 		this.cluster.awaitSameState();
 		assertThat(this.cluster.member(0).applied().count()).isEqualTo(10_000);
-	}
-
-	/** An event loop appends single entries itself, instead of a thread of the engine. */
-	@Test
-	void singleProposalsOfAnEventLoopAreAppliedByAThreadThatEndsWithTheMember() throws Exception {
-		ToyMember leader = this.cluster.leader();
-		List<ToyMember> writers = List.of(leader, this.cluster.follower());
-		Set<Thread> completing = ConcurrentHashMap.newKeySet();
-		Thread loop = new FastThreadLocalThread(() -> {
-			for (int i = 0; i < 200; i++) {
-				this.cluster.propose(writers.get(i / 100)).thenRun(() -> completing.add(Thread.currentThread())).join();
-			}
-		});
-		loop.start();
-		loop.join();
-		this.cluster.awaitSameState();
-		assertThat(leader.applied().count()).isEqualTo(200);
-		completing.remove(loop);
-		assertThat(completing).extracting(Thread::getName).containsExactly("kv-raft-apply", "kv-raft-apply");
-		this.cluster.close();
-		assertThat(completing).noneMatch(Thread::isAlive);
 	}
 
 	@Test
@@ -209,7 +186,7 @@ class RaftMemberTests {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
-			.filter((thread) -> thread.getName().matches("JRaft.*Disruptor.*|kv-raft-(append|log|apply)"))
+			.filter((thread) -> thread.getName().matches("JRaft.*Disruptor.*"))
 			.collect(Collectors.toSet());
 	}
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -41,8 +40,6 @@ public final class RaftLog implements LogStorage {
 
 	private static final LogEntryCodecFactory CODEC = LogEntryV2CodecFactory.getInstance();
 
-	private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
 	private final SegmentLog records;
 
 	private final RecordReader<Any> reader;
@@ -67,8 +64,6 @@ public final class RaftLog implements LogStorage {
 	private long firstKeptRecord;
 
 	private boolean closed;
-
-	private volatile boolean fast;
 
 	private RaftLog(SegmentLog records, Executor executor) {
 		this.records = records;
@@ -151,15 +146,6 @@ public final class RaftLog implements LogStorage {
 	 */
 	public LogMetrics metrics() {
 		return this.records.metrics();
-	}
-
-	/**
-	 * Whether the last write has taken less than a millisecond, including its sync, and
-	 * the next one need not wait for a new file.
-	 * @return {@code false} also if there was none
-	 */
-	public boolean isFast() {
-		return this.fast && !this.records.isUnprepared();
 	}
 
 	/**
@@ -259,9 +245,7 @@ public final class RaftLog implements LogStorage {
 
 	private boolean append(List<RaftRecord> batch) {
 		try {
-			long begin = System.nanoTime();
 			this.records.appendRecords(batch);
-			this.fast = System.nanoTime() - begin < FAST_NANOS;
 		}
 		catch (StorageException ex) {
 			logger.error("The log of the cluster cannot be written", ex);

@@ -38,9 +38,6 @@ final class CommitNotices {
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
-	/** The last entry that was sent, if it was the only uncommitted one. */
-	private volatile long singleIndex = Long.MAX_VALUE;
-
 	private volatile long appendedNanos;
 
 	private volatile long delayNanos = DELAY_NANOS;
@@ -79,18 +76,6 @@ final class CommitNotices {
 			}
 		}
 		return false;
-	}
-
-	/** Called when entries up to an index are sent to a member. */
-	void sending(long index, long committedIndex) {
-		if (index > committedIndex) {
-			this.singleIndex = (index == committedIndex + 1) ? index : Long.MAX_VALUE;
-		}
-	}
-
-	/** See {@link Peers#expectsSingleEntry()}. */
-	boolean expectsSingleEntry() {
-		return this.singleIndex <= this.last.index;
 	}
 
 	/** Called when a member has appended entries. Any thread. */

@@ -2,7 +2,6 @@ package dev.kvserver.raft.peer;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -39,9 +38,6 @@ public final class PeerRequests {
 	private static final ErrorResponse NOT_STARTED = error(
 			new Status(RaftError.EHOSTDOWN, "this member is not running"));
 
-	/** While entries follow each other, they are applied in batches of this time. */
-	private static final long APPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
-
 	private final Supplier<@Nullable RaftServerService> engine;
 
 	private final LongSupplier term;
@@ -50,27 +46,19 @@ public final class PeerRequests {
 
 	private final Executor executor;
 
-	private final Executor writing;
-
-	/** When the committed index was last processed with entries. */
-	private volatile long committedNanos = System.nanoTime();
-
 	/**
 	 * Creates it.
 	 * @param engine provides the engine, {@code null} while it is not running
 	 * @param term returns the term that is stored on the disk
 	 * @param leading processes requests to the leader
 	 * @param executor runs blocking work without a limit of threads
-	 * @param writing runs a task on the calling thread, which may then also write the
-	 * entries that the task has appended
 	 */
 	public PeerRequests(Supplier<@Nullable RaftServerService> engine, LongSupplier term, Leading leading,
-			Executor executor, Executor writing) {
+			Executor executor) {
 		this.engine = engine;
 		this.term = term;
 		this.leading = leading;
 		this.executor = executor;
-		this.writing = writing;
 	}
 
 	/**
@@ -110,12 +98,10 @@ public final class PeerRequests {
 			case APPEND -> {
 				AppendEntriesRequest request = PeerMessage.content(message, AppendEntriesRequest.parser());
 				if (request.getTerm() <= this.term.getAsLong()) {
-					append(running, request, reply);
+					return running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply));
 				}
-				else {
-					// A new term is stored first.
-					later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
-				}
+				// A new term is stored first.
+				later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
 			}
 			case COMMITTED -> running.handleAppendEntriesRequest(
 					PeerMessage.content(message, AppendEntriesRequest.parser()), new RpcRequestClosure(reply));
@@ -151,39 +137,6 @@ public final class PeerRequests {
 		boolean granted = response instanceof RequestVoteResponse vote && !vote.getGranted()
 				&& request.getTerm() >= vote.getTerm() && this.leading.mayLead(request);
 		return granted ? ((RequestVoteResponse) response).toBuilder().setGranted(true).build() : response;
-	}
-
-	/**
-	 * A single entry after committed ones means that the leader has no others under way,
-	 * which could be written together with it.
-	 */
-	private void append(RaftServerService running, AppendEntriesRequest request, Reply reply) {
-		if (request.getEntriesCount() == 1 && request.getCommittedIndex() == request.getPrevLogIndex()) {
-			this.writing.execute(() -> appendAndCommit(running, request, reply));
-		}
-		else {
-			appendAndCommit(running, request, reply);
-		}
-	}
-
-	/**
-	 * Separates the entries from the committed index. The engine would process the latter
-	 * after it has written the entries, and respond afterwards. Here, the entries that
-	 * were committed before are applied while the disk is busy, and not one by one.
-	 */
-	private void appendAndCommit(RaftServerService running, AppendEntriesRequest request, Reply reply) {
-		Message response = running.handleAppendEntriesRequest(
-				(request.getEntriesCount() > 0) ? request.toBuilder().setCommittedIndex(0).build() : request,
-				new RpcRequestClosure(reply));
-		long now = System.nanoTime();
-		if (response != null) {
-			reply.sendResponse(response);
-		}
-		else if (now - this.committedNanos >= APPLY_NANOS) {
-			this.committedNanos = now;
-			running.handleAppendEntriesRequest(request.toBuilder().clearEntries().clearData().build(),
-					new RpcRequestClosure(reply));
-		}
 	}
 
 	/** Processes a request that waits for the disk or for other members. */

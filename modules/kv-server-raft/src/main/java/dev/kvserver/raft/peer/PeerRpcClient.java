@@ -70,33 +70,14 @@ final class PeerRpcClient implements RpcClient {
 		Peers all = requireNonNull(this.peers);
 		PeerLink link = all.link(MemberNames.id(endpoint));
 		Lane lane = lane(request);
-		Message sent = (Message) request;
 		if (request instanceof AppendEntriesRequest append) {
-			if (append.getEntriesCount() > 0) {
-				sent = entries(all, link, append);
-			}
-			else {
-				// With entries, the member may not use it, see PeerRequests.
-				link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex()));
-			}
+			link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex() + append.getEntriesCount()));
 			if (lane == Lane.CONTROL) {
 				all.heartbeat(link, append.getTerm());
 			}
 		}
-		link.call(lane, MessageKind.of(request), sent, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
+		link.call(lane, MessageKind.of(request), (Message) request, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
 				new EngineCallback(all, link, request, callback));
-	}
-
-	/**
-	 * Limits the committed index to the entries that the member has confirmed. A member
-	 * that is slower than the others would otherwise write its entries one by one, see
-	 * PeerRequests.
-	 */
-	private static AppendEntriesRequest entries(Peers all, PeerLink link, AppendEntriesRequest append) {
-		all.notices().sending(append.getPrevLogIndex() + append.getEntriesCount(), append.getCommittedIndex());
-		long confirmed = link.matchIndex(append.getTerm());
-		return (confirmed < append.getCommittedIndex()) ? append.toBuilder().setCommittedIndex(confirmed).build()
-				: append;
 	}
 
 	/** Heartbeats do not have the field for data. */

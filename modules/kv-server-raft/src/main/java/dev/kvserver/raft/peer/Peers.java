@@ -136,15 +136,6 @@ public final class Peers implements Agent, AutoCloseable {
 		this.notices.committed(entries);
 	}
 
-	/**
-	 * Whether the leader's next entry will probably be the only one under way, since the
-	 * last one was, and is committed.
-	 * @return {@code false} if entries should be sent in batches
-	 */
-	public boolean expectsSingleEntry() {
-		return this.notices.expectsSingleEntry();
-	}
-
 	CommitNotices notices() {
 		return this.notices;
 	}

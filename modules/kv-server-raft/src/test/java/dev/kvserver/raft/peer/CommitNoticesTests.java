@@ -55,21 +55,6 @@ class CommitNoticesTests {
 		this.notices.committed(List.of(new LogEntry(index, 1, request, null)));
 	}
 
-	/** The first of several entries that arrive at once must not be sent alone. */
-	@Test
-	void singleEntryIsOnlyExpectedAfterACommittedOne() {
-		this.notices.sending(5, 4);
-		assertThat(this.notices.expectsSingleEntry()).isFalse();
-		commit(5, 3);
-		assertThat(this.notices.expectsSingleEntry()).isTrue();
-		this.notices.sending(3, 5);
-		assertThat(this.notices.expectsSingleEntry()).as("after entries for a member that is behind").isTrue();
-		this.notices.sending(6, 5);
-		this.notices.sending(7, 5);
-		commit(7, 3);
-		assertThat(this.notices.expectsSingleEntry()).isFalse();
-	}
-
 	@Test
 	void onlyTheMemberThatHasProposedAnEntryIsNotifiedAtOnce() {
 		this.links.values().forEach((link) -> link.matched(1, 5));

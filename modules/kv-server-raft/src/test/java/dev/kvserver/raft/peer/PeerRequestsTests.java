@@ -3,14 +3,10 @@ package dev.kvserver.raft.peer;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
-import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -27,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which thread processes a request, and what happens if the engine cannot. */
+/** The responses to requests that cannot be processed. */
 class PeerRequestsTests {
 
 	private final RecordedCall call = new RecordedCall();
@@ -40,7 +36,7 @@ class PeerRequestsTests {
 				});
 		PeerRequests requests = new PeerRequests(() -> stopping, () -> 0, new Removed(),
 				// As in a pool of threads, exceptions do not reach the caller.
-				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join(), Runnable::run);
+				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join());
 		PeerInbox inbox = new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1));
 		TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
 			.setGroupId("group")
@@ -54,19 +50,11 @@ class PeerRequestsTests {
 		assertThat(PeerMessage.id(this.call.sent.get(0))).isEqualTo(7);
 	}
 
-	@Test
-	void onlyASingleEntryAfterCommittedOnesIsWrittenByTheCallingThread() {
-		assertThat(isWrittenByCaller(1, 5)).isTrue();
-		assertThat(isWrittenByCaller(1, 4)).isFalse();
-		assertThat(isWrittenByCaller(2, 5)).isFalse();
-		assertThat(isWrittenByCaller(0, 5)).isFalse();
-	}
-
 	/** The engine would count such a leader for the majority. */
 	@Test
 	void leaderThatDoesNotVoteRefusesTheReadsOfOtherMembers() throws InvalidProtocolBufferException {
 		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("group").setServerId("1:1").build();
-		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run, Runnable::run).handle(
+		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run).handle(
 				PeerMessage.encode(MessageKind.READ_INDEX, 7, request),
 				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
 		assertThat(this.call.sent).hasSize(1);
@@ -77,26 +65,6 @@ class PeerRequestsTests {
 	private static RaftServerService accepting() {
 		return (RaftServerService) Proxy.newProxyInstance(PeerRequestsTests.class.getClassLoader(),
 				new Class<?>[] { RaftServerService.class }, (proxy, method, arguments) -> null);
-	}
-
-	/** The entries follow entry 5. */
-	private boolean isWrittenByCaller(int entries, long committedIndex) {
-		List<Runnable> written = new ArrayList<>();
-		AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
-			.setGroupId("group")
-			.setServerId("1:1")
-			.setPeerId("2:1")
-			.setTerm(1)
-			.setPrevLogTerm(1)
-			.setPrevLogIndex(5)
-			.setCommittedIndex(committedIndex)
-			.addAllEntries(Collections.nCopies(entries,
-					EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA).build()))
-			.build();
-		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run, written::add).handle(
-				PeerMessage.encode(MessageKind.APPEND, 7, request),
-				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
-		return !written.isEmpty();
 	}
 
 	/** A leader that removes itself. */
