@@ -29,11 +29,11 @@ public final class MissingLibraryException extends StorageException {
 	}
 
 	/**
-	 * Creates the exception for a member of a cluster without a Raft engine.
+	 * Creates the exception for a member of a cluster without a Raft library.
 	 * @return the exception
 	 */
 	public static MissingLibraryException ofCluster() {
-		return new MissingLibraryException("a cluster of several members needs a Raft engine",
+		return new MissingLibraryException("a cluster of several members needs a Raft library",
 				"dev.kvserver:kv-server-raft");
 	}
 

@@ -8,38 +8,38 @@ import com.alipay.sofa.jraft.util.Utils;
 import dev.kvserver.server.internal.support.loop.Agent;
 
 /**
- * Works around cases in which the engine detects the loss of its leader late or never.
- * This needs access to private fields of the engine.
+ * Works around cases in which SOFAJRaft detects the loss of its leader late or never.
+ * This needs access to private fields of SOFAJRaft.
  */
 final class ElectionTimerFix implements Agent {
 
-	private final NodeImpl engine;
+	private final NodeImpl node;
 
 	private final int checkMillis;
 
-	private final Field lastSeen = EngineFields.of(NodeImpl.class, "lastLeaderTimestamp");
+	private final Field lastSeen = JRaftFields.of(NodeImpl.class, "lastLeaderTimestamp");
 
-	private final Field timer = EngineFields.of(NodeImpl.class, "electionTimer");
+	private final Field timer = JRaftFields.of(NodeImpl.class, "electionTimer");
 
 	/**
 	 * Creates it.
-	 * @param engine the engine
+	 * @param node the Raft node
 	 * @param checkMillis the shortest time between two checks of the leader
 	 */
-	ElectionTimerFix(NodeImpl engine, int checkMillis) {
-		this.engine = engine;
+	ElectionTimerFix(NodeImpl node, int checkMillis) {
+		this.node = node;
 		this.checkMillis = checkMillis;
 	}
 
 	/**
-	 * Starts the election timer. The engine does not start it for learners, which may be
+	 * Starts the election timer. SOFAJRaft does not start it for learners, which may be
 	 * promoted later and then have to elect a leader, too. It would also only check once
 	 * per election timeout whether there was a heartbeat within the last one, and thus
 	 * need up to three of them to detect the loss of the leader.
 	 */
 	void start() {
 		try {
-			RepeatedTimer elections = (RepeatedTimer) this.timer.get(this.engine);
+			RepeatedTimer elections = (RepeatedTimer) this.timer.get(this.node);
 			elections.reset(this.checkMillis);
 			elections.start();
 		}
@@ -56,8 +56,8 @@ final class ElectionTimerFix implements Agent {
 	@Override
 	public int doWork() throws IllegalAccessException {
 		long now = Utils.monotonicMs();
-		if (this.lastSeen.getLong(this.engine) > now && !this.engine.isLeader(false)) {
-			this.lastSeen.setLong(this.engine, now);
+		if (this.lastSeen.getLong(this.node) > now && !this.node.isLeader(false)) {
+			this.lastSeen.setLong(this.node, now);
 		}
 		return 0;
 	}

@@ -21,9 +21,9 @@ import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an initial member without a log may start its engine. It may have lost its
- * log, and would then vote without knowing which entries it has acknowledged. So it waits
- * for one of these:
+ * Decides when an initial member without a log may start its Raft node. It may have lost
+ * its log, and would then vote without knowing which entries it has acknowledged. So it
+ * waits for one of these:
  *
  * <ul>
  * <li>No other initial member has a log either, so the cluster is new. All of them have

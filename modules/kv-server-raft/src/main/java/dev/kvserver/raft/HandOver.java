@@ -13,12 +13,12 @@ import dev.kvserver.server.internal.replication.consensus.Leadership;
  * Transfers the leadership of a member that stops to the one with most of the log, so
  * that the others need not wait for an election.
  *
- * @param engine the engine of the leader
+ * @param node the Raft node of the leader
  * @param peers the connections to other members
  * @param memberId the id of the leader
  * @param timeout the maximum time to wait
  */
-record HandOver(EngineNode engine, Peers peers, long memberId, Duration timeout) {
+record HandOver(JRaftNode node, Peers peers, long memberId, Duration timeout) {
 
 	private static final int LOOK_MILLIS = 10;
 
@@ -28,7 +28,7 @@ record HandOver(EngineNode engine, Peers peers, long memberId, Duration timeout)
 	 * @param term the term in which this member leads
 	 */
 	void run(long term) {
-		long next = this.engine.node()
+		long next = this.node.jraft()
 			.getCurrentConf()
 			.listPeers()
 			.stream()
@@ -36,11 +36,11 @@ record HandOver(EngineNode engine, Peers peers, long memberId, Duration timeout)
 			.filter((id) -> id != this.memberId && this.peers.isActive(id))
 			.max(Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)))
 			.orElse(Leadership.NO_LEADER);
-		if (next == Leadership.NO_LEADER || !this.engine.node().transferLeadershipTo(MemberNames.of(next)).isOk()) {
+		if (next == Leadership.NO_LEADER || !this.node.jraft().transferLeadershipTo(MemberNames.of(next)).isOk()) {
 			return;
 		}
 		long looks = this.timeout.toMillis() / LOOK_MILLIS;
-		while (this.engine.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
+		while (this.node.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
 				&& !Thread.currentThread().isInterrupted()) {
 			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
 			looks--;

@@ -23,10 +23,10 @@ final class LoggedRequest {
 	private LoggedRequest() {
 	}
 
-	static byte[] encode(long life, long id, InternalRaftRequest request) {
+	static byte[] encode(long incarnation, long id, InternalRaftRequest request) {
 		int size = request.getSerializedSize();
 		byte[] entry = new byte[HEAD_BYTES + size];
-		ByteBuffer.wrap(entry).putLong(life).putLong(id);
+		ByteBuffer.wrap(entry).putLong(incarnation).putLong(id);
 		try {
 			request.writeTo(CodedOutputStream.newInstance(entry, HEAD_BYTES, size));
 		}
@@ -36,7 +36,7 @@ final class LoggedRequest {
 		return entry;
 	}
 
-	static long life(ByteBuffer entry) {
+	static long incarnation(ByteBuffer entry) {
 		return entry.getLong(entry.position());
 	}
 

@@ -44,8 +44,8 @@ import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a cluster. It connects the engine of SOFAJRaft with the transport and the
- * state machine of the server.
+ * A member of a cluster. It connects SOFAJRaft with the transport and the state machine
+ * of the server.
  */
 final class RaftMember implements Consensus {
 
@@ -58,7 +58,7 @@ final class RaftMember implements Consensus {
 	private static final int ELECTIONS = 2;
 
 	static {
-		EngineWarnings.suppress();
+		ProtobufWarnings.suppress();
 	}
 
 	private final long memberId;
@@ -76,11 +76,11 @@ final class RaftMember implements Consensus {
 	private final Peers peers;
 
 	/** The number with which the entries start, until this member is opened again. */
-	private final long life = new SecureRandom().nextLong();
+	private final long incarnation = new SecureRandom().nextLong();
 
 	private final PendingProposals proposals;
 
-	private final EngineNode engine;
+	private final JRaftNode node;
 
 	private final ElectionTimerFix electionTimerFix;
 
@@ -121,7 +121,7 @@ final class RaftMember implements Consensus {
 	 */
 	RaftMember(ClusterMember member, StateMachine state, Executor blocking, Consumer<@Nullable PeerReceiver> receivers,
 			ClusterMetrics metrics) {
-		EngineOptions.requireRequestsFit(member.limits().requestBytesMax());
+		JRaftOptions.requireRequestsFit(member.limits().requestBytesMax());
 		this.memberId = member.identity().memberId();
 		this.version = member.version();
 		this.state = state;
@@ -141,25 +141,25 @@ final class RaftMember implements Consensus {
 		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
 		this.log = files.log();
 		this.snapshots = files.snapshots();
-		Applier applier = new Applier(state, this.proposals, this.life, this.leadership, this.peers,
-				member.limits().batchBytesMax(), blocking);
-		this.engine = new EngineNode(member.identity(), EngineOptions.of(this.options, this.peers, applier,
+		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
+				this.peers, member.limits().batchBytesMax(), blocking);
+		this.node = new JRaftNode(member.identity(), JRaftOptions.of(this.options, this.peers, machine,
 				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote);
-		NodeImpl node = this.engine.node();
-		this.electionTimerFix = new ElectionTimerFix(node, (int) this.options.heartbeatInterval().toMillis());
-		this.reads = new ReadRounds(node, this::canReadIndex, () -> !applier.isBroken(), member.clock(), timeoutNanos,
+		NodeImpl jraft = this.node.jraft();
+		this.electionTimerFix = new ElectionTimerFix(jraft, (int) this.options.heartbeatInterval().toMillis());
+		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);
-		this.voters = new Voters(this.engine, this.memberId, state, this.leadership, this.peers,
+		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers,
 				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
-		this.transfers = new Transfers(node, this.leadership, member.clock(), timeoutNanos);
-		this.receiver = new PeerReceiver(member.identity(), this.version, this.life, state::isRemoved,
-				new PeerRequests(this.engine::running, vote::storedTerm, new RequestsToLeader(), blocking),
+		this.transfers = new Transfers(jraft, this.leadership, member.clock(), timeoutNanos);
+		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
+				new PeerRequests(this.node::running, vote::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.metrics);
 		this.receivers = receivers;
-		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(node, this.memberId, state, this.snapshots,
+		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
 				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
 		this.firstStart = newFirstStart();
-		this.identityCheck = new IdentityCheck(this.memberId, this.life, state, this.leadership, this.peers,
+		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
 				electionNanos, this::leave);
 		this.loop = new LoopThread("kv-raft",
 				agents(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
@@ -219,7 +219,7 @@ final class RaftMember implements Consensus {
 		if (hasLog() || this.leadership.term() > 0 || this.options.existing()
 				|| MemberFiles.others(this.state, this.memberId).isEmpty()) {
 			this.firstStart.skip();
-			startEngine();
+			startNode();
 		}
 		this.receivers.accept(this.receiver);
 		this.loop.start();
@@ -232,7 +232,7 @@ final class RaftMember implements Consensus {
 	private void firstStart(boolean mayStart) {
 		try {
 			if (mayStart) {
-				startEngine();
+				startNode();
 			}
 			else {
 				leave(MembershipException.ofLostData(this.memberId));
@@ -243,12 +243,12 @@ final class RaftMember implements Consensus {
 		}
 	}
 
-	private void startEngine() {
-		this.engine.start();
-		if (this.engine.running() != null) {
+	private void startNode() {
+		this.node.start();
+		if (this.node.running() != null) {
 			this.electionTimerFix.start();
 			if (this.options.forceNewCluster()) {
-				this.engine.resetToSingleMember();
+				this.node.resetToSingleMember();
 			}
 		}
 	}
@@ -258,7 +258,7 @@ final class RaftMember implements Consensus {
 		this.firstStart.skip();
 		this.state.failed(reason);
 		this.receivers.accept(null);
-		this.blocking.execute(this.engine::close);
+		this.blocking.execute(this.node::close);
 	}
 
 	private void refused(long id, String reason) {
@@ -276,14 +276,14 @@ final class RaftMember implements Consensus {
 	}
 
 	private void send(long id, InternalRaftRequest request, long term) {
-		byte[] entry = LoggedRequest.encode(this.life, id, request);
+		byte[] entry = LoggedRequest.encode(this.incarnation, id, request);
 		long leaderId = this.leadership.leaderId();
 		if (term != PendingProposals.ANY_TERM) {
-			this.engine.log(ByteBuffer.wrap(entry), term,
+			this.node.log(ByteBuffer.wrap(entry), term,
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
 		}
-		else if (this.engine.leads()) {
-			this.engine.log(ByteBuffer.wrap(entry), EngineNode.ANY_TERM, () -> notTaken(id));
+		else if (this.node.leads()) {
+			this.node.log(ByteBuffer.wrap(entry), JRaftNode.ANY_TERM, () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
@@ -311,8 +311,8 @@ final class RaftMember implements Consensus {
 
 	/** A new leader can only do so when it has applied the first entry of its term. */
 	private boolean canReadIndex() {
-		return this.engine.running() != null
-				&& (!this.engine.leads() || (this.leadership.isLeading() && this.engine.votes()));
+		return this.node.running() != null
+				&& (!this.node.leads() || (this.leadership.isLeading() && this.node.votes()));
 	}
 
 	@Override
@@ -355,8 +355,8 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public Set<Long> voters() {
-		return (this.engine.running() == null) ? Set.of()
-				: this.engine.node()
+		return (this.node.running() == null) ? Set.of()
+				: this.node.jraft()
 					.getCurrentConf()
 					.listPeers()
 					.stream()
@@ -383,12 +383,12 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public long committedIndex() {
-		return Math.max(this.engine.committedIndex(), this.state.appliedIndex());
+		return Math.max(this.node.committedIndex(), this.state.appliedIndex());
 	}
 
 	@Override
 	public long appliedIndex(long stateIndex) {
-		return Math.max(this.engine.appliedIndex(), stateIndex);
+		return Math.max(this.node.appliedIndex(), stateIndex);
 	}
 
 	@Override
@@ -416,18 +416,18 @@ final class RaftMember implements Consensus {
 	public void close() {
 		this.voters.awaitRemoval();
 		if (this.leadership.isLeading()) {
-			new HandOver(this.engine, this.peers, this.memberId, this.options.electionTimeout())
+			new HandOver(this.node, this.peers, this.memberId, this.options.electionTimeout())
 				.run(this.leadership.term());
 		}
 		stop();
 		this.receivers.accept(null);
-		this.engine.close();
+		this.node.close();
 		this.log.shutdown();
 		this.loop.close();
 		this.peers.close();
 	}
 
-	/** Runs an agent only while the engine is running. */
+	/** Runs an agent only while the node is running. */
 	private final class Running implements Agent {
 
 		private final Agent agent;
@@ -438,7 +438,7 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public int doWork() throws Exception {
-			return (RaftMember.this.engine.running() != null) ? this.agent.doWork() : 0;
+			return (RaftMember.this.node.running() != null) ? this.agent.doWork() : 0;
 		}
 
 	}
@@ -449,17 +449,17 @@ final class RaftMember implements Consensus {
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
 			LoggedRequest.requireReadable(entry);
-			RaftMember.this.engine.log(entry, EngineNode.ANY_TERM, notTaken);
+			RaftMember.this.node.log(entry, JRaftNode.ANY_TERM, notTaken);
 		}
 
 		@Override
 		public boolean mayConfirmReads() {
-			return RaftMember.this.engine.votes();
+			return RaftMember.this.node.votes();
 		}
 
 		@Override
 		public boolean mayLead(RequestVoteRequest candidate) {
-			return RaftMember.this.engine.mayLead(candidate);
+			return RaftMember.this.node.mayLead(candidate);
 		}
 
 		@Override

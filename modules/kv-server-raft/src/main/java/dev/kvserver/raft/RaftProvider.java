@@ -25,7 +25,7 @@ public final class RaftProvider implements ConsensusProvider {
 
 	/** For blocking work: has as many threads as there are tasks. */
 	private final Executor blocking = Executors
-		.newCachedThreadPool((task) -> EngineThreads.daemon(task, "kv-raft-blocking"));
+		.newCachedThreadPool((task) -> JRaftThreads.daemon(task, "kv-raft-blocking"));
 
 	private volatile @Nullable PeerReceiver current;
 
@@ -39,7 +39,7 @@ public final class RaftProvider implements ConsensusProvider {
 
 	@Override
 	public int requestBytesMax() {
-		return EngineOptions.REQUEST_BYTES_MAX;
+		return JRaftOptions.REQUEST_BYTES_MAX;
 	}
 
 	@Override

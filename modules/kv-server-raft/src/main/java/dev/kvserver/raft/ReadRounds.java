@@ -32,14 +32,14 @@ final class ReadRounds implements Agent {
 
 	private static final byte[] NOTHING = new byte[0];
 
-	private final Node engine;
+	private final Node node;
 
 	private final Clock clock;
 
-	/** Whether the engine can provide the committed index now. */
+	/** Whether SOFAJRaft can provide the committed index now. */
 	private final BooleanSupplier available;
 
-	/** Whether the state machine has applied all entries of the engine. */
+	/** Whether the state machine has applied all entries of SOFAJRaft. */
 	private final BooleanSupplier complete;
 
 	private final long timeoutNanos;
@@ -62,17 +62,17 @@ final class ReadRounds implements Agent {
 
 	/**
 	 * Creates it.
-	 * @param engine the engine, which must be running before the first read
-	 * @param available whether the engine can respond now
-	 * @param complete whether the state machine has applied all entries of the engine
+	 * @param node the Raft node, which must be running before the first read
+	 * @param available whether SOFAJRaft can respond now
+	 * @param complete whether the state machine has applied all entries of SOFAJRaft
 	 * @param clock the clock
 	 * @param timeoutNanos the timeout of a read
 	 * @param roundNanos the timeout of a round, which is then repeated
 	 * @param metrics counts slow and failed rounds
 	 */
-	ReadRounds(Node engine, BooleanSupplier available, BooleanSupplier complete, Clock clock, long timeoutNanos,
+	ReadRounds(Node node, BooleanSupplier available, BooleanSupplier complete, Clock clock, long timeoutNanos,
 			long roundNanos, ClusterMetrics metrics) {
-		this.engine = engine;
+		this.node = node;
 		this.available = available;
 		this.complete = complete;
 		this.clock = clock;
@@ -108,10 +108,10 @@ final class ReadRounds implements Agent {
 			this.next = new ArrayList<>();
 		}
 		try {
-			this.engine.readIndex(ReadOnlyOption.ReadOnlySafe, NOTHING, round);
+			this.node.readIndex(ReadOnlyOption.ReadOnlySafe, NOTHING, round);
 		}
 		catch (IllegalStateException ex) {
-			// The engine is stopping, and also calls the round.
+			// The Raft node is stopping, and also calls the round.
 		}
 	}
 
@@ -172,7 +172,7 @@ final class ReadRounds implements Agent {
 		return (this.running == null && !this.next.isEmpty()) ? RETRY_NANOS : Long.MAX_VALUE;
 	}
 
-	/** Fails all waiting and later reads. The engine may not respond any more. */
+	/** Fails all waiting and later reads. SOFAJRaft may not respond any more. */
 	void stop() {
 		List<Waiting> failed;
 		Round current;
@@ -214,8 +214,8 @@ final class ReadRounds implements Agent {
 	}
 
 	/**
-	 * A request for the committed index. The engine responds when all entries up to it
-	 * are applied on this member.
+	 * A request for the committed index. SOFAJRaft responds when all entries up to it are
+	 * applied on this member.
 	 */
 	private final class Round extends ReadIndexClosure {
 
@@ -224,7 +224,7 @@ final class ReadRounds implements Agent {
 		private final long startNanos;
 
 		Round(List<Waiting> readers, long startNanos) {
-			// Without the engine's timeout, which would keep a thread busy.
+			// Without SOFAJRaft's timeout, which would keep a thread busy.
 			super(-1);
 			this.readers = readers;
 			this.startNanos = startNanos;

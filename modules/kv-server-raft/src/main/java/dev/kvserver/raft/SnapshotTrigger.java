@@ -12,14 +12,14 @@ import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 
 /**
- * Limits the length of the log. After a number of entries, it makes the engine take a
+ * Limits the length of the log. After a number of entries, it makes SOFAJRaft take a
  * snapshot, which removes the entries before the previous snapshot from the log. So one
  * to two times this number of entries remain.
  * <p>
  * The leader keeps more of them for a member that is behind, up to a limit, since sending
  * the whole state takes longer. No snapshot is taken while a member receives the whole
  * state either, since that member needs the following entries, or while the last entry
- * only has voting members, see {@link Applier#onSnapshotSave}.
+ * only has voting members, see {@link JRaftStateMachine#onSnapshotSave}.
  */
 final class SnapshotTrigger implements Agent {
 
@@ -32,7 +32,7 @@ final class SnapshotTrigger implements Agent {
 	/** The number of files of the log up to which it is kept for other members. */
 	private static final int FILES_MAX = 8;
 
-	private final Node engine;
+	private final Node node;
 
 	private final long memberId;
 
@@ -54,7 +54,7 @@ final class SnapshotTrigger implements Agent {
 
 	/**
 	 * Creates it.
-	 * @param engine the engine
+	 * @param node the Raft node
 	 * @param memberId the id of this member
 	 * @param state the state
 	 * @param store has the last snapshot
@@ -65,9 +65,9 @@ final class SnapshotTrigger implements Agent {
 	 * @param options the number of entries after which a snapshot is taken, and how many
 	 * are kept
 	 */
-	SnapshotTrigger(Node engine, long memberId, StateMachine state, SnapshotStore store, SnapshotUpload upload,
+	SnapshotTrigger(Node node, long memberId, StateMachine state, SnapshotStore store, SnapshotUpload upload,
 			RaftLog log, LongUnaryOperator matchIndex, PeerOptions options) {
-		this.engine = engine;
+		this.node = node;
 		this.memberId = memberId;
 		this.state = state;
 		this.store = store;
@@ -81,10 +81,10 @@ final class SnapshotTrigger implements Agent {
 	public int doWork() {
 		long begin = System.nanoTime();
 		boolean due = this.state.appliedIndex() - this.store.index() >= this.options.snapshotEntries()
-				&& begin - this.nextNanos >= 0 && this.engine.getLastAppliedLogIndex() <= this.state.appliedIndex();
+				&& begin - this.nextNanos >= 0 && this.node.getLastAppliedLogIndex() <= this.state.appliedIndex();
 		if (due && !this.upload.isWanted(this.matchIndex) && !isLogWanted()
 				&& this.running.compareAndSet(false, true)) {
-			this.engine.snapshot((status) -> {
+			this.node.snapshot((status) -> {
 				long end = System.nanoTime();
 				this.nextNanos = end + PART_OF_TIME * (end - begin);
 				this.running.set(false);
@@ -95,7 +95,7 @@ final class SnapshotTrigger implements Agent {
 
 	/**
 	 * Whether the log has all entries that a member needs, but would not after a
-	 * snapshot. The engine also needs the last entry that the member has.
+	 * snapshot. SOFAJRaft also needs the last entry that the member has.
 	 */
 	private boolean isLogWanted() {
 		long first = Math.max(this.log.getFirstLogIndex(), this.state.appliedIndex() - this.options.catchUpEntries());

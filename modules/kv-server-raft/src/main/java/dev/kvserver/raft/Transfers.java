@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.support.loop.Agent;
 /** Transfers of the leadership that are in progress. Thread-safe. */
 final class Transfers implements Agent {
 
-	private final Node engine;
+	private final Node node;
 
 	private final Leadership leadership;
 
@@ -27,15 +27,15 @@ final class Transfers implements Agent {
 	/** Guarded by itself. */
 	private final List<Transfer> waiting = new ArrayList<>();
 
-	Transfers(Node engine, Leadership leadership, Clock clock, long timeoutNanos) {
-		this.engine = engine;
+	Transfers(Node node, Leadership leadership, Clock clock, long timeoutNanos) {
+		this.node = node;
 		this.leadership = leadership;
 		this.clock = clock;
 		this.timeoutNanos = timeoutNanos;
 	}
 
 	void begin(long memberId, Completion response) {
-		Status status = this.engine.transferLeadershipTo(MemberNames.of(memberId));
+		Status status = this.node.transferLeadershipTo(MemberNames.of(memberId));
 		if (!status.isOk()) {
 			response.failed(EtcdError.TIMEOUT_LEADER_TRANSFER.exception());
 			return;

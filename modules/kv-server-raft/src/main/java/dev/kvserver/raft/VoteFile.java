@@ -44,7 +44,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	private volatile long storedTerm;
 
-	private @Nullable NodeImpl engine;
+	private @Nullable NodeImpl node;
 
 	private VoteFile(Path file, long term, long votedFor) {
 		this.file = file;
@@ -94,7 +94,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	@Override
 	public boolean init(RaftMetaStorageOptions options) {
-		this.engine = options.getNode();
+		this.node = options.getNode();
 		return true;
 	}
 
@@ -135,7 +135,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	/**
 	 * A member that cannot store its vote must fail, and must not vote. The exception is
-	 * necessary, since the engine ignores the return value and would send the vote.
+	 * necessary, since SOFAJRaft ignores the return value and would send the vote.
 	 */
 	private boolean set(long value, long member) {
 		this.term = value;
@@ -148,7 +148,7 @@ final class VoteFile implements RaftMetaStorage {
 		catch (StorageException ex) {
 			logger.error("The vote of this member cannot be stored", ex);
 			RaftException failure = new RaftException(ErrorType.ERROR_TYPE_META, RaftError.EIO, "%s", ex.getMessage());
-			NodeImpl running = this.engine;
+			NodeImpl running = this.node;
 			if (running != null) {
 				running.onError(failure);
 			}

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the engine's configuration to the voting members of the state. The state may
+ * Changes SOFAJRaft's configuration to the voting members of the state. The state may
  * contain members that have not been started yet. Therefore, the leader changes the
  * configuration in steps that do not depend on such members:
  *
@@ -50,9 +50,9 @@ final class Voters implements Agent {
 
 	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-	private final EngineNode node;
+	private final JRaftNode node;
 
-	private final NodeImpl engine;
+	private final NodeImpl jraft;
 
 	private final long memberId;
 
@@ -75,17 +75,17 @@ final class Voters implements Agent {
 
 	/**
 	 * Creates it.
-	 * @param node the engine
+	 * @param node the Raft node
 	 * @param memberId the id of this member
 	 * @param state the state machine, which has the members
 	 * @param leadership the leadership
 	 * @param peers the connections to other members
 	 * @param keptEntries returns the number of entries after the first one in the log
 	 */
-	Voters(EngineNode node, long memberId, StateMachine state, Leadership leadership, Peers peers,
+	Voters(JRaftNode node, long memberId, StateMachine state, Leadership leadership, Peers peers,
 			LongSupplier keptEntries) {
 		this.node = node;
-		this.engine = node.node();
+		this.jraft = node.jraft();
 		this.memberId = memberId;
 		this.state = state;
 		this.leadership = leadership;
@@ -104,7 +104,7 @@ final class Voters implements Agent {
 	}
 
 	/**
-	 * If this member was removed, blocks until the engine has removed it as well, which
+	 * If this member was removed, blocks until SOFAJRaft has removed it as well, which
 	 * needs a majority that can include this member. It has no leader afterwards.
 	 */
 	void awaitRemoval() {
@@ -120,7 +120,7 @@ final class Voters implements Agent {
 		// A member that needs the whole state must receive it before its vote counts,
 		// since it is opened again then.
 		long margin = Math.max(0, Math.min(this.keptEntries.getAsLong(), LAG_MAX));
-		this.engine.getOptions().setCatchupMargin((int) margin);
+		this.jraft.getOptions().setCatchupMargin((int) margin);
 		if (!this.leadership.hasLeader()) {
 			this.node.continueWithoutRemoved(this.state::isRemoved);
 		}
@@ -137,7 +137,7 @@ final class Voters implements Agent {
 		this.changed = false;
 		boolean stepped = false;
 		try {
-			Configuration current = this.engine.getCurrentConf();
+			Configuration current = this.jraft.getCurrentConf();
 			Set<PeerId> voting = members(false);
 			Set<PeerId> learning = members(true);
 			if (!current.getPeerSet().equals(voting) || !current.getLearners().equals(learning)) {
@@ -146,7 +146,7 @@ final class Voters implements Agent {
 			stepped = !voting.isEmpty() && (shrink(current, voting, learning) || grow(current, voting, learning));
 		}
 		catch (IllegalArgumentException ex) {
-			// The engine's configuration has changed since it was read.
+			// SOFAJRaft's configuration has changed since it was read.
 			logger.debug("The configuration has changed and is compared again", ex);
 		}
 		finally {
@@ -158,20 +158,20 @@ final class Voters implements Agent {
 	}
 
 	/**
-	 * The engine only checks whether a new member has the log when that responds to
-	 * entries. Without any, a member that was faster than the engine expects would never
-	 * vote. If the member was removed meanwhile, it gets no snapshot any more. The engine
+	 * SOFAJRaft only checks whether a new member has the log when that responds to
+	 * entries. Without any, a member that was faster than SOFAJRaft expects would never
+	 * vote. If the member was removed meanwhile, it gets no snapshot any more. SOFAJRaft
 	 * waits for it as long as it is connected.
 	 */
 	private void appendEntry() {
 		long now = Utils.monotonicMs();
-		if (now - this.steppedMillis >= this.engine.getOptions().getElectionTimeoutMs()) {
+		if (now - this.steppedMillis >= this.jraft.getOptions().getElectionTimeoutMs()) {
 			this.steppedMillis = now;
 			PeerId waiting = this.added;
 			if (waiting != null && !members(false).contains(waiting)) {
 				this.peers.disconnect(MemberNames.id(waiting), "the member was removed");
 			}
-			this.engine.apply(new Task(
+			this.jraft.apply(new Task(
 					ByteBuffer.wrap(LoggedRequest.encode(0, 0, InternalRaftRequest.getDefaultInstance())), null));
 		}
 	}
@@ -191,7 +191,7 @@ final class Voters implements Agent {
 			.filter((member) -> !learning.contains(member) && (!voting.contains(member) || isReachable(member)))
 			.toList();
 		if (!learners.isEmpty()) {
-			this.engine.removeLearners(learners, this::stepped);
+			this.jraft.removeLearners(learners, this::stepped);
 			return true;
 		}
 		PeerId self = MemberNames.of(this.memberId);
@@ -204,14 +204,14 @@ final class Voters implements Agent {
 			return false;
 		}
 		logger.info("Member {} is being removed from the voting members", removed.getIp());
-		this.engine.removePeer(removed, this::stepped);
+		this.jraft.removePeer(removed, this::stepped);
 		return true;
 	}
 
 	private boolean grow(Configuration current, Set<PeerId> voting, Set<PeerId> learning) {
 		List<PeerId> learners = learning.stream().filter((member) -> !current.getLearners().contains(member)).toList();
 		if (!learners.isEmpty()) {
-			this.engine.addLearners(learners, this::stepped);
+			this.jraft.addLearners(learners, this::stepped);
 			return true;
 		}
 		for (PeerId member : voting) {
@@ -219,7 +219,7 @@ final class Voters implements Agent {
 			if (!current.getPeers().contains(member) && !learns && isReachable(member)) {
 				logger.info("Member {} votes as soon as it has the log", member.getIp());
 				this.added = member;
-				this.engine.addPeer(member, this::stepped);
+				this.jraft.addPeer(member, this::stepped);
 				return true;
 			}
 		}

@@ -1,6 +1,5 @@
 /**
- * Several members that agree on the order of requests by Raft, with the engine of
- * SOFAJRaft.
+ * Several members that agree on the order of requests by Raft, with SOFAJRaft.
  * <p>
  * Internal: may change in every release.
  */

@@ -254,7 +254,7 @@ class ClusterSafetyTests {
 		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("must not be copied");
 	}
 
-	/** The engine rejects a second node in the same JVM, so this only opens its port. */
+	/** SOFAJRaft rejects a second node in the same JVM, so this only opens its port. */
 	@Test
 	void secondProcessOfAMemberStops() {
 		this.cluster = new ServerCluster(this.directory.resolve("one"), 1);

@@ -233,10 +233,10 @@ class ClusterTests {
 		assertThat(status.getErrorsList()).containsExactly("etcdserver: no leader");
 		channel.shutdownNow();
 		assertThat(metric(0, "etcd_server_has_leader")).isZero();
-		assertThat(page(0, "/health")).isEqualTo("503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
-		assertThat(page(0, "/health?serializable=true")).isEqualTo("200 {\"health\":\"true\",\"reason\":\"\"}");
-		assertThat(page(0, "/livez")).isEqualTo("200 ok");
-		assertThat(page(0, "/readyz")).startsWith("503 ")
+		assertThat(httpGet(0, "/health")).isEqualTo("503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
+		assertThat(httpGet(0, "/health?serializable=true")).isEqualTo("200 {\"health\":\"true\",\"reason\":\"\"}");
+		assertThat(httpGet(0, "/livez")).isEqualTo("200 ok");
+		assertThat(httpGet(0, "/readyz")).startsWith("503 ")
 			.contains("[-]linearizable_read failed: etcdserver: request timed out", "[+]serializable_read ok");
 		cluster.start(1);
 		cluster.start(2);
@@ -245,16 +245,16 @@ class ClusterTests {
 		assertSameDataOnAllMembers();
 		assertThat(metric(0, "etcd_server_has_leader")).isEqualTo(1);
 		assertThat(metric(0, "etcd_server_leader_changes_seen_total")).isGreaterThan(changes);
-		assertThat(page(0, "/health")).startsWith("200 ");
-		assertThat(page(0, "/readyz")).isEqualTo("200 ok");
+		assertThat(httpGet(0, "/health")).startsWith("200 ");
+		assertThat(httpGet(0, "/readyz")).isEqualTo("200 ok");
 	}
 
 	private static double metric(int member, String name) {
 		return requireNonNull(cluster.get(member).metric(name)).samples().get(0).value();
 	}
 
-	/** Returns the status and the content of a page. */
-	private static String page(int member, String path) throws Exception {
+	/** Returns the status and the content of an HTTP endpoint. */
+	private static String httpGet(int member, String path) throws Exception {
 		HttpResponse<String> response = HttpClient.newHttpClient()
 			.send(HttpRequest.newBuilder(URI.create("http://localhost:" + cluster.get(member).port() + path)).build(),
 					HttpResponse.BodyHandlers.ofString());

@@ -33,7 +33,7 @@ class LeaderChangeTests {
 	}
 
 	/**
-	 * The engine also starts an election when it stops, but does not vote in it. With one
+	 * SOFAJRaft also starts an election when it stops, but does not vote in it. With one
 	 * member down, there is no successor without that vote.
 	 */
 	@Test

@@ -45,7 +45,7 @@ class RaftArchitectureTests {
 	}
 
 	@Test
-	void transportOfTheEngineIsNotUsed() {
+	void transportOfJRaftIsNotUsed() {
 		noClasses().should()
 			.dependOnClassesThat()
 			.resideInAnyPackage("com.alipay.remoting..", "com.alipay.sofa.jraft.rpc.impl..", "io.grpc.internal..")

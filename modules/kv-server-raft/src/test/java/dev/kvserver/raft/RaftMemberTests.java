@@ -136,25 +136,25 @@ class RaftMemberTests {
 	}
 
 	@Test
-	void engineThatCannotBeOpenedHasNoThreads() throws IOException {
+	void nodeThatCannotBeOpenedHasNoThreads() throws IOException {
 		ToyMember member = this.cluster.follower();
 		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
 		Conditions.await("a snapshot", () -> member.snapshotIndex() > 0);
 		member.stop();
 		Files.delete(this.directory.resolve("m" + member.id()).resolve("state"));
-		Set<Thread> before = engineThreads();
+		Set<Thread> before = nodeThreads();
 		assertThatThrownBy(() -> member.start(false)).hasMessage("the log of the cluster cannot be opened");
-		Conditions.await("the end of the threads", () -> before.containsAll(engineThreads()));
+		Conditions.await("the end of the threads", () -> before.containsAll(nodeThreads()));
 	}
 
 	@Test
-	void interruptedThreadWaitsUntilTheEngineHasStopped() {
+	void interruptedThreadWaitsUntilTheNodeHasStopped() {
 		for (ToyMember member : this.cluster.running()) {
 			Thread.currentThread().interrupt();
 			member.stop();
 			assertThat(Thread.interrupted()).isTrue();
 		}
-		Conditions.await("the end of the engines", () -> Thread.getAllStackTraces()
+		Conditions.await("the end of the nodes", () -> Thread.getAllStackTraces()
 			.values()
 			.stream()
 			.flatMap(Stream::of)
@@ -182,7 +182,7 @@ class RaftMemberTests {
 		}
 	}
 
-	private static Set<Thread> engineThreads() {
+	private static Set<Thread> nodeThreads() {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
@@ -263,7 +263,7 @@ class RaftMemberTests {
 		former.stop();
 		long end = appendUncommitted(former, 5 * ToyMember.SNAPSHOT_ENTRIES);
 		leaveBehind();
-		// The state then reaches further than the snapshot of the engine.
+		// The state then reaches further than the snapshot of SOFAJRaft.
 		this.cluster.proposeAll(this.cluster.leader(), 10);
 		former.isolate(false);
 		former.start(false);

@@ -25,8 +25,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 final class ToyCluster implements AutoCloseable {
 
 	/** The threads of test clients. */
-	static final ExecutorService THREADS = Executors
-		.newCachedThreadPool((task) -> EngineThreads.daemon(task, "client"));
+	static final ExecutorService THREADS = Executors.newCachedThreadPool((task) -> JRaftThreads.daemon(task, "client"));
 
 	private final long clusterId = ThreadLocalRandom.current().nextLong();
 

@@ -87,7 +87,9 @@ class VotersTests {
 		this.cluster.proposeAll(this.cluster.leader(), 1);
 	}
 
-	/** The removal is committed, but the engines cannot change their voting members. */
+	/**
+	 * The removal is committed, but the Raft nodes cannot change their voting members.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void oneOfTwoContinuesIfTheRemovedOneIsUnreachable(boolean leaderRemains) {
@@ -113,9 +115,9 @@ class VotersTests {
 			two.proposeAll(other, 1);
 			AtomicBoolean confirmed = new AtomicBoolean();
 			// The other one remains connected, but does not respond.
-			Lock engine = (Lock) EngineFields.get(((EngineNode) EngineFields.get(other.consensus(), "engine")).node(),
+			Lock node = (Lock) JRaftFields.get(((JRaftNode) JRaftFields.get(other.consensus(), "node")).jraft(),
 					"writeLock");
-			engine.lock();
+			node.lock();
 			try {
 				two.agree(List.of(other.member(false)));
 				Conditions.await("the entry without the leader",
@@ -137,7 +139,7 @@ class VotersTests {
 				assertThat(confirmed).isFalse();
 			}
 			finally {
-				engine.unlock();
+				node.unlock();
 			}
 		}
 	}

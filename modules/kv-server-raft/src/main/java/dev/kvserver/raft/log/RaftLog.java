@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine's log in the files of a {@link SegmentLog}, with its checks. An interrupted
+ * SOFAJRaft's log in the files of a {@link SegmentLog}, with its checks. An interrupted
  * write is removed. Any other damage is an error, since a member that loses acknowledged
- * entries endangers the cluster. The files are never changed in place: if the engine
+ * entries endangers the cluster. The files are never changed in place: if SOFAJRaft
  * removes the end of its log, that is another record.
  * <p>
  * One thread at a time appends, and any thread can read.
@@ -54,7 +54,7 @@ public final class RaftLog implements LogStorage {
 	/** Guarded by this. */
 	private final RecentEntries recent = new RecentEntries();
 
-	/** The entries with configurations, until they are passed to the engine. */
+	/** The entries with configurations, until they are passed to SOFAJRaft. */
 	private final TreeMap<Long, LogEntry> voters = new TreeMap<>();
 
 	/**
@@ -157,7 +157,7 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
-	 * The entry with the voting members at an index. Must be called before the engine
+	 * The entry with the voting members at an index. Must be called before SOFAJRaft
 	 * opens the log.
 	 * @param index the index
 	 * @return the last such entry up to the index; {@code null} if the log has none

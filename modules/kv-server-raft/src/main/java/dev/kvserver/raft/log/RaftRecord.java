@@ -11,7 +11,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogRecord;
 
 /**
- * A change of the engine's log. The type URL contains its kind, and is empty for entries.
+ * A change of SOFAJRaft's log. The type URL contains its kind, and is empty for entries.
  *
  * @param index the number of the record
  * @param term the term of the file, not Raft's
@@ -19,7 +19,7 @@ import dev.kvserver.server.internal.replication.log.LogRecord;
  */
 record RaftRecord(long index, long term, Any content) implements LogRecord {
 
-	/** An entry, as the engine encodes it. */
+	/** An entry, as SOFAJRaft encodes it. */
 	static final String ENTRY = "";
 
 	/** An entry with a configuration, that is, the voting members. */

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the newest small entries, and the last one, which the engine reads for each
+ * Caches the newest small entries, and the last one, which SOFAJRaft reads for each
  * following one. Other large ones are read from the file, which costs less than keeping
  * them in memory.
  */
@@ -23,11 +23,11 @@ final class RecentEntries {
 	void add(LogEntry entry) {
 		this.last = entry;
 		boolean small = entry.getData() == null || entry.getData().remaining() <= BYTES_MAX;
-		this.entries[place(entry.getId().getIndex())] = small ? entry : null;
+		this.entries[slot(entry.getId().getIndex())] = small ? entry : null;
 	}
 
 	@Nullable LogEntry get(long index) {
-		LogEntry entry = hasIndex(this.last, index) ? this.last : this.entries[place(index)];
+		LogEntry entry = hasIndex(this.last, index) ? this.last : this.entries[slot(index)];
 		return hasIndex(entry, index) ? entry : null;
 	}
 
@@ -40,7 +40,7 @@ final class RecentEntries {
 		Arrays.fill(this.entries, null);
 	}
 
-	private static int place(long index) {
+	private static int slot(long index) {
 		return (int) (index % COUNT);
 	}
 

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
- * The engine's names for members and clusters. The engine expects addresses, but only
+ * SOFAJRaft's names for members and clusters. SOFAJRaft expects addresses, but only
  * compares them and passes them to the transport. Therefore, the id of a member is used
  * as its address, and its real address can change at any time.
  */

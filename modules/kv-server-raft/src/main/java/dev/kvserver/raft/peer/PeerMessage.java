@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The format of messages between members: the kind in one byte, an id in eight bytes,
  * which the response repeats, and the content. Messages are encoded before they are
- * passed to gRPC, since the engine reuses the memory of its requests.
+ * passed to gRPC, since SOFAJRaft reuses the memory of its requests.
  */
 final class PeerMessage {
 

@@ -3,7 +3,7 @@ package dev.kvserver.raft.peer;
 import com.alipay.sofa.jraft.option.NodeOptions;
 
 /**
- * The options of the engine, extended by the connections to other members, which its
+ * The options of SOFAJRaft, extended by the connections to other members, which its
  * transport needs.
  */
 public final class PeerNodeOptions extends NodeOptions {
@@ -11,7 +11,7 @@ public final class PeerNodeOptions extends NodeOptions {
 	private final Peers peers;
 
 	/**
-	 * Creates options with the engine's defaults.
+	 * Creates options with SOFAJRaft's defaults.
 	 * @param peers the connections to other members
 	 */
 	public PeerNodeOptions(Peers peers) {

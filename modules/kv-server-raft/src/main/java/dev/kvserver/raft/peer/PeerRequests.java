@@ -38,7 +38,7 @@ public final class PeerRequests {
 	private static final ErrorResponse NOT_STARTED = error(
 			new Status(RaftError.EHOSTDOWN, "this member is not running"));
 
-	private final Supplier<@Nullable RaftServerService> engine;
+	private final Supplier<@Nullable RaftServerService> node;
 
 	private final LongSupplier term;
 
@@ -48,14 +48,14 @@ public final class PeerRequests {
 
 	/**
 	 * Creates it.
-	 * @param engine provides the engine, {@code null} while it is not running
+	 * @param node provides the Raft node, {@code null} while it is not running
 	 * @param term returns the term that is stored on the disk
 	 * @param leading processes requests to the leader
 	 * @param executor runs blocking work without a limit of threads
 	 */
-	public PeerRequests(Supplier<@Nullable RaftServerService> engine, LongSupplier term, Leading leading,
+	public PeerRequests(Supplier<@Nullable RaftServerService> node, LongSupplier term, Leading leading,
 			Executor executor) {
-		this.engine = engine;
+		this.node = node;
 		this.term = term;
 		this.leading = leading;
 		this.executor = executor;
@@ -77,7 +77,7 @@ public final class PeerRequests {
 				handleCall(PeerMessage.content(message, Any.parser()), new Reply(from, id));
 			}
 			else {
-				RaftServerService running = this.engine.get();
+				RaftServerService running = this.node.get();
 				Reply reply = new Reply(from, id);
 				Message response = (running != null && kind != null) ? raft(running, kind, message, reply)
 						: NOT_STARTED;
@@ -160,9 +160,9 @@ public final class PeerRequests {
 		this.leading.handle(call, call.request(request.getValue().toByteArray()), reply);
 	}
 
-	/** The engine throws exceptions when it stops meanwhile, which are not reported. */
+	/** SOFAJRaft throws exceptions when it stops meanwhile, which are not reported. */
 	private ErrorResponse failed(Exception failure) {
-		if (this.engine.get() == null) {
+		if (this.node.get() == null) {
 			return NOT_STARTED;
 		}
 		logger.warn("A request of another member could not be processed", failure);
@@ -186,13 +186,13 @@ public final class PeerRequests {
 		 */
 		void log(ByteBuffer entry, Runnable notTaken);
 
-		/** Whether the engine may tell other members the index for their reads. */
+		/** Whether SOFAJRaft may tell other members the index for their reads. */
 		default boolean mayConfirmReads() {
 			return true;
 		}
 
 		/**
-		 * Whether a candidate may lead, although the engine has refused it.
+		 * Whether a candidate may lead, although SOFAJRaft has refused it.
 		 * @param candidate the request of the candidate, which has a term that is not old
 		 */
 		default boolean mayLead(RequestVoteRequest candidate) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Sends the engine's requests. The engine checks connections while it holds a lock, so
- * all members are reported as connected, and requests to an unreachable member fail.
+ * Sends SOFAJRaft's requests. SOFAJRaft checks connections while it holds a lock, so all
+ * members are reported as connected, and requests to an unreachable member fail.
  */
 final class PeerRpcClient implements RpcClient {
 
@@ -77,7 +77,7 @@ final class PeerRpcClient implements RpcClient {
 			}
 		}
 		link.call(lane, MessageKind.of(request), (Message) request, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
-				new EngineCallback(all, link, request, callback));
+				new JRaftCallback(all, link, request, callback));
 	}
 
 	/** Heartbeats do not have the field for data. */
@@ -87,12 +87,12 @@ final class PeerRpcClient implements RpcClient {
 	}
 
 	/**
-	 * Passes a response to the engine, on the engine's executor. If a follower has
-	 * appended the newest entries, this happens directly on the connection's thread.
-	 * Otherwise the engine reads the next entries from the disk, for which the other
-	 * members must not wait.
+	 * Passes a response to SOFAJRaft, on SOFAJRaft's executor. If a follower has appended
+	 * the newest entries, this happens directly on the connection's thread. Otherwise
+	 * SOFAJRaft reads the next entries from the disk, for which the other members must
+	 * not wait.
 	 */
-	private static final class EngineCallback implements PeerCallback {
+	private static final class JRaftCallback implements PeerCallback {
 
 		private final Peers peers;
 
@@ -109,7 +109,7 @@ final class PeerRpcClient implements RpcClient {
 
 		private final boolean behind;
 
-		EngineCallback(Peers peers, PeerLink link, Object request, InvokeCallback callback) {
+		JRaftCallback(Peers peers, PeerLink link, Object request, InvokeCallback callback) {
 			this.peers = peers;
 			this.link = link;
 			this.kind = MessageKind.of(request);

@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the transport. The engine finds it with {@link java.util.ServiceLoader}, and
+ * Provides the transport. SOFAJRaft finds it with {@link java.util.ServiceLoader}, and
  * uses it instead of its own.
  */
 @SPI(name = "kvserver", priority = 100)

@@ -50,7 +50,7 @@ final class PeerSocket {
 
 	private final DefaultHttp2HeadersDecoder headers = new DefaultHttp2HeadersDecoder();
 
-	private final MessageReader messages;
+	private final PeerMessageReader messages;
 
 	private volatile long receivedNanos = System.nanoTime();
 
@@ -70,7 +70,7 @@ final class PeerSocket {
 		this.target = target;
 		this.listener = listener;
 		this.output = new PeerOutput(blocking, this.window, this::close);
-		this.messages = new MessageReader(listener);
+		this.messages = new PeerMessageReader(listener);
 	}
 
 	/** Connects and reads until the connection is closed. Blocks. */

@@ -140,7 +140,7 @@ public final class Peers implements Agent, AutoCloseable {
 		return this.notices;
 	}
 
-	/** Called when the engine sends a heartbeat in a term. */
+	/** Called when SOFAJRaft sends a heartbeat in a term. */
 	void heartbeat(PeerLink link, long term) {
 		if (link.isHeartbeatLate(term, 2 * this.options.heartbeatInterval().toNanos())) {
 			this.metrics.lateHeartbeats().increment();

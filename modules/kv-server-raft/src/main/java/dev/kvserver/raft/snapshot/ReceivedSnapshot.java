@@ -58,16 +58,16 @@ public final class ReceivedSnapshot {
 				SnapshotMark.write(SnapshotMark.path(directory), received);
 			}
 		}
-		Directories.delete(complete);
-		Directories.DISK.delete(directory.resolve(MARK));
-		Directories.delete(directory.resolve(INCOMPLETE));
+		FlatDirectories.delete(complete);
+		FlatDirectories.DISK.delete(directory.resolve(MARK));
+		FlatDirectories.delete(directory.resolve(INCOMPLETE));
 	}
 
 	/** Creates an empty directory for a state that is being received. */
 	static Path begin(Path directory) {
 		Path incomplete = directory.resolve(INCOMPLETE);
-		Directories.delete(incomplete);
-		Directories.DISK.createDirectories(incomplete);
+		FlatDirectories.delete(incomplete);
+		FlatDirectories.DISK.createDirectories(incomplete);
 		return incomplete;
 	}
 
@@ -76,7 +76,7 @@ public final class ReceivedSnapshot {
 	 */
 	static void abort(Path directory) {
 		try {
-			Directories.delete(directory.resolve(INCOMPLETE));
+			FlatDirectories.delete(directory.resolve(INCOMPLETE));
 		}
 		catch (StorageException ex) {
 			logger.warn("An incomplete snapshot could not be deleted. It is deleted at the next start", ex);
@@ -86,11 +86,11 @@ public final class ReceivedSnapshot {
 	/** Completes a state after all its files are durable. */
 	static void complete(Path directory, SnapshotMeta mark) {
 		Path incomplete = directory.resolve(INCOMPLETE);
-		Directories.DISK.syncDirectory(incomplete);
-		Directories.delete(directory.resolve(COMPLETE));
+		FlatDirectories.DISK.syncDirectory(incomplete);
+		FlatDirectories.delete(directory.resolve(COMPLETE));
 		SnapshotMark.write(directory.resolve(MARK), mark);
-		Directories.DISK.rename(incomplete, directory.resolve(COMPLETE));
-		Directories.DISK.syncDirectory(directory);
+		FlatDirectories.DISK.rename(incomplete, directory.resolve(COMPLETE));
+		FlatDirectories.DISK.syncDirectory(directory);
 	}
 
 }

@@ -192,7 +192,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	private void begin(Path target, String name) throws IOException {
 		Path path = target.resolve(name).normalize();
 		require(this.file == null && target.equals(path.getParent()));
-		this.file = Directories.DISK.create(path);
+		this.file = FlatDirectories.DISK.create(path);
 		this.position = 0;
 		this.checksum = new CRC32C();
 	}

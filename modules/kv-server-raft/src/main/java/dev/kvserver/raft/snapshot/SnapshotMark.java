@@ -12,8 +12,8 @@ import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file with the last entry of a state. It contains a checksum and the metadata of the
- * engine.
+ * A file with the last entry of a state. It contains a checksum and the metadata of
+ * SOFAJRaft.
  */
 final class SnapshotMark {
 
@@ -28,7 +28,7 @@ final class SnapshotMark {
 	/** Replaces the file atomically and durably. */
 	static void write(Path file, SnapshotMeta mark) {
 		byte[] content = mark.toByteArray();
-		Directories.DISK.replace(file,
+		FlatDirectories.DISK.replace(file,
 				ByteBuffer.allocate(Integer.BYTES + content.length).putInt(checksum(content)).put(content).flip());
 	}
 

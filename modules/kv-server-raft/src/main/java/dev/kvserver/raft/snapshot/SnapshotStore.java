@@ -21,7 +21,7 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of the engine for snapshots. Since the state is already durable in the
+ * The storage of SOFAJRaft for snapshots. Since the state is already durable in the
  * store, a snapshot is only a {@link SnapshotMark}: the store has everything up to an
  * entry, so the log before it is not needed any more. Files are only created when another
  * member needs the state, and contain the newest state:
@@ -83,13 +83,13 @@ public final class SnapshotStore implements SnapshotStorage {
 	}
 
 	/**
-	 * Moves the mark to the last entry that the state machine has applied, so that the
-	 * engine continues after it. The stored mark can be an earlier entry, or a later one
-	 * with voting members, which the state machine does not receive. The file is not
+	 * Moves the mark to the last entry that the state machine has applied, so that
+	 * SOFAJRaft continues after it. The stored mark can be an earlier entry, or a later
+	 * one with voting members, which the state machine does not receive. The file is not
 	 * changed until the next snapshot.
 	 * @param index the index of the entry, which must be durable in the store
 	 * @param term the term of the entry. If the state was received from another member,
-	 * the log may have another entry at the index, which the engine has to discard
+	 * the log may have another entry at the index, which SOFAJRaft has to discard
 	 * @param log the log, which may have the entry
 	 */
 	public void moveTo(long index, long term, RaftLog log) {

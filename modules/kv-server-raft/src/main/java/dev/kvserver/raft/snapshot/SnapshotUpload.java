@@ -60,10 +60,10 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		this.directory = directory;
 		this.state = state;
 		this.clock = clock;
-		Directories.DISK.list(directory)
+		FlatDirectories.DISK.list(directory)
 			.stream()
 			.filter((path) -> path.getFileName().toString().startsWith(PREFIX))
-			.forEach(Directories::delete);
+			.forEach(FlatDirectories::delete);
 	}
 
 	/**
@@ -100,7 +100,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		}
 		finally {
 			sent.end(begin, complete);
-			Directories.delete(files);
+			FlatDirectories.delete(files);
 		}
 	}
 
@@ -138,7 +138,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	private static boolean sendFiles(SnapshotMeta mark, Path files, SnapshotSink sink)
 			throws IOException, InterruptedException {
 		boolean taken = sink.send(PartKind.MARK.with(mark.toByteArray()));
-		for (Path file : Directories.DISK.list(files)) {
+		for (Path file : FlatDirectories.DISK.list(files)) {
 			taken = taken && sendFile(file, sink);
 		}
 		return taken && sink.send(PartKind.END.with(new byte[0]));

@@ -30,7 +30,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The operations of the engine on its log, and damaged files. */
+/** The operations of SOFAJRaft on its log, and damaged files. */
 class RaftLogTests {
 
 	private static final int SECTOR = 512;
@@ -75,7 +75,7 @@ class RaftLogTests {
 	}
 
 	/**
-	 * The engine needs it for the next one, on threads that must not wait for the disk.
+	 * SOFAJRaft needs it for the next one, on threads that must not wait for the disk.
 	 */
 	@Test
 	void lastEntryIsNotReadFromTheDiskHoweverLargeItIs() {
@@ -87,7 +87,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void logHasTheEntriesOfTheEngine() {
+	void logHasTheEntriesOfJRaft() {
 		SplittableRandom random = new SplittableRandom(7);
 		List<LogEntry> expected = new ArrayList<>();
 		long first = 1;
@@ -154,7 +154,7 @@ class RaftLogTests {
 	}
 
 	@Test
-	void configurationsArePassedToTheEngineAgain() {
+	void configurationsArePassedToJRaftAgain() {
 		LogEntry voters = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
 		voters.setId(new LogId(2, 1));
 		voters.setPeers(List.of(new PeerId("a", 1), new PeerId("b", 1)));

@@ -50,7 +50,7 @@ class PeerRequestsTests {
 		assertThat(PeerMessage.id(this.call.sent.get(0))).isEqualTo(7);
 	}
 
-	/** The engine would count such a leader for the majority. */
+	/** SOFAJRaft would count such a leader for the majority. */
 	@Test
 	void leaderThatDoesNotVoteRefusesTheReadsOfOtherMembers() throws InvalidProtocolBufferException {
 		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("group").setServerId("1:1").build();
