@@ -146,7 +146,7 @@
 										<exclude>dev.kvserver:kv-server-raft</exclude>
 										<exclude>dev.kvserver:kv-spring-boot-*</exclude>
 									</excludes>
-									<message>The core knows neither Spring nor a Raft engine.</message>
+									<message>The core knows neither Spring nor a Raft library.</message>
 								</bannedDependencies>
 							</rules>
 						</configuration>

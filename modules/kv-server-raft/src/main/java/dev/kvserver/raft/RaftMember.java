@@ -82,8 +82,6 @@ final class RaftMember implements Consensus {
 
 	private final JRaftNode node;
 
-	private final ElectionTimerFix electionTimerFix;
-
 	private final ReadRounds reads;
 
 	private final Voters voters;
@@ -146,7 +144,6 @@ final class RaftMember implements Consensus {
 		this.node = new JRaftNode(member.identity(), JRaftOptions.of(this.options, this.peers, machine,
 				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote);
 		NodeImpl jraft = this.node.jraft();
-		this.electionTimerFix = new ElectionTimerFix(jraft, (int) this.options.heartbeatInterval().toMillis());
 		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);
 		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers,
@@ -163,7 +160,7 @@ final class RaftMember implements Consensus {
 				electionNanos, this::leave);
 		this.loop = new LoopThread("kv-raft",
 				agents(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
-						new Running(this.voters), new Running(snapshotTrigger), new Running(this.electionTimerFix),
+						new Running(this.voters), new Running(snapshotTrigger), new Running(this::resetLastLeaderTime),
 						this::updateCommittedIndex),
 				state::failed);
 		this.leadership.onChange(() -> {
@@ -189,6 +186,11 @@ final class RaftMember implements Consensus {
 			all = new TurnAgent(all, new RetryingAgent(other));
 		}
 		return all;
+	}
+
+	private int resetLastLeaderTime() {
+		this.node.resetLastLeaderTime();
+		return 0;
 	}
 
 	private int updateCommittedIndex() {
@@ -245,11 +247,8 @@ final class RaftMember implements Consensus {
 
 	private void startNode() {
 		this.node.start();
-		if (this.node.running() != null) {
-			this.electionTimerFix.start();
-			if (this.options.forceNewCluster()) {
-				this.node.resetToSingleMember();
-			}
+		if (this.node.running() != null && this.options.forceNewCluster()) {
+			this.node.resetToSingleMember();
 		}
 	}
 
@@ -263,6 +262,10 @@ final class RaftMember implements Consensus {
 
 	private void refused(long id, String reason) {
 		this.identityCheck.refused(id, reason);
+	}
+
+	JRaftNode node() {
+		return this.node;
 	}
 
 	/** Whether this member is changing the voting members. */

@@ -135,7 +135,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	/**
 	 * A member that cannot store its vote must fail, and must not vote. The exception is
-	 * necessary, since SOFAJRaft ignores the return value and would send the vote.
+	 * necessary, since SOFAJRaft would continue in a term that is not stored.
 	 */
 	private boolean set(long value, long member) {
 		this.term = value;

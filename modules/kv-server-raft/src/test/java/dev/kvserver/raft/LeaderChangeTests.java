@@ -42,7 +42,7 @@ class LeaderChangeTests {
 		member.stop();
 		// A leader only waits for its successor for one election timeout.
 		member.start((options) -> options.electionTimeout(Duration.ofSeconds(50)));
-		makeLeader(member);
+		this.cluster.makeLeader(member);
 		this.cluster.follower().stop();
 		ToyMember successor = this.cluster.follower();
 		// The leader selects the member with most of the log.
@@ -60,24 +60,14 @@ class LeaderChangeTests {
 		ToyMember member = this.cluster.leader();
 		long oldTerm = member.consensus().leadership().term();
 		ToyMember other = this.cluster.follower();
-		makeLeader(other);
+		this.cluster.makeLeader(other);
 		assertRefused(member, oldTerm);
 		assertRefused(member, other.consensus().leadership().term());
-		makeLeader(member);
+		this.cluster.makeLeader(member);
 		assertRefused(member, oldTerm);
 		proposeAsLeader(member, member.consensus().leadership().term());
 		this.cluster.awaitSameState();
 		assertThat(member.applied().count()).isEqualTo(1);
-	}
-
-	private void makeLeader(ToyMember next) {
-		Conditions.await("the transfer of the leadership", () -> {
-			this.cluster.running()
-				.stream()
-				.filter((member) -> member != next && member.consensus().leadership().isLeading())
-				.forEach((leader) -> leader.consensus().transferLeadership(next.id(), new Answer()));
-			return next.consensus().leadership().isLeading();
-		});
 	}
 
 	private static void assertRefused(ToyMember member, long term) {

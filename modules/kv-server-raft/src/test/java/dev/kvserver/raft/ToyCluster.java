@@ -101,6 +101,15 @@ final class ToyCluster implements AutoCloseable {
 		return running().stream().filter((member) -> member != leader).findFirst().orElseThrow();
 	}
 
+	void makeLeader(ToyMember next) {
+		Conditions.await("the transfer of the leadership", () -> {
+			running().stream()
+				.filter((member) -> member != next && member.consensus().leadership().isLeading())
+				.forEach((leader) -> leader.consensus().transferLeadership(next.id(), new Answer()));
+			return next.consensus().leadership().isLeading();
+		});
+	}
+
 	/** The time of the members. */
 	long nanoTime() {
 		return System.nanoTime() + this.aheadNanos.get();

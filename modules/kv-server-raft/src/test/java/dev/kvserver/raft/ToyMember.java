@@ -8,10 +8,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyState.Applied;
+import dev.kvserver.raft.peer.DroppedEntries;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
@@ -23,6 +26,8 @@ import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -35,6 +40,8 @@ final class ToyMember implements AutoCloseable {
 
 	static final int SNAPSHOT_ENTRIES = 500;
 
+	static final int HEARTBEAT_MILLIS = 25;
+
 	/** An address without a server. */
 	private static final String NOWHERE = "http://127.0.0.1:1";
 
@@ -45,6 +52,8 @@ final class ToyMember implements AutoCloseable {
 	private final ToyCluster cluster;
 
 	private final RaftProvider provider = new RaftProvider();
+
+	private final DroppedEntries dropped = new DroppedEntries();
 
 	private final KvPort port;
 
@@ -67,7 +76,11 @@ final class ToyMember implements AutoCloseable {
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 			.limits(PortLimits.DEFAULTS.withMaxRequestBytes(16 << 20))
 			.build();
-		this.port = new KvPort(options, this.provider.services(), new HttpRoutes(List.of()), List.of());
+		List<ServerServiceDefinition> services = this.provider.services()
+			.stream()
+			.map((service) -> ServerInterceptors.intercept(service, this.dropped))
+			.toList();
+		this.port = new KvPort(options, services, new HttpRoutes(List.of()), List.of());
 		this.port.start();
 	}
 
@@ -86,6 +99,11 @@ final class ToyMember implements AutoCloseable {
 	void isolate(boolean value) {
 		this.isolated = value;
 		this.cluster.cutConnections();
+	}
+
+	/** Makes this member ignore the chosen requests with entries, and heartbeats. */
+	void dropEntries(Predicate<AppendEntriesRequest> chosen) {
+		this.dropped.choose(chosen);
 	}
 
 	void setOutdatedUrls(boolean value) {
@@ -124,7 +142,7 @@ final class ToyMember implements AutoCloseable {
 		PeerOptions options = custom
 			.apply(PeerOptions.builder(Map.of("toy", List.of("http://127.0.0.1:2380")))
 				.electionTimeout(Duration.ofMillis(250))
-				.heartbeatInterval(Duration.ofMillis(25))
+				.heartbeatInterval(Duration.ofMillis(HEARTBEAT_MILLIS))
 				.snapshotEntries(SNAPSHOT_ENTRIES)
 				.catchUpEntries(SNAPSHOT_ENTRIES))
 			.build();
@@ -155,6 +173,14 @@ final class ToyMember implements AutoCloseable {
 
 	Consensus consensus() {
 		return requireNonNull(this.consensus);
+	}
+
+	JRaftNode node() {
+		return ((RaftMember) consensus()).node();
+	}
+
+	JRaftFields fields() {
+		return new JRaftFields(node().jraft());
 	}
 
 	ToyState state() {

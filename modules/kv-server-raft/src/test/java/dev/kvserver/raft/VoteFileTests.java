@@ -42,6 +42,15 @@ class VoteFileTests {
 		assertThat(reopened.getVotedFor()).isEqualTo(MemberNames.of(8));
 	}
 
+	/** When SOFAJRaft learns of a new term, it continues after a result of false. */
+	@Test
+	void termThatCannotBeStoredCausesAnException() throws IOException {
+		VoteFile vote = VoteFile.open(this.file);
+		Files.delete(this.file);
+		assertThatExceptionOfType(StorageException.class).isThrownBy(() -> vote.setTerm(4));
+		assertThat(vote.storedTerm()).isEqualTo(3);
+	}
+
 	@Test
 	void damagedVoteIsRejected() throws IOException {
 		byte[] content = Files.readAllBytes(this.file);

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantReadWriteLock.WriteLock;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyCluster.Answer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -106,6 +108,58 @@ class VotersTests {
 		}
 	}
 
+	/** The other one may still lead, and append other voting members. */
+	@Test
+	void votersCannotChangeWhileAMemberDecidesToContinueAlone() {
+		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
+			ToyMember remaining = two.leader();
+			two.follower().stop();
+			Conditions.await("no leader", () -> remaining.node().jraft().getLeaderId() == null);
+			WriteLock lock = (WriteLock) remaining.fields().writeLock();
+			List<Boolean> locked = new ArrayList<>();
+			remaining.node().continueWithoutRemoved((id) -> {
+				locked.add(lock.isHeldByCurrentThread());
+				return false;
+			});
+			assertThat(locked).containsOnly(true);
+		}
+	}
+
+	/** The second one lacks the entry that adds it, so only the first one can lead. */
+	@Test
+	void singleMemberLeadsAgainAfterItHasLostAJoiningOne() {
+		try (ToyCluster small = new ToyCluster(this.directory.resolve("small"), 1)) {
+			ToyMember first = small.leader();
+			ToyMember second = small.add();
+			AtomicBoolean lost = new AtomicBoolean();
+			second.dropEntries((request) -> {
+				if (request.getEntriesList().stream().anyMatch((entry) -> entry.getPeersCount() == 2)) {
+					lost.set(true);
+				}
+				return lost.get();
+			});
+			small.agree(List.of(first.member(false), second.member(false)));
+			second.start(true);
+			Conditions.await("the end of its term", () -> lost.get() && !first.consensus().leadership().isLeading());
+			second.dropEntries((request) -> false);
+			Conditions.await("two voters", () -> first.voters().size() == 2);
+			small.proposeAll(small.leader(), 1);
+		}
+	}
+
+	/** SOFAJRaft only notices that a member has the log when that responds to entries. */
+	@Test
+	void leaderAppendsEntriesWhileItWaitsForANewMember() {
+		ToyMember added = this.cluster.add();
+		// Heartbeats have no data.
+		added.dropEntries(AppendEntriesRequest::hasData);
+		this.cluster.agree(with(added.member(false)));
+		added.start(true);
+		ToyMember member = this.cluster.member(0);
+		// The state only receives entries with requests, and nobody proposes any.
+		Conditions.await("an entry", () -> member.state().appliedIndex() > 0);
+	}
+
 	/** The other one may already lead alone, and have further writes. */
 	@Test
 	void leaderDoesNotConfirmReadsWhileItRemovesItself() {
@@ -115,9 +169,8 @@ class VotersTests {
 			two.proposeAll(other, 1);
 			AtomicBoolean confirmed = new AtomicBoolean();
 			// The other one remains connected, but does not respond.
-			Lock node = (Lock) JRaftFields.get(((JRaftNode) JRaftFields.get(other.consensus(), "node")).jraft(),
-					"writeLock");
-			node.lock();
+			Lock lock = other.fields().writeLock();
+			lock.lock();
 			try {
 				two.agree(List.of(other.member(false)));
 				Conditions.await("the entry without the leader",
@@ -139,7 +192,7 @@ class VotersTests {
 				assertThat(confirmed).isFalse();
 			}
 			finally {
-				node.unlock();
+				lock.unlock();
 			}
 		}
 	}

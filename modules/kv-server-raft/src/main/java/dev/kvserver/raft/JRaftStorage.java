@@ -1,0 +1,40 @@
+package dev.kvserver.raft;
+
+import com.alipay.sofa.jraft.JRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+
+/**
+ * The persistent storage of SOFAJRaft.
+ *
+ * @param files the log and the snapshots
+ * @param vote the term and the vote
+ */
+record JRaftStorage(MemberFiles files, VoteFile vote) implements JRaftServiceFactory {
+
+	@Override
+	public LogStorage createLogStorage(String uri, RaftOptions options) {
+		return this.files.log();
+	}
+
+	@Override
+	public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
+		return this.vote;
+	}
+
+	@Override
+	public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+		return this.files.snapshots();
+	}
+
+	@Override
+	public LogEntryCodecFactory createLogEntryCodecFactory() {
+		return LogEntryV2CodecFactory.getInstance();
+	}
+
+}
