@@ -1,10 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -22,8 +19,6 @@ final class RocksLibrary {
 
 	/** The directory into which RocksDB unpacks its library. */
 	private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
-
-	private static final Path MEMORY_MAP = Path.of("/proc/self/maps");
 
 	/**
 	 * The message of the failure of the first attempt. RocksDB may wait forever in a
@@ -69,7 +64,6 @@ final class RocksLibrary {
 	 * it again.
 	 */
 	private static void loadUnpacked() {
-		detectLibc();
 		URL resource = RocksDB.class.getClassLoader().getResource(Environment.getJniLibraryFileName("rocksdb"));
 		if (resource == null) {
 			return;
@@ -83,25 +77,6 @@ final class RocksLibrary {
 		}
 		catch (IOException | UnsatisfiedLinkError ex) {
 			logger.debug("RocksDB's native library is unpacked anew", ex);
-		}
-	}
-
-	/**
-	 * RocksDB starts a shell to find out whether the C library is musl. The memory map of
-	 * the process shows this, too. Returns whether RocksDB knows the C library.
-	 */
-	static boolean detectLibc() {
-		try {
-			Field known = Environment.class.getDeclaredField("MUSL_LIBC");
-			known.setAccessible(true);
-			if (known.get(null) == null && Files.isReadable(MEMORY_MAP)) {
-				known.set(null, Files.readString(MEMORY_MAP, StandardCharsets.ISO_8859_1).contains("/ld-musl-"));
-			}
-			return known.get(null) != null;
-		}
-		catch (ReflectiveOperationException | IOException | RuntimeException ex) {
-			logger.debug("The C library was not detected, so RocksDB does it", ex);
-			return false;
 		}
 	}
 

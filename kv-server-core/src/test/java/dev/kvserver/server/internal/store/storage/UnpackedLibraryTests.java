@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.util.Environment;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -134,12 +133,6 @@ class UnpackedLibraryTests {
 	void resourceOutsideOfAJarIsLeftToRocksDb() throws IOException {
 		this.resource = Files.write(this.directory.resolve("lib.so"), CONTENT).toUri().toURL();
 		assertThat(unpack()).isNull();
-	}
-
-	@Test
-	void cLibraryIsDetected() {
-		assertThat(RocksLibrary.detectLibc()).isTrue();
-		assertThat(Environment.isMuslLibc()).isEqualTo(Files.exists(Path.of("/etc/alpine-release")));
 	}
 
 	private List<String> names() throws IOException {
