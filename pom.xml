@@ -32,6 +32,7 @@
 		<module>modules/kv-spring-boot-starter-test</module>
 		<module>modules/kv-spring-cloud</module>
 		<module>tests/kv-coexistence</module>
+		<module>tests/kv-own-jraft</module>
 		<module>sample-app</module>
 		<module>tests/kv-conformance</module>
 		<module>tests/kv-benchmarks</module>
@@ -46,6 +47,7 @@
 
 		<archunit.version>1.4.1</archunit.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
+		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
@@ -83,32 +85,6 @@
 				<groupId>at.favre.lib</groupId>
 				<artifactId>bcrypt</artifactId>
 				<version>${bcrypt.version}</version>
-			</dependency>
-			<dependency>
-				<groupId>com.alipay.sofa</groupId>
-				<artifactId>jraft-core</artifactId>
-				<version>${jraft.version}</version>
-				<exclusions>
-					<!-- Its transport, which deserializes Java objects from the network. The module has its own. -->
-					<exclusion>
-						<groupId>com.alipay.sofa</groupId>
-						<artifactId>bolt</artifactId>
-					</exclusion>
-					<!-- Only needed by SOFAJRaft's own log. -->
-					<exclusion>
-						<groupId>net.java.dev.jna</groupId>
-						<artifactId>jna</artifactId>
-					</exclusion>
-					<!-- Older than those of the server. -->
-					<exclusion>
-						<groupId>com.google.protobuf</groupId>
-						<artifactId>protobuf-java</artifactId>
-					</exclusion>
-					<exclusion>
-						<groupId>org.rocksdb</groupId>
-						<artifactId>rocksdbjni</artifactId>
-					</exclusion>
-				</exclusions>
 			</dependency>
 			<dependency>
 				<groupId>org.rocksdb</groupId>

@@ -19,6 +19,34 @@
 		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
+			<version>${jraft.version}</version>
+			<!-- It becomes a part of the jar, see docs/sofajraft.md. -->
+			<optional>true</optional>
+			<exclusions>
+				<!-- Its transport, which deserializes Java objects from the network. The module has its own. -->
+				<exclusion>
+					<groupId>com.alipay.sofa</groupId>
+					<artifactId>bolt</artifactId>
+				</exclusion>
+				<!-- Only needed by SOFAJRaft's own storage. -->
+				<exclusion>
+					<groupId>commons-io</groupId>
+					<artifactId>commons-io</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>net.java.dev.jna</groupId>
+					<artifactId>jna</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>org.rocksdb</groupId>
+					<artifactId>rocksdbjni</artifactId>
+				</exclusion>
+				<!-- Older than that of the server. -->
+				<exclusion>
+					<groupId>com.google.protobuf</groupId>
+					<artifactId>protobuf-java</artifactId>
+				</exclusion>
+			</exclusions>
 		</dependency>
 		<dependency>
 			<groupId>com.google.protobuf</groupId>
@@ -85,6 +113,143 @@
 
 	<build>
 		<plugins>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-dependency-plugin</artifactId>
+				<executions>
+					<execution>
+						<!-- A build that ends before "package" gives other modules the directory of the classes instead of the jar. -->
+						<id>libraries-for-other-modules</id>
+						<phase>generate-resources</phase>
+						<goals>
+							<goal>unpack-dependencies</goal>
+						</goals>
+						<configuration>
+							<includeArtifactIds>jraft-core,asm,commons-lang3,disruptor,jctools-core,metrics-core</includeArtifactIds>
+							<includes>com/**,org/**,raft.desc,META-INF/services/*ServiceFactory,META-INF/services/*TimerFactory</includes>
+							<outputDirectory>${project.build.outputDirectory}</outputDirectory>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-jar-plugin</artifactId>
+				<configuration>
+					<!-- The jar of the last build already has the libraries. -->
+					<forceCreation>true</forceCreation>
+					<includes>
+						<include>dev/**</include>
+						<include>META-INF/**</include>
+					</includes>
+				</configuration>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-shade-plugin</artifactId>
+				<configuration combine.self="override">
+					<dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
+					<artifactSet>
+						<includes>
+							<include>com.alipay.sofa:jraft-core</include>
+							<include>com.lmax:disruptor</include>
+							<include>io.dropwizard.metrics:metrics-core</include>
+							<include>org.apache.commons:commons-lang3</include>
+							<include>org.jctools:jctools-core</include>
+							<include>org.ow2.asm:asm</include>
+						</includes>
+					</artifactSet>
+					<!-- Only the classes of the libraries. NOTICE has their licenses. -->
+					<filters>
+						<filter>
+							<artifact>com.*:*</artifact>
+							<includes>
+								<include>com/alipay/**</include>
+								<include>com/lmax/**</include>
+							</includes>
+							<excludes>
+								<exclude>**/ProtobufMsgFactory.class</exclude>
+								<exclude>**/SignalHelper*.class</exclude>
+							</excludes>
+						</filter>
+						<filter>
+							<artifact>io.*:*</artifact>
+							<includes>
+								<include>com/**</include>
+							</includes>
+						</filter>
+						<filter>
+							<artifact>org.*:*</artifact>
+							<includes>
+								<include>org/**</include>
+							</includes>
+						</filter>
+					</filters>
+					<relocations>
+						<relocation>
+							<pattern>com.google.protobuf.ZeroByteStringHelper</pattern>
+							<shadedPattern>dev.kvserver.raft.replacement.JRaftByteStrings</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>com.alipay.sofa.jraft.util.SignalHelper</pattern>
+							<shadedPattern>dev.kvserver.raft.replacement.JRaftSignals</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>com.alipay.sofa.jraft.rpc.ProtobufMsgFactory</pattern>
+							<shadedPattern>dev.kvserver.raft.replacement.JRaftMessageTypes</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>com.alipay.sofa.jraft</pattern>
+							<shadedPattern>dev.kvserver.shaded.jraft</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>com.codahale.metrics</pattern>
+							<shadedPattern>dev.kvserver.shaded.metrics</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>com.lmax.disruptor</pattern>
+							<shadedPattern>dev.kvserver.shaded.disruptor</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>org.apache.commons.lang3</pattern>
+							<shadedPattern>dev.kvserver.shaded.lang3</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>org.jctools</pattern>
+							<shadedPattern>dev.kvserver.shaded.jctools</shadedPattern>
+						</relocation>
+						<relocation>
+							<pattern>org.objectweb.asm</pattern>
+							<shadedPattern>dev.kvserver.shaded.asm</shadedPattern>
+						</relocation>
+						<!-- The names of system properties, and of threads. -->
+						<relocation>
+							<pattern>^jraft\.([a-z][\w.-]*)$</pattern>
+							<shadedPattern>dev.kvserver.shaded.jraft.$1</shadedPattern>
+							<rawString>true</rawString>
+						</relocation>
+						<relocation>
+							<pattern>^JRaft-</pattern>
+							<shadedPattern>kv-jraft-</shadedPattern>
+							<rawString>true</rawString>
+						</relocation>
+					</relocations>
+				</configuration>
+				<executions>
+					<execution>
+						<configuration>
+							<transformers combine.self="override">
+								<transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
+								<transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer" />
+								<transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+									<resource>META-INF/LICENSE</resource>
+									<file>${maven.multiModuleProjectDirectory}/LICENSE</file>
+								</transformer>
+							</transformers>
+						</configuration>
+					</execution>
+				</executions>
+			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-enforcer-plugin</artifactId>

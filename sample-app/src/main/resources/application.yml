@@ -24,8 +24,8 @@ server:
   port: 8080                          # the web application
 
 logging:
-  level:                              # the engine of a cluster logs each attempt to reach another member
-    com.alipay.sofa.jraft: error
+  level:                              # the Raft library logs each attempt to reach another member
+    dev.kvserver.shaded.jraft: error
 
 management:
   endpoints:

@@ -50,10 +50,6 @@ final class JRaftNode {
 	/** No member has this id. */
 	private static final PeerId NOBODY = MemberNames.of(0);
 
-	static {
-		JRaftSignals.load("com.alipay.sofa.jraft.core.NodeImpl");
-	}
-
 	private final NodeImpl node;
 
 	private final JRaftFields fields;

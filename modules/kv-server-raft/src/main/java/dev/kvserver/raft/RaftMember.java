@@ -57,10 +57,6 @@ final class RaftMember implements Consensus {
 
 	private static final int ELECTIONS = 2;
 
-	static {
-		ProtobufWarnings.suppress();
-	}
-
 	private final long memberId;
 
 	private final String version;

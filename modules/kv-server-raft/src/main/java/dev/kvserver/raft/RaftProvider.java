@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftProvider implements ConsensusProvider {
 
+	static {
+		ProtobufWarnings.suppress();
+	}
+
 	/** For blocking work: has as many threads as there are tasks. */
 	private final Executor blocking = Executors
 		.newCachedThreadPool((task) -> JRaftThreads.daemon(task, "kv-raft-blocking"));
