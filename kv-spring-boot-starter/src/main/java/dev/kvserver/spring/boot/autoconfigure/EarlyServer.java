@@ -5,7 +5,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
@@ -42,16 +41,7 @@ public final class EarlyServer implements AutoCloseable {
 		KvServerOptions options = PropertiesOptions
 			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
 			.build();
-		boolean stored = options.store().dataDirectory() != null;
-		boolean storedByEtcd = binder.bind("etcd.data.dir", String.class).isBound()
-				|| binder.bind("etcd.config.file", String.class).isBound();
-		if ((stored || storedByEtcd) && binder.bind("kv.server.etcd-environment", Boolean.class).orElse(false)) {
-			throw new InvalidConfigurationPropertyValueException("kv.server.etcd-environment", true,
-					"The variables of etcd are read after the import of configuration, so the embedded server would be "
-							+ "opened without them. Set 'kv.client.endpoints' to import from another server, or use "
-							+ "the properties 'kv.server'.");
-		}
-		return stored ? new EarlyServer(KvServer.open(options)) : null;
+		return (options.store().dataDirectory() != null) ? new EarlyServer(KvServer.open(options)) : null;
 	}
 
 	/**

@@ -15,7 +15,6 @@ import dev.kvserver.spring.boot.autoconfigure.coordination.KvLeaderProperties;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvLockProperties;
 import dev.kvserver.spring.boot.autoconfigure.service.KvDiscoveryProperties;
 import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrationProperties;
-
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -28,8 +27,8 @@ final class KnownProperties {
 
 	/** Properties that are only read by conditions. */
 	private static final List<String> CONDITION_PROPERTIES = List.of("kv.registration.enabled",
-			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.etcd-environment",
-			"kv.server.grpc.expose-on-application-server", "kv.server.observation.enabled");
+			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.grpc.expose-on-application-server",
+			"kv.server.observation.enabled");
 
 	/** The groups and the classes that they are bound to. */
 	static final Map<String, Class<?>> GROUPS = Map.of("kv.leader", KvLeaderProperties.class, "kv.lock",

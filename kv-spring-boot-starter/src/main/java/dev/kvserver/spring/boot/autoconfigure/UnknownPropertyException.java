@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.origin.Origin;
 
 /**
@@ -30,8 +29,12 @@ final class UnknownPropertyException extends RuntimeException {
 
 		@Override
 		public String toString() {
+			String remedy = this.name.contains(".etcd")
+					? "an application does not read etcd's flags and variables: set the corresponding properties, "
+							+ "or run the command 'etcd' of the module kv-etcd"
+					: "the nearest is '" + this.nearest + "'";
 			return "There is no property '" + this.name + "'" + ((this.origin != null) ? " (" + this.origin + ")" : "")
-					+ "; the nearest is '" + this.nearest + "'";
+					+ "; " + remedy;
 		}
 
 	}

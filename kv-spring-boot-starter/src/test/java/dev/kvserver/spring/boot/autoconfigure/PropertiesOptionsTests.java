@@ -50,12 +50,12 @@ class PropertiesOptionsTests {
 			"kv.server.observation.enabled", "management.endpoint.kv.access",
 			"management.endpoint.kv.cache.time-to-live", "management.endpoint.kvsnapshot.access",
 			"management.endpoint.kvsnapshot.cache.time-to-live", "management.info.kv.enabled", "kv.server.enabled",
-			"kv.server.etcd-environment", "kv.server.store.type", "kv.server.lifecycle.phase",
-			"kv.server.lifecycle.drain-phase", "management.health.kv.enabled", "kv.server.tls.enabled",
-			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
-			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
-			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
-			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name");
+			"kv.server.store.type", "kv.server.lifecycle.phase", "kv.server.lifecycle.drain-phase",
+			"management.health.kv.enabled", "kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider",
+			"kv.server.tls.client-auth", "kv.server.tls.allowed-cn", "kv.server.tls.allowed-hostnames",
+			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
+			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.discovery-srv",
+			"kv.cluster.discovery-srv-name");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,14 @@ class PropertiesPageTests {
 			Files.writeString(PAGE, page);
 		}
 		assertThat(Files.readString(PAGE)).as("run this test with -Ddocs.update=true").isEqualTo(page);
+	}
+
+	@Test
+	void propertiesInTheMigrationGuideExist() throws IOException {
+		String guide = Files.readString(PAGE.resolveSibling("migration.md"));
+		assertThat(Pattern.compile("`(kv\\.[a-z.-]*[a-z])[`=]").matcher(guide).results().map((name) -> name.group(1)))
+			.isNotEmpty()
+			.isSubsetOf(MetadataJson.properties().keySet());
 	}
 
 	private static String page() {

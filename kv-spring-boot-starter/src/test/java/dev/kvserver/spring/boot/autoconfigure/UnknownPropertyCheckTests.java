@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -46,6 +45,15 @@ class UnknownPropertyCheckTests {
 			.run((context) -> assertThat(context).getFailure()
 				.isInstanceOf(UnknownPropertyException.class)
 				.hasMessageContaining("no property '" + name + "'"));
+	}
+
+	@Test
+	void propertyForTheSettingsOfEtcdRefersToTheCommand() {
+		this.runner.withPropertyValues("kv.server.etcd-environment=true")
+			.run((context) -> assertThat(context).getFailure()
+				.isInstanceOf(UnknownPropertyException.class)
+				.hasMessageContaining("no property 'kv.server.etcd-environment'")
+				.hasMessageContaining("run the command 'etcd'"));
 	}
 
 	@Test

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -34,7 +33,6 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** The configuration that {@code spring.config.import=kv:} reads, and its changes. */
@@ -265,15 +263,6 @@ class KvConfigImportTests {
 				}
 			}
 		}
-	}
-
-	/** Otherwise, the server would be opened with other settings at first. */
-	@Test
-	void embeddedServerWithVariablesOfEtcdIsRejected(@TempDir Path directory) {
-		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
-			.isThrownBy(() -> ImportingApplication.run("spring.config.import=optional:kv:",
-					"kv.server.store.data-dir=" + directory, "kv.server.etcd-environment=true"))
-			.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server.etcd-environment"));
 	}
 
 	@Test
