@@ -39,7 +39,7 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 	 * @return the sorted URLs without duplicates
 	 * @throws FlagException if etcd rejects one of them
 	 */
-	static List<EtcdUrl> parseAll(String text) throws FlagException {
+	public static List<EtcdUrl> parseAll(String text) throws FlagException {
 		TreeMap<String, EtcdUrl> urls = new TreeMap<>();
 		for (String part : text.split(",", -1)) {
 			EtcdUrl url = parse(part.strip());

@@ -1,5 +1,6 @@
 /**
- * The flags of etcd: their names, types and defaults, and the syntax of their values.
+ * The syntax of values that etcd's flags and the properties of the starter share: URLs,
+ * lists of members and durations.
  * <p>
  * Public: applications may use these types.
  */

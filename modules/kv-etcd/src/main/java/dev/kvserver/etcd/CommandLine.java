@@ -3,10 +3,10 @@ package dev.kvserver.etcd;
 import java.util.List;
 import java.util.Set;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagKind;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagKind;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
+import dev.kvserver.etcd.flags.ConfigFile;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.FatalMarker;
 import dev.kvserver.etcd.log.LogOutputs;
-import dev.kvserver.server.flags.ConfigFile;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

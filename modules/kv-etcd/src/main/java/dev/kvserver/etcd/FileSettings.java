@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import dev.kvserver.etcd.flags.ConfigFile;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
-import dev.kvserver.server.flags.ConfigFile;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;

@@ -1,9 +1,9 @@
 package dev.kvserver.etcd;
 
-import dev.kvserver.server.flags.EtcdFlag;
-import dev.kvserver.server.flags.FeatureGates;
-import dev.kvserver.server.flags.FlagEffect;
-import dev.kvserver.server.flags.FlagGroup;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FeatureGates;
+import dev.kvserver.etcd.flags.FlagEffect;
+import dev.kvserver.etcd.flags.FlagGroup;
 
 /** The help of the command, in the format of etcd. */
 final class HelpText {

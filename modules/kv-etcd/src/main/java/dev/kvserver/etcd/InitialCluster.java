@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FeatureGates;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FeatureGates;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.flags.HostNames;
 import dev.kvserver.server.options.DnsMembers;

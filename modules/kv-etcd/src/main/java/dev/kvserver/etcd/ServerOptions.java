@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FeatureGates;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
-import dev.kvserver.server.flags.FeatureGates;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoDuration;
 import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.options.AuthOptions;

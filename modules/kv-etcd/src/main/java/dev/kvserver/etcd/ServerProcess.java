@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;

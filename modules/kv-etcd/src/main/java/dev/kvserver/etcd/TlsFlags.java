@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.GoText;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.PemFiles;

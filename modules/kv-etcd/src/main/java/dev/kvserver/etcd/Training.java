@@ -15,11 +15,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.EtcdLog;
 import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import org.slf4j.LoggerFactory;
 
 /**

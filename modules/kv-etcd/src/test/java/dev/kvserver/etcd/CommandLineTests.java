@@ -2,7 +2,7 @@ package dev.kvserver.etcd;
 
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

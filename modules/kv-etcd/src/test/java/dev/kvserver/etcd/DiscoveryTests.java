@@ -15,11 +15,11 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.options.DnsMembers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

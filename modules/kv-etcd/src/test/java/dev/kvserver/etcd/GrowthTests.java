@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdFlag;
-import dev.kvserver.server.flags.FlagValues;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.flags.HostNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

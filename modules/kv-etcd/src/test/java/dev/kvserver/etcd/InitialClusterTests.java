@@ -3,9 +3,9 @@ package dev.kvserver.etcd;
 import java.time.Duration;
 import java.util.List;
 
-import dev.kvserver.server.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -7,10 +7,10 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.LogOutputs;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 
 /** The flags of members that run in this JVM. */
 final class MemberFlags {

@@ -14,11 +14,11 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509KeyManager;
 
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;

@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.FlagValues;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import org.junit.jupiter.api.Test;

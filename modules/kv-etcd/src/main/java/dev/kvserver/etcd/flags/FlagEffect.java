@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 /** The effect of a flag of etcd in this server. */
 public enum FlagEffect {

@@ -1,10 +1,12 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.flags.FlagException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

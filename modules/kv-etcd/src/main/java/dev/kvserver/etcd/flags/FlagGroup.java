@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 /** The sections of etcd's help, in order. */
 public enum FlagGroup {

@@ -1,9 +1,10 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.server.flags.FlagException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

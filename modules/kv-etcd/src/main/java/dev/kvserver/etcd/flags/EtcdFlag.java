@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.util.HashMap;
 import java.util.List;
@@ -6,36 +6,38 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
-import static dev.kvserver.server.flags.FlagEffect.ALWAYS;
-import static dev.kvserver.server.flags.FlagEffect.NEVER;
-import static dev.kvserver.server.flags.FlagEffect.OTHER_STORAGE;
-import static dev.kvserver.server.flags.FlagEffect.OWN_BATCHES;
-import static dev.kvserver.server.flags.FlagGroup.AUTH;
-import static dev.kvserver.server.flags.FlagGroup.CLUSTERING;
-import static dev.kvserver.server.flags.FlagGroup.COMMAND;
-import static dev.kvserver.server.flags.FlagGroup.FEATURES;
-import static dev.kvserver.server.flags.FlagGroup.FILE;
-import static dev.kvserver.server.flags.FlagGroup.LOGGING;
-import static dev.kvserver.server.flags.FlagGroup.MEMBER;
-import static dev.kvserver.server.flags.FlagGroup.PROFILING;
-import static dev.kvserver.server.flags.FlagGroup.SECURITY;
-import static dev.kvserver.server.flags.FlagGroup.TRACING;
-import static dev.kvserver.server.flags.FlagGroup.UNSAFE;
-import static dev.kvserver.server.flags.FlagKind.BOOLEAN;
-import static dev.kvserver.server.flags.FlagKind.DURATION;
-import static dev.kvserver.server.flags.FlagKind.GATES;
-import static dev.kvserver.server.flags.FlagKind.INT;
-import static dev.kvserver.server.flags.FlagKind.INT64;
-import static dev.kvserver.server.flags.FlagKind.NAMES;
-import static dev.kvserver.server.flags.FlagKind.ORIGINS;
-import static dev.kvserver.server.flags.FlagKind.TEXT;
-import static dev.kvserver.server.flags.FlagKind.TEXTS;
-import static dev.kvserver.server.flags.FlagKind.UINT;
-import static dev.kvserver.server.flags.FlagKind.UINT32;
-import static dev.kvserver.server.flags.FlagKind.UINT64;
-import static dev.kvserver.server.flags.FlagKind.URLS;
+import static dev.kvserver.etcd.flags.FlagEffect.ALWAYS;
+import static dev.kvserver.etcd.flags.FlagEffect.NEVER;
+import static dev.kvserver.etcd.flags.FlagEffect.OTHER_STORAGE;
+import static dev.kvserver.etcd.flags.FlagEffect.OWN_BATCHES;
+import static dev.kvserver.etcd.flags.FlagGroup.AUTH;
+import static dev.kvserver.etcd.flags.FlagGroup.CLUSTERING;
+import static dev.kvserver.etcd.flags.FlagGroup.COMMAND;
+import static dev.kvserver.etcd.flags.FlagGroup.FEATURES;
+import static dev.kvserver.etcd.flags.FlagGroup.FILE;
+import static dev.kvserver.etcd.flags.FlagGroup.LOGGING;
+import static dev.kvserver.etcd.flags.FlagGroup.MEMBER;
+import static dev.kvserver.etcd.flags.FlagGroup.PROFILING;
+import static dev.kvserver.etcd.flags.FlagGroup.SECURITY;
+import static dev.kvserver.etcd.flags.FlagGroup.TRACING;
+import static dev.kvserver.etcd.flags.FlagGroup.UNSAFE;
+import static dev.kvserver.etcd.flags.FlagKind.BOOLEAN;
+import static dev.kvserver.etcd.flags.FlagKind.DURATION;
+import static dev.kvserver.etcd.flags.FlagKind.GATES;
+import static dev.kvserver.etcd.flags.FlagKind.INT;
+import static dev.kvserver.etcd.flags.FlagKind.INT64;
+import static dev.kvserver.etcd.flags.FlagKind.NAMES;
+import static dev.kvserver.etcd.flags.FlagKind.ORIGINS;
+import static dev.kvserver.etcd.flags.FlagKind.TEXT;
+import static dev.kvserver.etcd.flags.FlagKind.TEXTS;
+import static dev.kvserver.etcd.flags.FlagKind.UINT;
+import static dev.kvserver.etcd.flags.FlagKind.UINT32;
+import static dev.kvserver.etcd.flags.FlagKind.UINT64;
+import static dev.kvserver.etcd.flags.FlagKind.URLS;
 
 /**
  * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help. The name of

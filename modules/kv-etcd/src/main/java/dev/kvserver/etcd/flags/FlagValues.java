@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -6,6 +6,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.flags.FlagException;
 
 /**
  * The values of all flags. Flags that are not set have their default. Not thread-safe.

@@ -1,9 +1,11 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
 /**

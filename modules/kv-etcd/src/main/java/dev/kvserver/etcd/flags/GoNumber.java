@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.math.BigInteger;
 import java.util.Locale;

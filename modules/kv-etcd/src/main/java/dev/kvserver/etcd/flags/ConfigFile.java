@@ -1,4 +1,4 @@
-package dev.kvserver.server.flags;
+package dev.kvserver.etcd.flags;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import dev.kvserver.server.flags.FlagException;
 import org.jspecify.annotations.Nullable;
 
 /**
