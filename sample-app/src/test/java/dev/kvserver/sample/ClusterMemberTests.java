@@ -3,13 +3,12 @@ package dev.kvserver.sample;
 import java.nio.file.Path;
 
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpoint;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -45,7 +44,7 @@ class ClusterMemberTests {
 			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
 					"management.endpoints.web.exposure.include=kv")
 			.run((context) -> {
-				assertThat(context.getBean(KvEndpoint.class).kv().status().up()).isFalse();
+				assertThat(context.getBean(KvServerEndpoint.class).kv().status().up()).isFalse();
 				Health health = requireNonNull(context.getBean("kvHealthContributor", HealthIndicator.class).health());
 				assertThat(health.getStatus()).isEqualTo(Status.DOWN);
 				assertThat(health.getDetails()).containsEntry("leader", "none")

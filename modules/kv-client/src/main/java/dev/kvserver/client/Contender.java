@@ -226,7 +226,7 @@ final class Contender {
 	 * A reused lease may have expired on the server.
 	 */
 	private void rejected(@Nullable Throwable refusal) {
-		if (refusal != null && Failures.is(refusal, EtcdError.LEASE_NOT_FOUND)) {
+		if (refusal != null && CallFailures.is(refusal, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
 		else {
@@ -335,11 +335,11 @@ final class Contender {
 	 * clean up.
 	 */
 	private void retry(@Nullable Throwable refusal, Runnable step) {
-		RuntimeException cause = Failures.unwrap((refusal != null) ? refusal : new CancellationException());
+		RuntimeException cause = CallFailures.unwrap((refusal != null) ? refusal : new CancellationException());
 		boolean useless;
 		synchronized (this) {
 			this.failure = cause;
-			useless = this.late || this.client.isClosed() || !Failures.isPassing(cause);
+			useless = this.late || this.client.isClosed() || !CallFailures.isPassing(cause);
 		}
 		if (useless) {
 			this.outcome.completeExceptionally(cause);

@@ -70,8 +70,8 @@ final class GrpcCalls {
 		CompletableFuture<R> response = needed.get().thenCompose((token) -> {
 			CompletableFuture<R> first = send(method, request, deadline, token);
 			return first.exceptionallyCompose((failure) -> {
-				if (!Failures.isAboutToken(Failures.unwrap(failure))) {
-					return CompletableFuture.failedFuture(Failures.unwrap(failure));
+				if (!CallFailures.isAboutToken(CallFailures.unwrap(failure))) {
+					return CompletableFuture.failedFuture(CallFailures.unwrap(failure));
 				}
 				needed.rejected(token);
 				return needed.get().thenCompose((renewed) -> send(method, request, deadline, renewed));
@@ -145,7 +145,7 @@ final class GrpcCalls {
 			else {
 				Status failure = status.isOk() ? Status.UNAVAILABLE.withDescription("The server has sent no response")
 						: status;
-				this.future.completeExceptionally(Failures.of(failure));
+				this.future.completeExceptionally(CallFailures.of(failure));
 			}
 		}
 

@@ -74,8 +74,8 @@ final class GrpcRenewals {
 	/** If the token was rejected, repeats the request on a stream with a new one. */
 	private CompletableFuture<LeaseKeepAliveResponse> renewOnce(long id) {
 		return send(id).exceptionallyCompose((failure) -> {
-			RuntimeException cause = Failures.unwrap(failure);
-			return (this.tokens != null && Failures.isAboutToken(cause)) ? send(id)
+			RuntimeException cause = CallFailures.unwrap(failure);
+			return (this.tokens != null && CallFailures.isAboutToken(cause)) ? send(id)
 					: CompletableFuture.failedFuture(cause);
 		});
 	}
@@ -127,7 +127,8 @@ final class GrpcRenewals {
 		synchronized boolean isEnded() {
 			if (this.end == null && !this.pending.isEmpty()
 					&& System.nanoTime() - this.silentSince >= GrpcRenewals.this.responseTimeout.toNanos()) {
-				this.end = Failures.of(Status.UNAVAILABLE.withDescription("The server does not respond to renewals"));
+				this.end = CallFailures
+					.of(Status.UNAVAILABLE.withDescription("The server does not respond to renewals"));
 			}
 			return this.end != null;
 		}
@@ -146,7 +147,7 @@ final class GrpcRenewals {
 			}
 			return GrpcRenewals.this.responses.withTimeout(renewal).whenComplete((response, failure) -> {
 				if (failure != null) {
-					cancel(Failures.unwrap(failure));
+					cancel(CallFailures.unwrap(failure));
 				}
 			});
 		}
@@ -190,9 +191,9 @@ final class GrpcRenewals {
 
 		@Override
 		public void onClose(Status status, Metadata trailers) {
-			RuntimeException cause = Failures
+			RuntimeException cause = CallFailures
 				.of(status.isOk() ? Status.UNAVAILABLE.withDescription("The server has closed the stream") : status);
-			if (GrpcRenewals.this.tokens != null && Failures.isAboutToken(cause)) {
+			if (GrpcRenewals.this.tokens != null && CallFailures.isAboutToken(cause)) {
 				GrpcRenewals.this.tokens.rejected(this.token);
 			}
 			List<CompletableFuture<LeaseKeepAliveResponse>> failed = new ArrayList<>();

@@ -81,7 +81,7 @@ final class GrpcWatch implements KvStore.Watch {
 				start(token);
 			}
 			else if (failure != null) {
-				fail(Failures.unwrap(failure));
+				fail(CallFailures.unwrap(failure));
 			}
 		});
 	}
@@ -165,7 +165,7 @@ final class GrpcWatch implements KvStore.Watch {
 				return;
 			}
 			if (response.getCanceled()) {
-				discardRejectedToken(Failures.ofCancelReason(response.getCancelReason()));
+				discardRejectedToken(CallFailures.ofCancelReason(response.getCancelReason()));
 			}
 			GrpcWatch.this.listener.onResponse(response);
 			if (response.getCanceled()) {
@@ -190,14 +190,14 @@ final class GrpcWatch implements KvStore.Watch {
 		@Override
 		public void onClose(Status status, Metadata trailers) {
 			Status end = status.isOk() ? Status.UNAVAILABLE.withDescription("The server has ended the watch") : status;
-			RuntimeException cause = Failures.of(end);
+			RuntimeException cause = CallFailures.of(end);
 			discardRejectedToken(cause);
 			fail(cause);
 		}
 
 		private void discardRejectedToken(RuntimeException cause) {
 			Tokens needed = GrpcWatch.this.tokens;
-			if (needed != null && Failures.isAboutToken(cause)) {
+			if (needed != null && CallFailures.isAboutToken(cause)) {
 				needed.rejected(this.token);
 			}
 		}

@@ -293,7 +293,7 @@ public final class KvLocks implements AutoCloseable {
 		if (ex.getCause() instanceof TimeoutException) {
 			return null;
 		}
-		throw Failures.unwrap(ex);
+		throw CallFailures.unwrap(ex);
 	}
 
 }

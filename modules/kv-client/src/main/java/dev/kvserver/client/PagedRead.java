@@ -117,13 +117,13 @@ final class PagedRead {
 		}
 		else {
 			this.result.completeExceptionally(
-					(failure != null) ? Failures.unwrap(failure) : new IllegalStateException("no response"));
+					(failure != null) ? CallFailures.unwrap(failure) : new IllegalStateException("no response"));
 		}
 	}
 
 	/** Whether a revision was compacted, or the server has lost its data. */
 	static boolean isRevisionLost(Throwable failure) {
-		return Failures.is(failure, EtcdError.COMPACTED) || Failures.is(failure, EtcdError.FUTURE_REV);
+		return CallFailures.is(failure, EtcdError.COMPACTED) || CallFailures.is(failure, EtcdError.FUTURE_REV);
 	}
 
 	private void add(RangeResponse response) {

@@ -104,7 +104,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		synchronized (this) {
 			if (this.backoff.isFresh() && !this.closed) {
 				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", this.key,
-						Failures.unwrap(failure).toString());
+						CallFailures.unwrap(failure).toString());
 			}
 			delay = this.backoff.next();
 		}

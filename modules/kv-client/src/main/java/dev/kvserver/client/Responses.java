@@ -40,7 +40,7 @@ final class Responses {
 		CompletableFuture<T> limited = future.copy()
 			.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
 		return limited.exceptionallyCompose((failure) -> CompletableFuture
-			.failedFuture((failure instanceof TimeoutException) ? expired() : Failures.unwrap(failure)));
+			.failedFuture((failure instanceof TimeoutException) ? expired() : CallFailures.unwrap(failure)));
 	}
 
 	/** Passes the outcome of a future to a receiver, which must not fail. */
@@ -60,7 +60,7 @@ final class Responses {
 			throw new CancellationException("Interrupted while waiting for a response");
 		}
 		catch (ExecutionException ex) {
-			throw Failures.unwrap(ex);
+			throw CallFailures.unwrap(ex);
 		}
 	}
 

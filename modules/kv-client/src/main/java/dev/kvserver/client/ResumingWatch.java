@@ -175,7 +175,7 @@ final class ResumingWatch implements KvWatch {
 					loaded(result);
 				}
 				else if (failure != null) {
-					loadFailed(Failures.unwrap(failure));
+					loadFailed(CallFailures.unwrap(failure));
 				}
 			}));
 	}
@@ -253,9 +253,9 @@ final class ResumingWatch implements KvWatch {
 				if (this.session != checked) {
 					return;
 				}
-				if (failure != null && !Failures.is(failure, EtcdError.FUTURE_REV)
-						&& !Failures.is(failure, EtcdError.COMPACTED)) {
-					interrupted(Failures.unwrap(failure));
+				if (failure != null && !CallFailures.is(failure, EtcdError.FUTURE_REV)
+						&& !CallFailures.is(failure, EtcdError.COMPACTED)) {
+					interrupted(CallFailures.unwrap(failure));
 				}
 				else if (response != null && !check.matches(response)) {
 					logger.warn("The server does not have the keys that a watch received up to revision {}: "
@@ -285,7 +285,7 @@ final class ResumingWatch implements KvWatch {
 					return;
 				}
 				if (failure != null) {
-					interrupted(Failures.unwrap(failure));
+					interrupted(CallFailures.unwrap(failure));
 				}
 				else if (response.getHeader().getRevision() < this.next - 1) {
 					long revision = response.getHeader().getRevision();
@@ -330,7 +330,7 @@ final class ResumingWatch implements KvWatch {
 			compacted(response.getCompactRevision());
 		}
 		else {
-			interrupted(Failures.ofCancelReason(response.getCancelReason()));
+			interrupted(CallFailures.ofCancelReason(response.getCancelReason()));
 		}
 	}
 
@@ -355,7 +355,7 @@ final class ResumingWatch implements KvWatch {
 		if (!this.running) {
 			return;
 		}
-		if (!Failures.isPassing(cause)) {
+		if (!CallFailures.isPassing(cause)) {
 			fail(cause);
 			return;
 		}

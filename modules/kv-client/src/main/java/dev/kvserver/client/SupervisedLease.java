@@ -182,7 +182,7 @@ final class SupervisedLease implements KvLease {
 	}
 
 	private void notRenewed(Throwable failure) {
-		if (Failures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+		if (CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
 			lose("the server does not have it");
 			return;
 		}

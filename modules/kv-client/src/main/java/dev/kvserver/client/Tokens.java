@@ -47,11 +47,11 @@ final class Tokens {
 			if (failure == null) {
 				requested.complete(token);
 			}
-			else if (Failures.is(failure, EtcdError.AUTH_NOT_ENABLED)) {
+			else if (CallFailures.is(failure, EtcdError.AUTH_NOT_ENABLED)) {
 				requested.complete(NONE);
 			}
 			else {
-				requested.completeExceptionally(Failures.unwrap(failure));
+				requested.completeExceptionally(CallFailures.unwrap(failure));
 			}
 		});
 		return requested;

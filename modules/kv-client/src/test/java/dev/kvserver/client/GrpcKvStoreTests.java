@@ -122,7 +122,7 @@ class GrpcKvStoreTests {
 	@Test
 	void lostConnectionIsReportedAsUnavailable() {
 		Status lost = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
-		assertThat(Failures.of(lost)).isInstanceOf(KvUnavailableException.class);
+		assertThat(CallFailures.of(lost)).isInstanceOf(KvUnavailableException.class);
 	}
 
 	@Test

@@ -67,9 +67,9 @@ final class EtcdCommand {
 			print(this.err, "etcd " + this.arguments.get(0) + " is not part of this server\n");
 			return FAILED;
 		}
-		CommandLine line;
+		CommandArguments line;
 		try {
-			line = CommandLine.parse(this.arguments);
+			line = CommandArguments.parse(this.arguments);
 		}
 		catch (UsageException ex) {
 			print(this.err, ex.getMessage() + "\n" + HelpText.usage() + "\n");
@@ -104,7 +104,7 @@ final class EtcdCommand {
 				+ System.getProperty("os.arch") + "\n";
 	}
 
-	private int start(CommandLine line) throws IOException {
+	private int start(CommandArguments line) throws IOException {
 		FlagValues values;
 		try {
 			values = values(line);
@@ -150,7 +150,7 @@ final class EtcdCommand {
 		return FAILED;
 	}
 
-	private FlagValues values(CommandLine line) throws FlagException, FatalException {
+	private FlagValues values(CommandArguments line) throws FlagException, FatalException {
 		if (line.rest() != null) {
 			throw new FlagException(GoText.quote(line.rest()) + " is not a valid flag");
 		}

@@ -7,7 +7,7 @@ import java.security.Security;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.etcd.log.EtcdLog;
+import dev.kvserver.etcd.log.ProcessLog;
 
 /**
  * Starts the command.
@@ -24,7 +24,7 @@ public final class Main {
 	 */
 	public static void main(String[] arguments) throws IOException {
 		disableAddressCache();
-		EtcdLog.install();
+		ProcessLog.install();
 		Map<String, String> environment = System.getenv();
 		EtcdCommand command = new EtcdCommand(List.of(arguments), environment, new FileOutputStream(FileDescriptor.out),
 				new FileOutputStream(FileDescriptor.err));

@@ -86,8 +86,8 @@ final class ServerOptions {
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
 				.cluster(new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
 						this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
-						(restore == null) ? InitialCluster.peers(this.values, this.place.isOfCluster()) : null,
-						number(EtcdFlag.MAX_LEARNERS), InitialCluster.growth(this.values)))
+						(restore == null) ? ClusterFlags.peers(this.values, this.place.isOfCluster()) : null,
+						number(EtcdFlag.MAX_LEARNERS), ClusterFlags.growth(this.values)))
 				.store(StoreOptions.DEFAULTS.withDirectories(this.place.member(), this.place.log())
 					.withRestore(restore)
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))

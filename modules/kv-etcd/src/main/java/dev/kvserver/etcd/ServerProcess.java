@@ -97,11 +97,11 @@ final class ServerProcess {
 	private KvServer open(EtcdDirectories place, boolean initialized) throws FatalException {
 		try {
 			if (!initialized || place.isWaiting()) {
-				InitialCluster.discover(this.values);
-				InitialCluster.check(this.values);
+				ClusterFlags.discover(this.values);
+				ClusterFlags.check(this.values);
 			}
 			else if (place.isOfEtcd()) {
-				InitialCluster.requireAlone(this.values);
+				ClusterFlags.requireAlone(this.values);
 				place.requireAlone(this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER));
 			}
 			Path database = place.databaseOfEtcd();

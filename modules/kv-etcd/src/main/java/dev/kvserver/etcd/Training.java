@@ -16,8 +16,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.etcd.flags.FlagValues;
-import dev.kvserver.etcd.log.EtcdLog;
 import dev.kvserver.etcd.log.LogOutputs;
+import dev.kvserver.etcd.log.ProcessLog;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ public final class Training {
 	 * @param arguments a directory for the data, which must be empty
 	 */
 	public static void main(String[] arguments) {
-		EtcdLog.install();
+		ProcessLog.install();
 		int code = 1;
 		try {
 			FutureTask<?> training = new FutureTask<>(() -> {
@@ -98,13 +98,13 @@ public final class Training {
 			int space = request.indexOf(' ');
 			post(server.port(), request.substring(0, space), request.substring(space + 1));
 		}
-		GrpcCalls.make(server.port());
+		RawGrpcClient.make(server.port());
 		return server;
 	}
 
 	private static FlagValues flags(String name, Path directory, String members, String peerUrl)
 			throws UsageException, FlagException {
-		FlagValues flags = CommandLine
+		FlagValues flags = CommandArguments
 			.parse(List.of("--name=" + name, "--data-dir=" + directory.resolve(name), "--initial-cluster=" + members,
 					"--initial-advertise-peer-urls=" + peerUrl, "--listen-peer-urls=" + peerUrl, "--peer-auto-tls",
 					"--listen-client-urls=" + URL, "--advertise-client-urls=" + URL))

@@ -66,7 +66,7 @@ class HostNamesTests {
 			flags.set(EtcdFlag.INITIAL_CLUSTER, "default=" + url);
 			String result;
 			try {
-				InitialCluster.check(flags);
+				ClusterFlags.check(flags);
 				result = "its ID is that of " + flags.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS).get(0);
 			}
 			catch (FlagException ex) {

@@ -23,7 +23,7 @@ final class Journal implements LogOutput {
 
 	private final UnixDatagrams datagrams;
 
-	private final LogOutput fallback = EtcdLog.stream(FileDescriptor.err);
+	private final LogOutput fallback = ProcessLog.stream(FileDescriptor.err);
 
 	private Journal(UnixDatagrams datagrams) {
 		this.datagrams = datagrams;

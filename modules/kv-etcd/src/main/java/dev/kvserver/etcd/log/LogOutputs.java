@@ -61,7 +61,7 @@ public final class LogOutputs {
 		if (level == null) {
 			throw new FlagException(WRONG_LEVEL + GoText.quote(flags.text(EtcdFlag.LOG_LEVEL)));
 		}
-		EtcdLog.configure(level, format(flags.text(EtcdFlag.LOG_FORMAT)), open(names, rotation));
+		ProcessLog.configure(level, format(flags.text(EtcdFlag.LOG_FORMAT)), open(names, rotation));
 	}
 
 	private static void requireOneFile(List<String> names) throws FlagException {
@@ -105,10 +105,10 @@ public final class LogOutputs {
 
 	private static LogOutput open(String name, @Nullable Rotation rotation) throws FlagException {
 		if (name.equals(STANDARD_OUTPUT)) {
-			return EtcdLog.stream(FileDescriptor.out);
+			return ProcessLog.stream(FileDescriptor.out);
 		}
 		if (isStream(name)) {
-			return EtcdLog.stream(FileDescriptor.err);
+			return ProcessLog.stream(FileDescriptor.err);
 		}
 		try {
 			if (rotation != null) {

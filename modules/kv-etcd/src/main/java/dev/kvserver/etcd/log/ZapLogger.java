@@ -45,22 +45,22 @@ final class ZapLogger extends LegacyAbstractLogger implements LoggingEventAware 
 
 	@Override
 	public boolean isDebugEnabled() {
-		return EtcdLog.isEnabled(LogLevel.DEBUG);
+		return ProcessLog.isEnabled(LogLevel.DEBUG);
 	}
 
 	@Override
 	public boolean isInfoEnabled() {
-		return EtcdLog.isEnabled(LogLevel.INFO);
+		return ProcessLog.isEnabled(LogLevel.INFO);
 	}
 
 	@Override
 	public boolean isWarnEnabled() {
-		return EtcdLog.isEnabled(LogLevel.WARN);
+		return ProcessLog.isEnabled(LogLevel.WARN);
 	}
 
 	@Override
 	public boolean isErrorEnabled() {
-		return EtcdLog.isEnabled(LogLevel.ERROR);
+		return ProcessLog.isEnabled(LogLevel.ERROR);
 	}
 
 	@Override
@@ -95,7 +95,7 @@ final class ZapLogger extends LegacyAbstractLogger implements LoggingEventAware 
 			fields.put("error", failure.toString());
 			stackTrace = (level.compareTo(LogLevel.ERROR) >= 0) ? stackTrace(failure) : null;
 		}
-		EtcdLog.write(new LogEvent(level, Instant.now(), this.caller, message, fields, stackTrace));
+		ProcessLog.write(new LogEvent(level, Instant.now(), this.caller, message, fields, stackTrace));
 	}
 
 	private static String stackTrace(Throwable failure) {

@@ -12,7 +12,7 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Binds SLF4J to {@link EtcdLog}. It is configured by a system property and not by a
+ * Binds SLF4J to {@link ProcessLog}. It is configured by a system property and not by a
  * service file, so that this module can be on a class path with another binding.
  */
 public final class ZapServiceProvider implements SLF4JServiceProvider {

@@ -6,7 +6,6 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration;
 import dev.kvserver.spring.boot.leader.KvLeadership;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -30,9 +29,9 @@ public final class KvEndpointAutoConfiguration {
 	@ConditionalOnBean(KvServer.class)
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvEndpoint kvEndpoint(KvServer server, ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
+	KvServerEndpoint kvEndpoint(KvServer server, ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
 			ObjectProvider<ApplicationRegistration> registration) {
-		return new KvEndpoint(server, () -> {
+		return new KvServerEndpoint(server, () -> {
 			KvLeadership leads = leadership.getIfAvailable();
 			KvLocks holds = locks.getIfUnique();
 			return (leads != null && holds != null) ? CoordinationReport.of(leads, holds, registration.getIfAvailable())

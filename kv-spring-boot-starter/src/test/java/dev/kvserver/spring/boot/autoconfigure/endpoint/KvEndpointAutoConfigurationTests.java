@@ -46,14 +46,14 @@ class KvEndpointAutoConfigurationTests {
 
 	@Test
 	void endpointsAreDisabledByDefault() {
-		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvEndpoint.class)
+		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class)
 			.doesNotHaveBean(KvSnapshotWebEndpoint.class));
 	}
 
 	@Test
 	void snapshotNeedsAccessBesidesExposure() {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*")
-			.run((context) -> assertThat(context).hasSingleBean(KvEndpoint.class)
+			.run((context) -> assertThat(context).hasSingleBean(KvServerEndpoint.class)
 				.doesNotHaveBean(KvSnapshotWebEndpoint.class));
 		this.contextRunner
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
@@ -78,13 +78,13 @@ class KvEndpointAutoConfigurationTests {
 	void endpointCanBeDisabled() {
 		this.contextRunner
 			.withPropertyValues("management.endpoints.web.exposure.include=*", "management.endpoint.kv.access=NONE")
-			.run((context) -> assertThat(context).doesNotHaveBean(KvEndpoint.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
 	}
 
 	@Test
 	void endpointNeedsAServer() {
 		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(KvEndpoint.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
 	}
 
 	@Test
@@ -98,7 +98,7 @@ class KvEndpointAutoConfigurationTests {
 				context.getBean(KvLeadership.class).leadership("job");
 				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
 						ReadinessState.ACCEPTING_TRAFFIC);
-				CoordinationReport report = requireNonNull(context.getBean(KvEndpoint.class).kv().coordination());
+				CoordinationReport report = requireNonNull(context.getBean(KvServerEndpoint.class).kv().coordination());
 				assertThat(report.identity()).isEqualTo("blue");
 				assertThat(report.roles()).extracting(CoordinationReport.Role::name).containsExactly("job");
 				assertThat(report.locks()).containsExactly(new CoordinationReport.Lock("import", lock.token()));
@@ -129,7 +129,7 @@ class KvEndpointAutoConfigurationTests {
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
 				server.store().put("a", ByteString.copyFromUtf8("secret"), Duration.ofSeconds(30));
-				KvReport report = context.getBean(KvEndpoint.class).kv();
+				KvReport report = context.getBean(KvServerEndpoint.class).kv();
 				assertThat(report.status().up()).isTrue();
 				assertThat(report.status().revision()).isEqualTo(2);
 				assertThat(report.status().leaderId()).isEqualTo(report.status().memberId())

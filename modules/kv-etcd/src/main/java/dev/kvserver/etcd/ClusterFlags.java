@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
  * The flags for the initial cluster. A server without other members is standalone and
  * needs no elections.
  */
-final class InitialCluster {
+final class ClusterFlags {
 
-	private static final Logger logger = LoggerFactory.getLogger(InitialCluster.class);
+	private static final Logger logger = LoggerFactory.getLogger(ClusterFlags.class);
 
-	private InitialCluster() {
+	private ClusterFlags() {
 	}
 
 	/**

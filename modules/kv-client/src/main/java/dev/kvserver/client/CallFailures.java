@@ -17,7 +17,7 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
-final class Failures {
+final class CallFailures {
 
 	/** Without the status of a deadline, which may be the client's own. */
 	private static final Map<String, EtcdError> BY_TEXT = Arrays.stream(EtcdError.values())
@@ -33,7 +33,7 @@ final class Failures {
 	private static final Set<EtcdError> TOKEN = EnumSet.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION,
 			EtcdError.USER_EMPTY);
 
-	private Failures() {
+	private CallFailures() {
 	}
 
 	/** Converts the status of a failed call. */

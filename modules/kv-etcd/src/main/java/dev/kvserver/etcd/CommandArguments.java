@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@code --x v}; the value of a boolean must follow an equals sign. Parsing stops at the
  * first argument that is not a flag.
  */
-final class CommandLine {
+final class CommandArguments {
 
 	/** Flags of former versions of etcd, which are ignored. */
 	private static final Set<String> IGNORED = Set.of("cluster-active-size", "cluster-remove-delay",
@@ -32,7 +32,7 @@ final class CommandLine {
 
 	private boolean help;
 
-	private CommandLine(List<String> arguments) {
+	private CommandArguments(List<String> arguments) {
 		this.arguments = arguments;
 	}
 
@@ -43,8 +43,8 @@ final class CommandLine {
 	 * @throws UsageException if an argument is not a flag of etcd, or its value is
 	 * invalid
 	 */
-	static CommandLine parse(List<String> arguments) throws UsageException {
-		CommandLine line = new CommandLine(arguments);
+	static CommandArguments parse(List<String> arguments) throws UsageException {
+		CommandArguments line = new CommandArguments(arguments);
 		while (!line.help && line.next < arguments.size() && line.isFlag(arguments.get(line.next))) {
 			line.readFlag(arguments.get(line.next++));
 		}

@@ -15,7 +15,7 @@ import java.util.Map;
  * Makes calls over gRPC without a gRPC client, which the command does not have. The
  * frames and messages are encoded here.
  */
-final class GrpcCalls {
+final class RawGrpcClient {
 
 	private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -44,7 +44,7 @@ final class GrpcCalls {
 		REQUESTS.put("Maintenance/Status", "");
 	}
 
-	private GrpcCalls() {
+	private RawGrpcClient() {
 	}
 
 	/**

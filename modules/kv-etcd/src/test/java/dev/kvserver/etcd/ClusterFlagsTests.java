@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-class InitialClusterTests {
+class ClusterFlagsTests {
 
 	private final FlagValues values = new FlagValues();
 
@@ -84,7 +84,7 @@ class InitialClusterTests {
 	}
 
 	private @Nullable PeerOptions peers(boolean clustered) throws FlagException {
-		return InitialCluster.peers(this.values, clustered);
+		return ClusterFlags.peers(this.values, clustered);
 	}
 
 }

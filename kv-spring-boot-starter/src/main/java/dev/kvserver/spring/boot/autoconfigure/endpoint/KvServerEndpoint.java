@@ -20,7 +20,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
  * embedded server, and the locks, roles and services of this instance.
  */
 @Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
-public final class KvEndpoint {
+public final class KvServerEndpoint {
 
 	private static final int SLOWEST_MAX = 10;
 
@@ -32,7 +32,7 @@ public final class KvEndpoint {
 
 	private final Supplier<@Nullable CoordinationReport> coordination;
 
-	KvEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination) {
+	KvServerEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination) {
 		this.server = server;
 		this.coordination = coordination;
 		this.forecast = new SpaceForecast(server.options().clock());

@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The messages are those of etcd, which the conformance tests verify. */
-class CommandLineTests {
+class CommandArgumentsTests {
 
-	private static CommandLine parse(String line) throws UsageException {
-		return CommandLine.parse(line.isEmpty() ? List.of() : List.of(line.split(" ")));
+	private static CommandArguments parse(String line) throws UsageException {
+		return CommandArguments.parse(line.isEmpty() ? List.of() : List.of(line.split(" ")));
 	}
 
 	@ParameterizedTest
@@ -28,7 +28,7 @@ class CommandLineTests {
 
 	@Test
 	void booleansNeedNoValue() throws UsageException {
-		CommandLine line = parse("--auto-tls false");
+		CommandArguments line = parse("--auto-tls false");
 		assertThat(line.values().bool(EtcdFlag.AUTO_TLS)).isTrue();
 		assertThat(line.rest()).isEqualTo("false");
 		assertThat(parse("--auto-tls=false").values().bool(EtcdFlag.AUTO_TLS)).isFalse();

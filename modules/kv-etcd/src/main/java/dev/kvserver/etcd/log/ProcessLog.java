@@ -10,7 +10,7 @@ import java.util.List;
  * The log of this process. Until it is configured, it writes JSON with the level info to
  * the standard error. Thread-safe.
  */
-public final class EtcdLog {
+public final class ProcessLog {
 
 	/** The system property with the provider of SLF4J. */
 	private static final String PROVIDER = "slf4j.provider";
@@ -24,7 +24,7 @@ public final class EtcdLog {
 	/** Guarded by this class. */
 	private static List<LogOutput> outputs = List.of(STANDARD_ERROR);
 
-	private EtcdLog() {
+	private ProcessLog() {
 	}
 
 	/**
@@ -59,7 +59,7 @@ public final class EtcdLog {
 	 */
 	static void write(LogEvent event) {
 		byte[] line = format.line(event).getBytes(StandardCharsets.UTF_8);
-		synchronized (EtcdLog.class) {
+		synchronized (ProcessLog.class) {
 			for (LogOutput output : outputs) {
 				try {
 					output.write(event.level(), line);
