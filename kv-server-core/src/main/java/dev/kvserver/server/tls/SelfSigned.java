@@ -129,9 +129,9 @@ public final class SelfSigned implements TlsSource {
 		return pair;
 	}
 
-	private Pair inDirectory(Path place) throws IOException, GeneralSecurityException {
-		Path certificate = place.resolve("cert.pem");
-		Path key = place.resolve("key.pem");
+	private Pair inDirectory(Path path) throws IOException, GeneralSecurityException {
+		Path certificate = path.resolve("cert.pem");
+		Path key = path.resolve("key.pem");
 		if (Files.exists(certificate) && Files.exists(key)) {
 			X509Certificate owner = PemFiles.certificates(certificate).get(0);
 			Pair found = new Pair(PemFiles.key(key, owner), owner);
@@ -141,7 +141,7 @@ public final class SelfSigned implements TlsSource {
 			logger.info("The self-signed certificate {} has expired and is replaced", certificate);
 		}
 		Pair pair = generate();
-		createDirectories(place);
+		createDirectories(path);
 		write(key, "PRIVATE KEY", pair.key().getEncoded());
 		write(certificate, "CERTIFICATE", pair.certificate().getEncoded());
 		return pair;
@@ -190,13 +190,13 @@ public final class SelfSigned implements TlsSource {
 		return Der.sequence(Der.identifier(2, 5, 29, 17), Der.octets(Der.sequence(names.toArray(new byte[0][]))));
 	}
 
-	private static void createDirectories(Path place) throws IOException {
-		if (isPosix(place)) {
-			Files.createDirectories(place,
+	private static void createDirectories(Path path) throws IOException {
+		if (isPosix(path)) {
+			Files.createDirectories(path,
 					PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
 		}
 		else {
-			Files.createDirectories(place);
+			Files.createDirectories(path);
 		}
 	}
 

@@ -236,12 +236,12 @@ final class Contender {
 
 	private void entered(Session session, ByteString key, TxnResponse entered) {
 		long token = entered.getHeader().getRevision();
-		Hold place = new Hold(this.client, this.sessions, session, this.target.name(), key, token, this::ended);
+		Hold position = new Hold(this.client, this.sessions, session, this.target.name(), key, token, this::ended);
 		if (entered.getSucceeded()) {
-			grant(place);
+			grant(position);
 		}
 		else {
-			await(place);
+			await(position);
 		}
 	}
 
@@ -252,15 +252,15 @@ final class Contender {
 		}
 	}
 
-	private void await(Hold place) {
-		Turn next = new Turn(this.client.store(), this.prefix, place.token());
+	private void await(Hold position) {
+		Turn next = new Turn(this.client.store(), this.prefix, position.token());
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
 			this.turn = next;
 			expired = this.late;
 		}
-		place.onLost(() -> next.giveUp(new CancellationException()));
+		position.onLost(() -> next.giveUp(new CancellationException()));
 		if (expired) {
 			this.outcome.completeExceptionally(new TimeoutException());
 		}
@@ -271,56 +271,56 @@ final class Contender {
 			synchronized (this) {
 				this.turn = null;
 			}
-			waited(place, refusal);
+			waited(position, refusal);
 		});
 	}
 
-	private void waited(Hold place, @Nullable Throwable refusal) {
+	private void waited(Hold position, @Nullable Throwable refusal) {
 		if (this.outcome.isDone()) {
-			leave(place);
+			leave(position);
 		}
-		else if (!place.isHeld()) {
-			restart(place);
+		else if (!position.isHeld()) {
+			restart(position);
 		}
 		else if (refusal != null) {
-			retry(refusal, () -> await(place));
+			retry(refusal, () -> await(position));
 		}
 		else {
-			verify(place);
+			verify(position);
 		}
 	}
 
 	/** The lease may have expired while waiting, and the own key with it. */
-	private void verify(Hold place) {
-		Responses.onDone(this.client.txnAsync(place.check()), (found, refusal) -> {
+	private void verify(Hold position) {
+		Responses.onDone(this.client.txnAsync(position.check()), (found, refusal) -> {
 			if (found == null) {
-				retry(refusal, () -> await(place));
+				retry(refusal, () -> await(position));
 			}
 			else if (found.getSucceeded()) {
-				grant(place);
+				grant(position);
 			}
 			else {
-				restart(place);
+				restart(position);
 			}
 		});
 	}
 
-	private void grant(Hold place) {
-		if (!place.isHeld()) {
-			restart(place);
+	private void grant(Hold position) {
+		if (!position.isHeld()) {
+			restart(position);
 		}
-		else if (!this.outcome.complete(place)) {
-			leave(place);
+		else if (!this.outcome.complete(position)) {
+			leave(position);
 		}
-		else if (place.isLost()) {
+		else if (position.isLost()) {
 			ended();
 		}
 	}
 
 	/** If the key was lost, that may have happened before the outcome was done. */
-	private void leave(Hold place) {
-		place.close();
-		if (place.isLost()) {
+	private void leave(Hold position) {
+		position.close();
+		if (position.isLost()) {
 			ended();
 		}
 	}

@@ -424,16 +424,16 @@ final class ResumingWatch implements KvWatch {
 
 		@Override
 		public boolean isReady() {
-			if (hasRoom()) {
+			if (hasFreeSpace()) {
 				return true;
 			}
-			// Checked again, since a thread that makes room in between does not see the
+			// Checked again, since a thread that frees space in between does not see the
 			// flag.
 			this.paused = true;
-			return hasRoom();
+			return hasFreeSpace();
 		}
 
-		private boolean hasRoom() {
+		private boolean hasFreeSpace() {
 			return !this.comparing && this.waitingResponses.get() < RESPONSES_MAX
 					&& this.waitingBytes.get() < BYTES_MAX;
 		}
@@ -451,7 +451,7 @@ final class ResumingWatch implements KvWatch {
 
 		private void resume() {
 			KvStore.Watch open = this.watch;
-			if (this.paused && open != null && hasRoom()) {
+			if (this.paused && open != null && hasFreeSpace()) {
 				this.paused = false;
 				open.ready();
 			}

@@ -24,12 +24,12 @@ final class SupervisedLease implements KvLease {
 
 	private static final Logger logger = LoggerFactory.getLogger(SupervisedLease.class);
 
-	private static final int RENEWALS_PER_LIFE = 3;
+	private static final int RENEWALS_PER_TTL = 3;
 
 	/** A failed renewal is retried sooner. */
-	private static final int ATTEMPTS_PER_LIFE = 20;
+	private static final int ATTEMPTS_PER_TTL = 20;
 
-	private static final int MARGINS_PER_LIFE = 10;
+	private static final int MARGINS_PER_TTL = 10;
 
 	private final KvStore store;
 
@@ -81,7 +81,7 @@ final class SupervisedLease implements KvLease {
 	}
 
 	void start() {
-		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_LIFE));
+		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));
 		check();
 	}
 
@@ -151,7 +151,7 @@ final class SupervisedLease implements KvLease {
 		if (!this.alive) {
 			return;
 		}
-		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_LIFE));
+		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));
 		long sent = this.timer.nanoTime();
 		this.store.leaseKeepAlive(this.id).whenComplete((response, failure) -> {
 			if (response != null) {
@@ -171,8 +171,8 @@ final class SupervisedLease implements KvLease {
 		extend(deadline(sent, Duration.ofSeconds(response.getTTL())));
 	}
 
-	private static long deadline(long sent, Duration life) {
-		return sent + life.minus(life.dividedBy(MARGINS_PER_LIFE)).toNanos();
+	private static long deadline(long sent, Duration timeToLive) {
+		return sent + timeToLive.minus(timeToLive.dividedBy(MARGINS_PER_TTL)).toNanos();
 	}
 
 	private synchronized void extend(long until) {
@@ -189,8 +189,7 @@ final class SupervisedLease implements KvLease {
 		logger.debug("Lease {} could not be renewed", this.id, failure);
 		// At different times, since a refusal also ends other renewals on the same
 		// stream.
-		renewIn(this.timeToLive
-			.dividedBy(ThreadLocalRandom.current().nextInt(ATTEMPTS_PER_LIFE, 2 * ATTEMPTS_PER_LIFE)));
+		renewIn(this.timeToLive.dividedBy(ThreadLocalRandom.current().nextInt(ATTEMPTS_PER_TTL, 2 * ATTEMPTS_PER_TTL)));
 	}
 
 	private void check() {

@@ -51,8 +51,8 @@ final class DiscoveryService {
 	 * that fail because the service is not available.
 	 * @param values the flags of the member, with a token and endpoints
 	 * @return all members as in {@code --initial-cluster}
-	 * @throws FlagException if the service has no valid size for the cluster, or other
-	 * members have taken all places
+	 * @throws FlagException if the service has no valid size for the cluster, or the
+	 * cluster is full
 	 */
 	static String join(FlagValues values) throws FlagException {
 		List<String> urls = EtcdUrl.texts(values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS));

@@ -23,12 +23,12 @@ final class EtcdImport {
 
 	private static final String LOCK = "importing";
 
-	private final EtcdDirectories place;
+	private final EtcdDirectories directories;
 
 	private final FileChannel lock;
 
-	private EtcdImport(EtcdDirectories place, FileChannel lock) {
-		this.place = place;
+	private EtcdImport(EtcdDirectories directories, FileChannel lock) {
+		this.directories = directories;
 		this.lock = lock;
 	}
 
@@ -36,16 +36,16 @@ final class EtcdImport {
 	 * Begins an import after the files were moved.
 	 * @throws FatalException if another process imports them
 	 */
-	static EtcdImport begin(EtcdDirectories place) throws FatalException {
+	static EtcdImport begin(EtcdDirectories directories) throws FatalException {
 		try {
-			FileChannel lock = FileChannel.open(place.replaced().resolve(LOCK), StandardOpenOption.CREATE,
+			FileChannel lock = FileChannel.open(directories.replaced().resolve(LOCK), StandardOpenOption.CREATE,
 					StandardOpenOption.WRITE);
 			if (isTaken(lock)) {
 				lock.close();
 				throw new FatalException("another process imports the data of etcd", "data-dir",
-						place.directory().toString());
+						directories.directory().toString());
 			}
-			return new EtcdImport(place, lock);
+			return new EtcdImport(directories, lock);
 		}
 		catch (IOException ex) {
 			throw new FatalException("failed to import the data of etcd", "error", ex.toString());
@@ -64,7 +64,7 @@ final class EtcdImport {
 	/** Called when this server has started. */
 	void complete() throws FatalException {
 		try {
-			this.place.noteImport();
+			this.directories.noteImport();
 			release();
 		}
 		catch (IOException ex) {
@@ -73,7 +73,7 @@ final class EtcdImport {
 	}
 
 	private void release() throws IOException {
-		Files.deleteIfExists(this.place.replaced().resolve(LOCK));
+		Files.deleteIfExists(this.directories.replaced().resolve(LOCK));
 		this.lock.close();
 	}
 
@@ -83,20 +83,20 @@ final class EtcdImport {
 	 * without data otherwise.
 	 */
 	void giveBack() {
-		Path member = this.place.member();
+		Path member = this.directories.member();
 		try {
-			if (this.place.log() != null || this.place.isOfEtcd()) {
+			if (this.directories.log() != null || this.directories.isOfEtcd()) {
 				throw new IOException("the files are in several directories");
 			}
 			if (Files.exists(member)) {
 				deleteCopy(member);
 			}
 			release();
-			Files.move(this.place.replaced(), member);
+			Files.move(this.directories.replaced(), member);
 		}
 		catch (IOException | UncheckedIOException ex) {
 			logger.atError()
-				.addKeyValue("kept", this.place.replaced())
+				.addKeyValue("kept", this.directories.replaced())
 				.addKeyValue("error", ex.toString())
 				.log("the files of etcd were not moved back; move them before you start an etcd");
 		}

@@ -56,23 +56,24 @@ final class ServerOptions {
 
 	private final FlagValues values;
 
-	private final EtcdDirectories place;
+	private final EtcdDirectories directories;
 
-	private ServerOptions(FlagValues values, EtcdDirectories place) {
+	private ServerOptions(FlagValues values, EtcdDirectories directories) {
 		this.values = values;
-		this.place = place;
+		this.directories = directories;
 	}
 
 	/**
 	 * Creates the options.
 	 * @param values the flags, checked
-	 * @param place the location of the data
+	 * @param directories the location of the data
 	 * @param database the database of etcd to import, {@code null} for none
 	 * @return the options
 	 * @throws FlagException if a value is invalid that etcd only rejects at its start
 	 */
-	static KvServerOptions of(FlagValues values, EtcdDirectories place, @Nullable Path database) throws FlagException {
-		return new ServerOptions(values, place).options((database != null) ? RestoreOptions.of(database) : null);
+	static KvServerOptions of(FlagValues values, EtcdDirectories directories, @Nullable Path database)
+			throws FlagException {
+		return new ServerOptions(values, directories).options((database != null) ? RestoreOptions.of(database) : null);
 	}
 
 	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
@@ -84,11 +85,13 @@ final class ServerOptions {
 				.version(ETCD_VERSION)
 				.port(port())
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
-				.cluster(new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-						this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
-						(restore == null) ? ClusterFlags.peers(this.values, this.place.isOfCluster()) : null,
-						number(EtcdFlag.MAX_LEARNERS), ClusterFlags.growth(this.values)))
-				.store(StoreOptions.DEFAULTS.withDirectories(this.place.member(), this.place.log())
+				.cluster(
+						new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
+								this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
+								(restore == null) ? ClusterFlags.peers(this.values, this.directories.isOfCluster())
+										: null,
+								number(EtcdFlag.MAX_LEARNERS), ClusterFlags.growth(this.values)))
+				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
 					.withRestore(restore)
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
 				.endpoints(new HttpEndpoints(this.values.bool(EtcdFlag.ENABLE_GRPC_GATEWAY), true, true, true,
@@ -185,12 +188,12 @@ final class ServerOptions {
 	private PortOptions port() throws FlagException {
 		long streams = this.values.number(EtcdFlag.MAX_CONCURRENT_STREAMS);
 		List<String> origins = EtcdUrl.texts(this.values.urls(EtcdFlag.CORS));
-		List<PortAddress> places = new ArrayList<>(
+		List<PortAddress> addresses = new ArrayList<>(
 				PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS), Serves.ALL));
-		places.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
-		places.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
+		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
+		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
 		return PortOptions.builder()
-			.listenAddresses(places)
+			.listenAddresses(addresses)
 			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
 			.limits(PortLimits.DEFAULTS
 				.withMaxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
@@ -200,7 +203,7 @@ final class ServerOptions {
 					this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL),
 					this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT)))
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
-			.tls(TlsFlags.ofClients(this.values, this.place.directory()))
+			.tls(TlsFlags.ofClients(this.values, this.directories.directory()))
 			.build();
 	}
 
@@ -208,7 +211,7 @@ final class ServerOptions {
 		return PortOptions.builder()
 			.listenAddresses(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL))
 			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
-			.tls(TlsFlags.ofPeers(this.values, this.place.directory()))
+			.tls(TlsFlags.ofPeers(this.values, this.directories.directory()))
 			.build();
 	}
 

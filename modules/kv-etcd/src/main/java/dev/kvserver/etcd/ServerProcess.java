@@ -55,8 +55,8 @@ final class ServerProcess {
 	 * @throws FatalException if it cannot start
 	 */
 	KvServer start() throws FatalException {
-		EtcdDirectories place = EtcdDirectories.of(this.values);
-		KvServer server = openOrGiveBack(place);
+		EtcdDirectories directories = EtcdDirectories.of(this.values);
+		KvServer server = openOrGiveBack(directories);
 		Thread stop = new Thread(() -> stop(server), "kv-stop");
 		Runtime.getRuntime().addShutdownHook(stop);
 		listen(server);
@@ -66,9 +66,9 @@ final class ServerProcess {
 		return server;
 	}
 
-	private KvServer openOrGiveBack(EtcdDirectories place) throws FatalException {
+	private KvServer openOrGiveBack(EtcdDirectories directories) throws FatalException {
 		try {
-			return open(place, place.isInitialized());
+			return open(directories, directories.isInitialized());
 		}
 		catch (FatalException ex) {
 			if (this.etcdImport != null) {
@@ -94,30 +94,30 @@ final class ServerProcess {
 		notifySystemd();
 	}
 
-	private KvServer open(EtcdDirectories place, boolean initialized) throws FatalException {
+	private KvServer open(EtcdDirectories directories, boolean initialized) throws FatalException {
 		try {
-			if (!initialized || place.isWaiting()) {
+			if (!initialized || directories.isWaiting()) {
 				ClusterFlags.discover(this.values);
 				ClusterFlags.check(this.values);
 			}
-			else if (place.isOfEtcd()) {
+			else if (directories.isOfEtcd()) {
 				ClusterFlags.requireAlone(this.values);
-				place.requireAlone(this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER));
+				directories.requireAlone(this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER));
 			}
-			Path database = place.databaseOfEtcd();
+			Path database = directories.databaseOfEtcd();
 			if (database != null) {
-				this.etcdImport = EtcdImport.begin(place);
+				this.etcdImport = EtcdImport.begin(directories);
 				// The result of an import has no other members.
 				this.values.set(EtcdFlag.FORCE_NEW_CLUSTER, "false");
 			}
-			KvServerOptions options = ServerOptions.of(this.values, place, database);
+			KvServerOptions options = ServerOptions.of(this.values, directories, database);
 			logger.atInfo()
 				.addKeyValue("etcd-version", options.version())
 				.addKeyValue("java-version", Runtime.version())
 				.addKeyValue("member-initialized", initialized)
 				.addKeyValue("name", options.name())
-				.addKeyValue("data-dir", place.directory())
-				.addKeyValue("member-dir", place.member())
+				.addKeyValue("data-dir", directories.directory())
+				.addKeyValue("member-dir", directories.member())
 				.addKeyValue("listen-peer-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_PEER_URLS)))
 				.addKeyValue("advertise-client-urls", options.advertisedUrls())
 				.addKeyValue("listen-client-urls", EtcdUrl.texts(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS)))

@@ -138,7 +138,8 @@ final class TlsFlags {
 		TlsSource source = isGiven()
 				? files(new PemFiles(Path.of(certificate), Path.of(key),
 						authorities.isEmpty() ? null : Path.of(authorities)))
-				: new SelfSigned(this.directory.resolve("fixtures").resolve(this.side.place), hosts(urls), validity());
+				: new SelfSigned(this.directory.resolve("fixtures").resolve(this.side.directoryName), hosts(urls),
+						validity());
 		return options(source, isGiven() && !authorities.isEmpty());
 	}
 
@@ -220,7 +221,7 @@ final class TlsFlags {
 				EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, EtcdFlag.PEER_CRL_FILE, EtcdFlag.PEER_CLIENT_CERT_FILE,
 				EtcdFlag.PEER_CLIENT_KEY_FILE);
 
-		private final String place;
+		private final String directoryName;
 
 		private final EtcdFlag certificate;
 
@@ -242,9 +243,10 @@ final class TlsFlags {
 
 		private final EtcdFlag clientKey;
 
-		Side(String place, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities, EtcdFlag clientAuth,
-				EtcdFlag names, EtcdFlag hosts, EtcdFlag revoked, EtcdFlag clientCertificate, EtcdFlag clientKey) {
-			this.place = place;
+		Side(String directoryName, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities,
+				EtcdFlag clientAuth, EtcdFlag names, EtcdFlag hosts, EtcdFlag revoked, EtcdFlag clientCertificate,
+				EtcdFlag clientKey) {
+			this.directoryName = directoryName;
 			this.certificate = certificate;
 			this.key = key;
 			this.auto = auto;

@@ -12,7 +12,6 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -107,12 +106,13 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 		}
 		String text = listen.getAddresses().get(0);
 		try {
-			PortAddress place = PortAddress.of(List.of(ListenUrl.parse(text, properties.getTls())), Serves.ALL).get(0);
-			if (!(place.address() instanceof InetSocketAddress address) || address.getPort() == 0) {
+			PortAddress listened = PortAddress.of(List.of(ListenUrl.parse(text, properties.getTls())), Serves.ALL)
+				.get(0);
+			if (!(listened.address() instanceof InetSocketAddress address) || address.getPort() == 0) {
 				return null;
 			}
 			String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
-			return ((properties.getTls().wanted() && place.encryption() != Encryption.NONE) ? "https://" : "http://")
+			return ((properties.getTls().wanted() && listened.encryption() != Encryption.NONE) ? "https://" : "http://")
 					+ (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
 		}
 		catch (IllegalArgumentException ex) {

@@ -99,10 +99,11 @@ final class PropertiesCluster {
 			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.tls.bundle' or "
 					+ "'kv.server.tls.bundle', or 'kv.cluster.tls.auto' if members need not be authenticated");
 		}
-		List<PortAddress> places = (alone || !listen.isEmpty()) ? listen : listenAddresses(urls);
+		List<PortAddress> addresses = (alone || !listen.isEmpty()) ? listen : listenAddresses(urls);
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		return new ClusterOptions(urls, this.properties.getToken(),
-				PortOptions.builder().listenAddresses(places).tls(tls).build(), peers, this.properties.getMaxLearners(),
+				PortOptions.builder().listenAddresses(addresses).tls(tls).build(), peers,
+				this.properties.getMaxLearners(),
 				growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
 	}
 
@@ -126,16 +127,16 @@ final class PropertiesCluster {
 
 	/** Listens on all interfaces, since the host of a URL can resolve to any of them. */
 	private static List<PortAddress> listenAddresses(List<String> urls) {
-		List<PortAddress> places = new ArrayList<>();
+		List<PortAddress> addresses = new ArrayList<>();
 		for (String url : urls) {
 			URI uri = URI.create(url);
 			InetSocketAddress address = "localhost".equals(uri.getHost())
 					? new InetSocketAddress(InetAddress.getLoopbackAddress(), uri.getPort())
 					: new InetSocketAddress(uri.getPort());
-			places.add(new PortAddress(address, Serves.ALL,
+			addresses.add(new PortAddress(address, Serves.ALL,
 					isSecure(url) ? PortAddress.Encryption.DEFAULT : PortAddress.Encryption.NONE));
 		}
-		return places;
+		return addresses;
 	}
 
 }

@@ -121,12 +121,12 @@ final class PropertiesOptions {
 
 	private void listen() {
 		ListenProperties listen = this.properties.getListen();
-		List<PortAddress> places = new ArrayList<>();
+		List<PortAddress> addresses = new ArrayList<>();
 		TlsProperties tls = this.properties.getTls();
-		listenAddresses("listen.addresses", listen.getAddresses(), Serves.ALL, tls, places);
-		listenAddresses("listen.http-addresses", listen.getHttpAddresses(), Serves.HTTP, tls, places);
-		listenAddresses("listen.metrics-addresses", listen.getMetricsAddresses(), Serves.METRICS, tls, places);
-		set("listen.addresses", listen.getAddresses(), (any) -> this.port.listenAddresses(places));
+		listenAddresses("listen.addresses", listen.getAddresses(), Serves.ALL, tls, addresses);
+		listenAddresses("listen.http-addresses", listen.getHttpAddresses(), Serves.HTTP, tls, addresses);
+		listenAddresses("listen.metrics-addresses", listen.getMetricsAddresses(), Serves.METRICS, tls, addresses);
+		set("listen.addresses", listen.getAddresses(), (any) -> this.port.listenAddresses(addresses));
 		set("listen.max-connections", listen.getMaxConnections(), (max) -> limits(this.limits.withMaxConnections(max)));
 		set("listen.advertise", listen.getAdvertise(), this.builder::advertisedUrls);
 		if (!listen.isEnabled() && this.properties.getInProcess().isEnabled()) {
@@ -141,7 +141,7 @@ final class PropertiesOptions {
 	}
 
 	private void listenAddresses(String property, List<String> texts, Serves serves, TlsProperties tls,
-			List<PortAddress> places) {
+			List<PortAddress> addresses) {
 		List<EtcdUrl> urls = new ArrayList<>();
 		for (int i = 0; i < texts.size(); i++) {
 			set(property + "[" + i + "]", texts.get(i), (text) -> {
@@ -151,7 +151,7 @@ final class PropertiesOptions {
 				urls.add(url);
 			});
 		}
-		places.addAll(PortAddress.of(urls, serves));
+		addresses.addAll(PortAddress.of(urls, serves));
 	}
 
 	private void grpc() {

@@ -37,7 +37,7 @@ final class StartupReport {
 		logger.info("KV server started" + listenAddresses(bound) + ", store " + store() + ", member '"
 				+ this.options.name() + "'");
 		List<String> exposed = texts(bound,
-				(place) -> this.options.port().speaksPlaintext(place) && !ip(place).isLoopbackAddress());
+				(address) -> this.options.port().speaksPlaintext(address) && !ip(address).isLoopbackAddress());
 		if (!exposed.isEmpty()) {
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
@@ -55,11 +55,11 @@ final class StartupReport {
 
 	private String listenAddresses(List<InetSocketAddress> bound) {
 		PortOptions port = this.options.port();
-		List<String> texts = texts(bound, (place) -> true);
+		List<String> texts = texts(bound, (address) -> true);
 		port.listenAddresses()
 			.stream()
-			.filter((place) -> place.address() instanceof UnixDomainSocketAddress)
-			.forEach((place) -> texts.add("unix:" + place.address()));
+			.filter((address) -> address.address() instanceof UnixDomainSocketAddress)
+			.forEach((address) -> texts.add("unix:" + address.address()));
 		boolean http = port.http() && port.listenAddresses(Serves.HTTP).isEmpty();
 		String network = texts.isEmpty() ? ""
 				: " on " + String.join(", ", texts) + " (" + (http ? "grpc+http, " : "grpc, ") + security() + ")";
@@ -74,8 +74,8 @@ final class StartupReport {
 		return !tls ? "insecure" : insecure ? "tls and insecure" : "tls";
 	}
 
-	private static InetAddress ip(PortAddress place) {
-		return ((InetSocketAddress) place.address()).getAddress();
+	private static InetAddress ip(PortAddress address) {
+		return ((InetSocketAddress) address.address()).getAddress();
 	}
 
 	private String store() {
@@ -85,10 +85,10 @@ final class StartupReport {
 
 	private List<String> texts(List<InetSocketAddress> bound, Predicate<PortAddress> filter) {
 		List<String> texts = new ArrayList<>();
-		List<PortAddress> places = this.options.port().listenAddresses(Serves.ALL);
+		List<PortAddress> addresses = this.options.port().listenAddresses(Serves.ALL);
 		for (int i = 0; i < bound.size(); i++) {
-			if (filter.test(places.get(i))) {
-				String host = ip(places.get(i)).isAnyLocalAddress() ? "*" : bound.get(i).getHostString();
+			if (filter.test(addresses.get(i))) {
+				String host = ip(addresses.get(i)).isAnyLocalAddress() ? "*" : bound.get(i).getHostString();
 				texts.add(host + ":" + bound.get(i).getPort());
 			}
 		}

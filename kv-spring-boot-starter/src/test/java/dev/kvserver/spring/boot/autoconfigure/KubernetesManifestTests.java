@@ -90,11 +90,11 @@ class KubernetesManifestTests {
 			assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
 			int probed = get(container, "readinessProbe", "httpGet", "port");
 			assertThat(options.port().listenAddresses())
-				.filteredOn((place) -> ((InetSocketAddress) place.address()).getAddress().isAnyLocalAddress())
+				.filteredOn((address) -> ((InetSocketAddress) address.address()).getAddress().isAnyLocalAddress())
 				.singleElement()
-				.satisfies((place) -> {
-					assertThat(place.serves()).isEqualTo(Serves.METRICS);
-					assertThat(((InetSocketAddress) place.address()).getPort()).isEqualTo(probed);
+				.satisfies((address) -> {
+					assertThat(address.serves()).isEqualTo(Serves.METRICS);
+					assertThat(((InetSocketAddress) address.address()).getPort()).isEqualTo(probed);
 				});
 		}
 	}
@@ -107,7 +107,7 @@ class KubernetesManifestTests {
 		KvServerOptions options = options(host, Map.of(property, value));
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.store().dataDirectory()).startsWithRaw(this.volume);
-		assertThat(options.port().listenAddresses()).noneMatch((place) -> place.serves() == Serves.METRICS);
+		assertThat(options.port().listenAddresses()).noneMatch((address) -> address.serves() == Serves.METRICS);
 	}
 
 	@ParameterizedTest

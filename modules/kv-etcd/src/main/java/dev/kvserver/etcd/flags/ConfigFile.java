@@ -127,9 +127,9 @@ public final class ConfigFile {
 	/** The name of a field in the errors of Go's decoder. */
 	private static String field(String key) {
 		int point = key.indexOf('.');
-		String place = SEPARATE.contains((point < 0) ? key : key.substring(0, point)) ? "configJSON." : "Config.";
+		String parent = SEPARATE.contains((point < 0) ? key : key.substring(0, point)) ? "configJSON." : "Config.";
 		if (point < 0) {
-			return "configYAML." + place + key;
+			return "configYAML." + parent + key;
 		}
 		String struct = switch (key.substring(0, key.lastIndexOf('.'))) {
 			case CLIENT, PEER -> "securityConfig.";
@@ -137,7 +137,7 @@ public final class ConfigFile {
 			case DISCOVERY -> "DiscoveryConfig.";
 			default -> "ConfigSpec.";
 		};
-		return struct + place + key;
+		return struct + parent + key;
 	}
 
 	private static FlagException wrongType(Object value, String target) {

@@ -119,9 +119,9 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 	}
 
 	private long grant(Instant until) {
-		Duration life = Duration.between(ClockProvider.now(), until);
+		Duration timeToLive = Duration.between(ClockProvider.now(), until);
 		LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-			.setTTL(Math.max(1, life.plusSeconds(1).minusNanos(1).toSeconds()))
+			.setTTL(Math.max(1, timeToLive.plusSeconds(1).minusNanos(1).toSeconds()))
 			.build();
 		return await(this.client.store().leaseGrant(request), "No lease was granted").getID();
 	}

@@ -165,9 +165,9 @@ class ActuatorTests {
 		return response;
 	}
 
-	private static Map<String, Double> numbers(String page) {
+	private static Map<String, Double> numbers(String body) {
 		Map<String, Double> numbers = new HashMap<>();
-		page.lines().filter((line) -> !line.startsWith("#")).forEach((line) -> {
+		body.lines().filter((line) -> !line.startsWith("#")).forEach((line) -> {
 			int space = line.lastIndexOf(' ');
 			numbers.put(line.substring(0, space), Double.parseDouble(line.substring(space + 1)));
 		});

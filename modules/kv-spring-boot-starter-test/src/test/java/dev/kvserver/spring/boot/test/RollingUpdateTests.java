@@ -16,7 +16,6 @@ import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -91,9 +90,9 @@ class RollingUpdateTests {
 
 	/** The lowest version of all members, as etcd reports it. */
 	private static String clusterVersion(ConfigurableApplicationContext instance) throws Exception {
-		URI page = URI.create("http://localhost:" + instance.getBean(KvServer.class).port() + "/version");
+		URI endpoint = URI.create("http://localhost:" + instance.getBean(KvServer.class).port() + "/version");
 		String versions = HttpClient.newHttpClient()
-			.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+			.send(HttpRequest.newBuilder(endpoint).build(), HttpResponse.BodyHandlers.ofString())
 			.body();
 		return versions.replaceAll(".*\"etcdcluster\":\"([^\"]*)\".*", "$1");
 	}
