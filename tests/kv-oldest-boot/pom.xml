@@ -148,7 +148,7 @@
 						<!-- They check sources and documentation, which are the same. -->
 						<exclude>dev/kvserver/docs/*.java</exclude>
 						<exclude>**/PropertiesPageTests.java</exclude>
-						<exclude>**/ServerTypesTests.java</exclude>
+						<exclude>**/StarterArchitectureTests.java</exclude>
 					</excludes>
 				</configuration>
 			</plugin>

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -29,6 +30,15 @@ class ClientArchitectureTests {
 	@Test
 	void internalPackagesOfGrpcAreNotUsed() {
 		noClasses().should().dependOnClassesThat().resideInAnyPackage("io.grpc.internal..").check(CLASSES);
+	}
+
+	@Test
+	void packagesOfTheClientAndItsApiFormNoCycle() {
+		slices().matching("dev.kvserver.(**)")
+			.should()
+			.beFreeOfCycles()
+			.check(new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
+				.importPackages("dev.kvserver.client", "dev.kvserver.api"));
 	}
 
 	@Test

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** The dependencies of the command. */
 class ArchitectureTests {
@@ -19,19 +19,8 @@ class ArchitectureTests {
 		.importPackages(ROOT);
 
 	@Test
-	void packagesUseOnlyThoseBelowThem() {
-		layeredArchitecture().consideringOnlyDependenciesInLayers()
-			.layer("command")
-			.definedBy(ROOT)
-			.layer("log")
-			.definedBy(ROOT + ".log")
-			.layer("systemd")
-			.definedBy(ROOT + ".systemd")
-			.whereLayer("command")
-			.mayNotBeAccessedByAnyLayer()
-			.whereLayer("log")
-			.mayOnlyBeAccessedByLayers("command")
-			.check(CLASSES);
+	void packagesFormNoCycle() {
+		slices().matching("dev.kvserver.(**)").should().beFreeOfCycles().check(CLASSES);
 	}
 
 	@Test

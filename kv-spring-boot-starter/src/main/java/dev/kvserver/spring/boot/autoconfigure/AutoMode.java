@@ -29,9 +29,6 @@ import org.springframework.core.env.MapPropertySource;
  */
 final class AutoMode implements ApplicationContextInitializer<ConfigurableApplicationContext>, Ordered {
 
-	/** Set to the URL of the existing server. */
-	static final String JOINED = "kv.auto.joined";
-
 	/** Time to wait for a server that another instance is starting. */
 	private static final long WAIT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -53,7 +50,7 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 			logger.info("Using the existing KV server at " + url);
 			environment.getPropertySources()
 				.addFirst(new MapPropertySource("kvServerFound",
-						Map.of("kv.server.mode", "external", "kv.client.endpoints", url, JOINED, url)));
+						Map.of("kv.server.mode", "external", "kv.client.endpoints", url, Standby.URL_PROPERTY, url)));
 			return;
 		}
 		String own = address(binder, pod);

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.beans.PropertyDescriptor;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,19 +10,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientProperties;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigProperties;
-import dev.kvserver.spring.boot.autoconfigure.coordination.KvLeaderProperties;
-import dev.kvserver.spring.boot.autoconfigure.coordination.KvLockProperties;
-import dev.kvserver.spring.boot.autoconfigure.service.KvDiscoveryProperties;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrationProperties;
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /**
- * The names of all configuration properties of the starter, read from the classes that
- * they are bound to. Immutable.
+ * The names of all configuration properties of the starter, read from the
+ * {@linkplain KvPropertyGroup classes that they are bound to}. Immutable.
  */
 final class KnownProperties {
 
@@ -30,11 +28,8 @@ final class KnownProperties {
 			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.grpc.expose-on-application-server",
 			"kv.server.observation.enabled");
 
-	/** The groups and the classes that they are bound to. */
-	static final Map<String, Class<?>> GROUPS = Map.of("kv.leader", KvLeaderProperties.class, "kv.lock",
-			KvLockProperties.class, "kv.server", KvServerProperties.class, "kv.cluster", KvClusterProperties.class,
-			"kv.client", KvClientProperties.class, "kv.config", KvConfigProperties.class, "kv.discovery",
-			KvDiscoveryProperties.class, "kv.registration", KvRegistrationProperties.class);
+	/** The prefixes of the groups. */
+	private final List<String> groups = new ArrayList<>();
 
 	private final Map<ConfigurationPropertyName, String> names = new HashMap<>();
 
@@ -43,7 +38,14 @@ final class KnownProperties {
 
 	KnownProperties() {
 		CONDITION_PROPERTIES.forEach(this::add);
-		GROUPS.forEach(this::addAll);
+		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
+				KnownProperties.class.getClassLoader())) {
+			String prefix = MergedAnnotations.from(group.getClass())
+				.get(ConfigurationProperties.class)
+				.getString("prefix");
+			this.groups.add(prefix);
+			addAll(prefix, group.getClass());
+		}
 	}
 
 	private void addAll(String prefix, Class<?> type) {
@@ -67,6 +69,12 @@ final class KnownProperties {
 
 	Set<ConfigurationPropertyName> names() {
 		return this.names.keySet();
+	}
+
+	/** Whether a property or an environment variable is in one of the groups. */
+	boolean isInGroup(String name) {
+		String dotted = name.toLowerCase(Locale.ROOT).replace('_', '.');
+		return this.groups.stream().anyMatch((group) -> dotted.startsWith(group + "."));
 	}
 
 	boolean contains(ConfigurationPropertyName name) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
@@ -17,7 +16,7 @@ import org.springframework.util.StringUtils;
  * the corresponding flags of etcd.
  */
 @ConfigurationProperties("kv.cluster")
-public class KvClusterProperties {
+public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Name of this member in the cluster (etcd: --name). Defaults to 'kv.server.name', or

@@ -5,7 +5,6 @@ import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.FailurePolicy;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
@@ -15,7 +14,7 @@ import org.springframework.boot.convert.DurationUnit;
  * flags of etcd.
  */
 @ConfigurationProperties("kv.server")
-public class KvServerProperties {
+public class KvServerProperties implements KvPropertyGroup {
 
 	/**
 	 * Server to use: 'standalone' starts one in this application; 'external' only creates

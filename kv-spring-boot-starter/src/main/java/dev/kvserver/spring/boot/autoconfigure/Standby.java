@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -22,7 +21,10 @@ import org.springframework.core.env.StandardEnvironment;
  * to use the address, and so the new server.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the task ends with the thread
-final class Standby {
+public final class Standby {
+
+	/** The property that is set to the URL of the server of the other instance. */
+	public static final String URL_PROPERTY = "kv.auto.joined";
 
 	private static final Log logger = LogFactory.getLog(Standby.class);
 
@@ -53,7 +55,7 @@ final class Standby {
 	 * @param application the context of this application
 	 * @param url the URL of the server
 	 */
-	Standby(ConfigurableApplicationContext application, String url) {
+	public Standby(ConfigurableApplicationContext application, String url) {
 		this.application = application;
 		this.url = url;
 		this.thread.scheduleWithFixedDelay(this::check, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);

@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -30,10 +29,6 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 
 	private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
-
-	/** Names in one of the groups of the starter, as properties or variables. */
-	private static final Pattern OURS = Pattern
-		.compile("(?i)(" + String.join("|", KnownProperties.GROUPS.keySet()).replace(".", "[._]") + ")[._].*");
 
 	/** Variables that Kubernetes sets for a service named {@code kv-server}. */
 	private static final Pattern OF_KUBERNETES = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
@@ -95,7 +90,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	}
 
 	private static boolean isOurs(String name, KnownProperties known) {
-		return OURS.matcher(name).matches() || known.lacksServer(name);
+		return known.isInGroup(name) || known.lacksServer(name);
 	}
 
 	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known) {

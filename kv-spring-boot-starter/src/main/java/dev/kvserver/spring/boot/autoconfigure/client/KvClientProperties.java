@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
@@ -16,7 +16,7 @@ import org.springframework.util.StringUtils;
  * Configuration properties of the client.
  */
 @ConfigurationProperties("kv.client")
-public class KvClientProperties {
+public class KvClientProperties implements KvPropertyGroup {
 
 	/**
 	 * Servers to connect to, each as host:port, optionally with the prefix 'http://' or

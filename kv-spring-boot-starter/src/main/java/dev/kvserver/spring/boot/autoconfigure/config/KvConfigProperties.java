@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure.config;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -10,7 +11,7 @@ import org.springframework.boot.convert.DurationUnit;
  * Properties of configuration that is imported from the store.
  */
 @ConfigurationProperties("kv.config")
-public class KvConfigProperties {
+public class KvConfigProperties implements KvPropertyGroup {
 
 	/**
 	 * Prefix of the keys that 'spring.config.import=kv:' reads. It is followed by

@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.autoconfigure.coordination;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
@@ -13,7 +13,7 @@ import org.springframework.util.StringUtils;
  * Configuration properties of leader elections.
  */
 @ConfigurationProperties("kv.leader")
-public class KvLeaderProperties {
+public class KvLeaderProperties implements KvPropertyGroup {
 
 	/**
 	 * Prefix of the keys of all elections. The name of the role follows.

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure.coordination;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 
@@ -10,7 +11,7 @@ import org.springframework.boot.convert.DurationUnit;
  * Configuration properties of locks.
  */
 @ConfigurationProperties("kv.lock")
-public class KvLockProperties {
+public class KvLockProperties implements KvPropertyGroup {
 
 	/**
 	 * Prefix of the keys of all locks.

@@ -1,12 +1,13 @@
 package dev.kvserver.spring.boot.autoconfigure.service;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
  * Configuration properties of service discovery.
  */
 @ConfigurationProperties("kv.discovery")
-public class KvDiscoveryProperties {
+public class KvDiscoveryProperties implements KvPropertyGroup {
 
 	/**
 	 * Maximum number of attempts for a gRPC call when an instance becomes unavailable,

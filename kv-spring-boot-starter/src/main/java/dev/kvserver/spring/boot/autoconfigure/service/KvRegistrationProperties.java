@@ -5,8 +5,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
@@ -15,7 +15,7 @@ import org.springframework.util.StringUtils;
  * Configuration properties of the registration of this application as a service.
  */
 @ConfigurationProperties("kv.registration")
-public class KvRegistrationProperties {
+public class KvRegistrationProperties implements KvPropertyGroup {
 
 	/**
 	 * Name of the service. Defaults to 'spring.application.name'.

@@ -1,6 +1,6 @@
-package dev.kvserver.spring.boot.autoconfigure;
+package dev.kvserver.spring.boot.autoconfigure.client;
 
-import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.autoconfigure.Standby;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,13 +17,13 @@ import org.springframework.context.annotation.Lazy;
  * stops.
  */
 @AutoConfiguration
-@ConditionalOnProperty(AutoMode.JOINED)
+@ConditionalOnProperty(Standby.URL_PROPERTY)
 public final class KvStandbyAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	Standby kvStandby(ConfigurableApplicationContext context, @Value("${" + AutoMode.JOINED + "}") String url) {
+	Standby kvStandby(ConfigurableApplicationContext context, @Value("${" + Standby.URL_PROPERTY + "}") String url) {
 		// Clients of this application may use the server of the standby, so it is closed
 		// after them.
 		ConfigurableListableBeanFactory beans = context.getBeanFactory();
