@@ -64,7 +64,8 @@ class DurabilityOptionsTests {
 	@ParameterizedTest
 	@CsvSource({ "3.7.0, false, 700", "3.5.9, true, 700", "3.5.9, false, 1000", "3.6.0, false, 700" })
 	void remainingTimeOfLeasesSurvivesARestart(String version, boolean persist, long expected) throws Exception {
-		KvServerOptions.Builder options = options().version(version).lease(new LeaseOptions(true, persist));
+		KvServerOptions.Builder options = options().version(version)
+			.lease(LeaseOptions.DEFAULTS.withCheckpoint(true).withCheckpointPersist(persist));
 		Path snapshot = this.directory.resolve("snapshot.db");
 		try (AuthServer server = AuthServer.open(options.build())) {
 			server.server()
@@ -110,7 +111,7 @@ class DurabilityOptionsTests {
 
 	@Test
 	void persistentCheckpointsRequireCheckpoints() {
-		assertThatIllegalArgumentException().isThrownBy(() -> new LeaseOptions(false, true))
+		assertThatIllegalArgumentException().isThrownBy(() -> LeaseOptions.DEFAULTS.withCheckpointPersist(true))
 			.withMessageContaining("checkpointPersist");
 	}
 

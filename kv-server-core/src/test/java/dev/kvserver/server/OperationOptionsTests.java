@@ -75,7 +75,7 @@ class OperationOptionsTests {
 
 	@Test
 	void disabledServicesAreUnknown() {
-		OptionalServices none = new OptionalServices(false, false, false);
+		OptionalServices none = OptionalServices.ALL.withHealth(false).withElection(false).withLock(false);
 		try (AuthServer server = AuthServer.open(options().services(none).build())) {
 			assertThat(AuthServer.call(server.anonymous(), HealthGrpc.getCheckMethod(),
 					HealthCheckRequest.getDefaultInstance()))
@@ -112,10 +112,8 @@ class OperationOptionsTests {
 	@Test
 	void slowRequestsAreCountedAndLogged() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer.open(options()
-					.requestLog(
-							new RequestLogOptions(Duration.ofNanos(1), RequestLogOptions.DEFAULTS.slowCall(), false))
-					.build())) {
+				AuthServer server = AuthServer.open(
+						options().requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofNanos(1))).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "secret"));
 			assertThat(logged.lines()).first()
 				.asString()
@@ -127,10 +125,8 @@ class OperationOptionsTests {
 	@Test
 	void slowCallsAreLoggedWithTheirRequest() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
-				AuthServer server = AuthServer.open(options()
-					.requestLog(
-							new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1), false))
-					.build())) {
+				AuthServer server = AuthServer
+					.open(options().requestLog(RequestLogOptions.DEFAULTS.withSlowCall(Duration.ofNanos(1))).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "secret"));
 			assertThat(logged.lines()).singleElement()
 				.asString()
@@ -157,9 +153,8 @@ class OperationOptionsTests {
 
 	@Test
 	void fastRequestsAreNotSlow() {
-		try (AuthServer server = AuthServer.open(options()
-			.requestLog(new RequestLogOptions(Duration.ofDays(1), RequestLogOptions.DEFAULTS.slowCall(), false))
-			.build())) {
+		try (AuthServer server = AuthServer
+			.open(options().requestLog(RequestLogOptions.DEFAULTS.withSlowApply(Duration.ofDays(1))).build())) {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "b"));
 			assertThat(slow(server)).isZero();
 		}

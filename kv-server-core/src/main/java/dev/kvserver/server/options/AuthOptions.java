@@ -32,4 +32,19 @@ public record AuthOptions(String token, Duration tokenTtl, int bcryptCost) {
 		}
 	}
 
+	/** Returns a copy with another {@link #token()}. */
+	public AuthOptions withToken(String value) {
+		return new AuthOptions(value, this.tokenTtl, this.bcryptCost);
+	}
+
+	/** Returns a copy with another {@link #tokenTtl()}. */
+	public AuthOptions withTokenTtl(Duration value) {
+		return new AuthOptions(this.token, value, this.bcryptCost);
+	}
+
+	/** Returns a copy with another {@link #bcryptCost()}. */
+	public AuthOptions withBcryptCost(int value) {
+		return new AuthOptions(this.token, this.tokenTtl, value);
+	}
+
 }

@@ -112,4 +112,14 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 		return (3 * electionTimeout().toMillis() / 2 + 999) / 1_000;
 	}
 
+	/** Returns a copy with another {@link #maxLearners()}. */
+	public ClusterOptions withMaxLearners(int value) {
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, value, this.growth);
+	}
+
+	/** Returns a copy with another {@link #growth()}. */
+	public ClusterOptions withGrowth(@Nullable PeerOptions value) {
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, value);
+	}
+
 }

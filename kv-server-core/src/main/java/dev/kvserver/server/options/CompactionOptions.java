@@ -27,4 +27,19 @@ public record CompactionOptions(CompactionPolicy policy, int batchLimit, Duratio
 				"0 to an hour");
 	}
 
+	/** Returns a copy with another {@link #policy()}. */
+	public CompactionOptions withPolicy(CompactionPolicy value) {
+		return new CompactionOptions(value, this.batchLimit, this.pause);
+	}
+
+	/** Returns a copy with another {@link #batchLimit()}. */
+	public CompactionOptions withBatchLimit(int value) {
+		return new CompactionOptions(this.policy, value, this.pause);
+	}
+
+	/** Returns a copy with another {@link #pause()}. */
+	public CompactionOptions withPause(Duration value) {
+		return new CompactionOptions(this.policy, this.batchLimit, value);
+	}
+
 }

@@ -32,4 +32,14 @@ public record FlushPolicy(int entriesMax, int filesMax) {
 		}
 	}
 
+	/** Returns a copy with another {@link #entriesMax()}. */
+	public FlushPolicy withEntriesMax(int value) {
+		return new FlushPolicy(value, this.filesMax);
+	}
+
+	/** Returns a copy with another {@link #filesMax()}. */
+	public FlushPolicy withFilesMax(int value) {
+		return new FlushPolicy(this.entriesMax, value);
+	}
+
 }

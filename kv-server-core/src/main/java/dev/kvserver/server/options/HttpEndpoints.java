@@ -22,17 +22,103 @@ public record HttpEndpoints(boolean gateway, boolean version, boolean health, bo
 		@Nullable LogLevels logLevels) {
 
 	/** The defaults of etcd. */
-	public static final HttpEndpoints DEFAULTS = new HttpEndpoints(true, true, true, true, MetricsLevel.BASIC, false,
-			true, false, null);
+	public static final HttpEndpoints DEFAULTS = builder().build();
 
 	/**
-	 * Enables {@code /config/local/log}.
-	 * @param value sets the log level
-	 * @return the changed endpoints
+	 * Creates a builder with the defaults of etcd.
+	 * @return a new builder
 	 */
-	public HttpEndpoints withLogLevels(LogLevels value) {
-		return new HttpEndpoints(this.gateway, this.version, this.health, this.metrics, this.metricsLevel,
-				this.openMetrics, this.debugVars, this.pprof, value);
+	public static Builder builder() {
+		return new Builder();
+	}
+
+	/** Collects options. Not thread-safe. */
+	public static final class Builder {
+
+		private boolean gateway = true;
+
+		private boolean version = true;
+
+		private boolean health = true;
+
+		private boolean metrics = true;
+
+		private MetricsLevel metricsLevel = MetricsLevel.BASIC;
+
+		private boolean openMetrics;
+
+		private boolean debugVars = true;
+
+		private boolean pprof;
+
+		private @Nullable LogLevels logLevels;
+
+		private Builder() {
+		}
+
+		/** Sets {@link HttpEndpoints#gateway()}. */
+		public Builder gateway(boolean value) {
+			this.gateway = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#version()}. */
+		public Builder version(boolean value) {
+			this.version = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#health()}. */
+		public Builder health(boolean value) {
+			this.health = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#metrics()}. */
+		public Builder metrics(boolean value) {
+			this.metrics = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#metricsLevel()}. */
+		public Builder metricsLevel(MetricsLevel value) {
+			this.metricsLevel = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#openMetrics()}. */
+		public Builder openMetrics(boolean value) {
+			this.openMetrics = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#debugVars()}. */
+		public Builder debugVars(boolean value) {
+			this.debugVars = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#pprof()}. */
+		public Builder pprof(boolean value) {
+			this.pprof = value;
+			return this;
+		}
+
+		/** Sets {@link HttpEndpoints#logLevels()}. */
+		public Builder logLevels(@Nullable LogLevels value) {
+			this.logLevels = value;
+			return this;
+		}
+
+		/**
+		 * Creates the options.
+		 * @return the options
+		 */
+		public HttpEndpoints build() {
+			return new HttpEndpoints(this.gateway, this.version, this.health, this.metrics, this.metricsLevel,
+					this.openMetrics, this.debugVars, this.pprof, this.logLevels);
+		}
+
 	}
 
 }

@@ -32,4 +32,24 @@ public record KeepaliveOptions(Duration minTime, boolean permitWithoutStream, Du
 		Checks.positive(timeout, "keepalive.timeout");
 	}
 
+	/** Returns a copy with another {@link #minTime()}. */
+	public KeepaliveOptions withMinTime(Duration value) {
+		return new KeepaliveOptions(value, this.permitWithoutStream, this.interval, this.timeout);
+	}
+
+	/** Returns a copy with another {@link #permitWithoutStream()}. */
+	public KeepaliveOptions withPermitWithoutStream(boolean value) {
+		return new KeepaliveOptions(this.minTime, value, this.interval, this.timeout);
+	}
+
+	/** Returns a copy with another {@link #interval()}. */
+	public KeepaliveOptions withInterval(Duration value) {
+		return new KeepaliveOptions(this.minTime, this.permitWithoutStream, value, this.timeout);
+	}
+
+	/** Returns a copy with another {@link #timeout()}. */
+	public KeepaliveOptions withTimeout(Duration value) {
+		return new KeepaliveOptions(this.minTime, this.permitWithoutStream, this.interval, value);
+	}
+
 }

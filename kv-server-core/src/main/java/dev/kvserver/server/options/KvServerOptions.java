@@ -43,37 +43,24 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 
 	private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
-	/** Durations are converted to nanoseconds, which must not overflow. */
-	private static final Duration DURATION_MAX = Duration.ofDays(36_500);
-
 	/**
 	 * Checks every value.
 	 * @throws IllegalArgumentException naming the option and the value
 	 */
 	public KvServerOptions {
-		require(!name.isEmpty(), "name", name, "not empty");
-		require(VERSION.matcher(version).matches(), "version", version, "major.minor.patch");
-		require(inProcessName == null || !inProcessName.isBlank(), "inProcessName", inProcessName, "not empty");
-		require(inProcessName != null
-				|| port.listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL), "addresses",
-				port.listenAddresses(), "at least one for gRPC");
-		require((cluster.peers() == null && cluster.growth() == null) || store.dataDirectory() != null, "cluster",
-				cluster.peerUrls(), "members only together with dataDirectory");
-		require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
-		require(!watchProgressNotifyInterval.isZero() && isValid(watchProgressNotifyInterval),
-				"watchProgressNotifyInterval", watchProgressNotifyInterval, "above 0, at most 100 years");
-		require(isValid(shutdownGrace), "shutdownGrace", shutdownGrace, "0 to 100 years");
+		Checks.require(!name.isEmpty(), "name", name, "not empty");
+		Checks.require(VERSION.matcher(version).matches(), "version", version, "major.minor.patch");
+		Checks.require(inProcessName == null || !inProcessName.isBlank(), "inProcessName", inProcessName, "not empty");
+		Checks.require(
+				inProcessName != null
+						|| port.listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
+				"addresses", port.listenAddresses(), "at least one for gRPC");
+		Checks.require((cluster.peers() == null && cluster.growth() == null) || store.dataDirectory() != null,
+				"cluster", cluster.peerUrls(), "members only together with dataDirectory");
+		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
+		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
+		Checks.notNegative(shutdownGrace, "shutdownGrace");
 		advertisedUrls = List.copyOf(advertisedUrls);
-	}
-
-	private static boolean isValid(Duration duration) {
-		return !duration.isNegative() && duration.compareTo(DURATION_MAX) <= 0;
-	}
-
-	private static void require(boolean valid, String option, @Nullable Object value, String expected) {
-		if (!valid) {
-			throw new IllegalArgumentException(option + ": " + value + " (expected: " + expected + ")");
-		}
 	}
 
 	/**

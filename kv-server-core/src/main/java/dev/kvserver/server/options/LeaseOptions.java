@@ -23,4 +23,14 @@ public record LeaseOptions(boolean checkpoint, boolean checkpointPersist) {
 		}
 	}
 
+	/** Returns a copy with another {@link #checkpoint()}. */
+	public LeaseOptions withCheckpoint(boolean value) {
+		return new LeaseOptions(value, this.checkpointPersist);
+	}
+
+	/** Returns a copy with another {@link #checkpointPersist()}. */
+	public LeaseOptions withCheckpointPersist(boolean value) {
+		return new LeaseOptions(this.checkpoint, value);
+	}
+
 }

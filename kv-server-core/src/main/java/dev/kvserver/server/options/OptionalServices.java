@@ -13,4 +13,19 @@ public record OptionalServices(boolean health, boolean election, boolean lock) {
 	/** All services, as in etcd. */
 	public static final OptionalServices ALL = new OptionalServices(true, true, true);
 
+	/** Returns a copy with another {@link #health()}. */
+	public OptionalServices withHealth(boolean value) {
+		return new OptionalServices(value, this.election, this.lock);
+	}
+
+	/** Returns a copy with another {@link #election()}. */
+	public OptionalServices withElection(boolean value) {
+		return new OptionalServices(this.health, value, this.lock);
+	}
+
+	/** Returns a copy with another {@link #lock()}. */
+	public OptionalServices withLock(boolean value) {
+		return new OptionalServices(this.health, this.election, value);
+	}
+
 }

@@ -35,11 +35,12 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		Duration electionTimeout, Duration heartbeatInterval, boolean forceNewCluster, boolean strictReconfigCheck,
 		Duration corruptCheckInterval, boolean initialCorruptCheck, int snapshotEntries, int catchUpEntries) {
 
+	/** The election timeout must be at least this many heartbeat intervals. */
+	public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
+
 	private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(50);
 
 	private static final Pattern UNDERSCORE = Pattern.compile("(?i)https?://[^/]*_");
-
-	private static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
 	/**
 	 * Checks all values, with etcd's limits.

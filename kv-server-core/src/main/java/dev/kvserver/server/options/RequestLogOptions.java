@@ -25,4 +25,19 @@ public record RequestLogOptions(Duration slowApply, Duration slowCall, boolean a
 		Checks.positive(slowCall, "slowCall");
 	}
 
+	/** Returns a copy with another {@link #slowApply()}. */
+	public RequestLogOptions withSlowApply(Duration value) {
+		return new RequestLogOptions(value, this.slowCall, this.audit);
+	}
+
+	/** Returns a copy with another {@link #slowCall()}. */
+	public RequestLogOptions withSlowCall(Duration value) {
+		return new RequestLogOptions(this.slowApply, value, this.audit);
+	}
+
+	/** Returns a copy with another {@link #audit()}. */
+	public RequestLogOptions withAudit(boolean value) {
+		return new RequestLogOptions(this.slowApply, this.slowCall, value);
+	}
+
 }

@@ -23,4 +23,24 @@ public record SocketOptions(boolean reusePort, boolean reuseAddress, PortTranspo
 		Checks.notNegative(eventLoopThreads, "eventLoopThreads");
 	}
 
+	/** Returns a copy with another {@link #reusePort()}. */
+	public SocketOptions withReusePort(boolean value) {
+		return new SocketOptions(value, this.reuseAddress, this.transport, this.eventLoopThreads);
+	}
+
+	/** Returns a copy with another {@link #reuseAddress()}. */
+	public SocketOptions withReuseAddress(boolean value) {
+		return new SocketOptions(this.reusePort, value, this.transport, this.eventLoopThreads);
+	}
+
+	/** Returns a copy with another {@link #transport()}. */
+	public SocketOptions withTransport(PortTransport value) {
+		return new SocketOptions(this.reusePort, this.reuseAddress, value, this.eventLoopThreads);
+	}
+
+	/** Returns a copy with another {@link #eventLoopThreads()}. */
+	public SocketOptions withEventLoopThreads(int value) {
+		return new SocketOptions(this.reusePort, this.reuseAddress, this.transport, value);
+	}
+
 }

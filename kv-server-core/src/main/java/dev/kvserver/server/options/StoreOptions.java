@@ -72,15 +72,16 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 				this.blockCacheBytes);
 	}
 
-	/**
-	 * Changes the sizes of the caches.
-	 * @param valueBytes see {@link #valueCacheBytes()}
-	 * @param blockBytes see {@link #blockCacheBytes()}
-	 * @return the changed options
-	 */
-	public StoreOptions withCaches(long valueBytes, long blockBytes) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, valueBytes,
-				blockBytes);
+	/** Returns a copy with another {@link #valueCacheBytes()}. */
+	public StoreOptions withValueCacheBytes(long value) {
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
+				this.blockCacheBytes);
+	}
+
+	/** Returns a copy with another {@link #blockCacheBytes()}. */
+	public StoreOptions withBlockCacheBytes(long value) {
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
+				this.valueCacheBytes, value);
 	}
 
 }

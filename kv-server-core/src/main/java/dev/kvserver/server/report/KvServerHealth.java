@@ -15,4 +15,34 @@ import dev.kvserver.server.options.FailurePolicy;
  * members that it waits for; otherwise empty
  */
 public record KvServerHealth(boolean up, boolean readable, boolean live, String reason) {
+
+	/**
+	 * The health of a server that serves reads and writes.
+	 * @param reason see {@link #reason()}
+	 * @return the health
+	 */
+	public static KvServerHealth running(String reason) {
+		return new KvServerHealth(true, true, true, reason);
+	}
+
+	/**
+	 * The health of a server whose disk has failed.
+	 * @param live see {@link #live()}
+	 * @param reason the failure
+	 * @return the health
+	 */
+	public static KvServerHealth readOnly(boolean live, String reason) {
+		return new KvServerHealth(false, true, live, reason);
+	}
+
+	/**
+	 * The health of a server that serves no calls.
+	 * @param live see {@link #live()}
+	 * @param reason the failure
+	 * @return the health
+	 */
+	public static KvServerHealth down(boolean live, String reason) {
+		return new KvServerHealth(false, false, live, reason);
+	}
+
 }

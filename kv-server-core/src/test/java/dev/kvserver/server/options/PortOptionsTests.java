@@ -66,7 +66,7 @@ class PortOptionsTests {
 						() -> KvServerOptions.builder()
 							.watchProgressNotifyInterval(Duration.ofSeconds(Long.MAX_VALUE))
 							.build()),
-				refused("eventLoopThreads", () -> new SocketOptions(false, true, PortTransport.AUTO, -1)));
+				refused("eventLoopThreads", () -> SocketOptions.DEFAULTS.withEventLoopThreads(-1)));
 	}
 
 	private static Arguments refused(String name, Executable options) {

@@ -1,6 +1,7 @@
 package dev.kvserver.client;
 
 import java.util.List;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -17,17 +18,16 @@ import org.jspecify.annotations.Nullable;
  * caller has not read them
  * @param withInitialValues whether to deliver the current values first, as puts
  * @param withPrevious whether events have the previous value
- * @param withPuts whether to deliver puts
- * @param withDeletes whether to deliver deletions
+ * @param types the types of events to deliver, at least one
  */
 public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevision,
-		@Nullable List<KvEntry> knownValues, boolean withInitialValues, boolean withPrevious, boolean withPuts,
-		boolean withDeletes) {
+		@Nullable List<KvEntry> knownValues, boolean withInitialValues, boolean withPrevious, Set<KvEvent.Type> types) {
 
 	/**
 	 * Rejects invalid combinations.
 	 */
 	public KvWatchRequest {
+		types = Set.copyOf(types);
 		if (startRevision < 0) {
 			throw new IllegalArgumentException("startRevision: " + startRevision + " (expected: 0 or more)");
 		}
@@ -37,10 +37,10 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 		if (withInitialValues && startRevision > 0) {
 			throw new IllegalArgumentException("Initial values cannot be combined with a start revision");
 		}
-		if (!withPuts && !withDeletes) {
+		if (types.isEmpty()) {
 			throw new IllegalArgumentException("Neither puts nor deletions are watched");
 		}
-		if ((withInitialValues || knownValues != null) && !withPuts) {
+		if ((withInitialValues || knownValues != null) && !types.contains(KvEvent.Type.PUT)) {
 			throw new IllegalArgumentException("Current values are puts, which are not watched");
 		}
 	}
@@ -71,7 +71,10 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 * @return the request
 	 */
 	public static KvWatchRequest range(ByteString key, ByteString rangeEnd) {
-		return new KvWatchRequest(key, rangeEnd, 0, null, false, false, true, true);
+		boolean withInitialValues = false;
+		boolean withPrevious = false;
+		return new KvWatchRequest(key, rangeEnd, 0, null, withInitialValues, withPrevious,
+				Set.of(KvEvent.Type.PUT, KvEvent.Type.DELETE));
 	}
 
 	/**
@@ -81,7 +84,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest fromRevision(long revision) {
 		return new KvWatchRequest(this.key, this.rangeEnd, revision, null, this.withInitialValues, this.withPrevious,
-				this.withPuts, this.withDeletes);
+				this.types);
 	}
 
 	/**
@@ -96,7 +99,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest afterRead(List<KvEntry> values, long revision) {
 		return new KvWatchRequest(this.key, this.rangeEnd, revision + 1, List.copyOf(values), this.withInitialValues,
-				this.withPrevious, this.withPuts, this.withDeletes);
+				this.withPrevious, this.types);
 	}
 
 	/**
@@ -108,7 +111,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest initialValues() {
 		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, true,
-				this.withPrevious, this.withPuts, this.withDeletes);
+				this.withPrevious, this.types);
 	}
 
 	/**
@@ -117,7 +120,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest previousValues() {
 		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				true, this.withPuts, this.withDeletes);
+				true, this.types);
 	}
 
 	/**
@@ -126,7 +129,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest onlyPuts() {
 		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				this.withPrevious, true, false);
+				this.withPrevious, Set.of(KvEvent.Type.PUT));
 	}
 
 	/**
@@ -135,7 +138,15 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public KvWatchRequest onlyDeletes() {
 		return new KvWatchRequest(this.key, this.rangeEnd, this.startRevision, this.knownValues, this.withInitialValues,
-				this.withPrevious, false, true);
+				this.withPrevious, Set.of(KvEvent.Type.DELETE));
+	}
+
+	/**
+	 * Whether deletions are delivered.
+	 * @return {@code true} if they are one of the {@link #types()}
+	 */
+	public boolean withDeletes() {
+		return this.types.contains(KvEvent.Type.DELETE);
 	}
 
 	/**
@@ -149,10 +160,10 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 			.setStartRevision(revision)
 			.setPrevKv(this.withPrevious)
 			.setProgressNotify(true);
-		if (!this.withPuts) {
+		if (!this.types.contains(KvEvent.Type.PUT)) {
 			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
 		}
-		if (!this.withDeletes) {
+		if (!withDeletes()) {
 			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
 		}
 		return create.build();

@@ -29,7 +29,6 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SocketOptions;
@@ -77,42 +76,52 @@ final class ServerOptions {
 	}
 
 	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
-		FeatureGates gates = this.values.gates();
-		boolean extensive = this.values.text(EtcdFlag.METRICS).equals("extensive");
 		try {
 			return KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
 				.port(port())
 				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
-				.cluster(
-						new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-								this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
-								(restore == null) ? ClusterFlags.peers(this.values, this.directories.isOfCluster())
-										: null,
-								number(EtcdFlag.MAX_LEARNERS), ClusterFlags.growth(this.values)))
+				.cluster(cluster(restore))
 				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
 					.withRestore(restore)
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
-				.endpoints(new HttpEndpoints(this.values.bool(EtcdFlag.ENABLE_GRPC_GATEWAY), true, true, true,
-						extensive ? MetricsLevel.EXTENSIVE : MetricsLevel.BASIC, false, true, profiles(), null))
+				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
 				.watchProgressNotifyInterval(progress())
-				.compaction(new CompactionOptions(compaction(), batchLimit(),
-						this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL)))
+				.compaction(CompactionOptions.DEFAULTS.withPolicy(compaction())
+					.withBatchLimit(batchLimit())
+					.withPause(this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL)))
 				.log(new LogOptions(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS,
 						flushes()))
-				.lease(new LeaseOptions(gates.enabled(FeatureGates.LEASE_CHECKPOINT),
-						gates.enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST)))
+				.lease(LeaseOptions.DEFAULTS.withCheckpoint(this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+					.withCheckpointPersist(this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST)))
 				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
-				.requestLog(new RequestLogOptions(notZero(EtcdFlag.WARNING_APPLY_DURATION),
-						notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION), false))
+				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
+					.withSlowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION)))
 				.auth(auth())
 				.build();
 		}
 		catch (IllegalArgumentException ex) {
 			throw new FlagException(String.valueOf(ex.getMessage()));
 		}
+	}
+
+	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
+		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
+				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
+				(restore == null) ? ClusterFlags.peers(this.values, this.directories.isOfCluster()) : null)
+			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
+			.withGrowth(ClusterFlags.growth(this.values));
+	}
+
+	private HttpEndpoints endpoints() {
+		boolean extensive = this.values.text(EtcdFlag.METRICS).equals("extensive");
+		return HttpEndpoints.builder()
+			.gateway(this.values.bool(EtcdFlag.ENABLE_GRPC_GATEWAY))
+			.metricsLevel(extensive ? MetricsLevel.EXTENSIVE : MetricsLevel.BASIC)
+			.pprof(profiles())
+			.build();
 	}
 
 	/** With the log level debug, etcd enables them without the flag. */
@@ -194,14 +203,14 @@ final class ServerOptions {
 		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
 		return PortOptions.builder()
 			.listenAddresses(addresses)
-			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
+			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
 			.limits(PortLimits.DEFAULTS
 				.withMaxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
 						this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
 				.withMaxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams))
-			.keepalive(new KeepaliveOptions(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME), true,
-					this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL),
-					this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT)))
+			.keepalive(KeepaliveOptions.DEFAULTS.withMinTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
+				.withInterval(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
+				.withTimeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT)))
 			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
 			.tls(TlsFlags.ofClients(this.values, this.directories.directory()))
 			.build();
@@ -210,7 +219,7 @@ final class ServerOptions {
 	private PortOptions peerPort() throws FlagException {
 		return PortOptions.builder()
 			.listenAddresses(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL))
-			.sockets(new SocketOptions(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT), true, PortTransport.AUTO, 0))
+			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
 			.tls(TlsFlags.ofPeers(this.values, this.directories.directory()))
 			.build();
 	}

@@ -3,6 +3,9 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -51,6 +54,20 @@ public class AuthProperties {
 
 	public void setBcryptCost(int bcryptCost) {
 		this.bcryptCost = bcryptCost;
+	}
+
+	AuthOptions options() {
+		return OptionsMapper.of("kv.server.auth", AuthOptions.DEFAULTS)
+			.set("token", this.token, (options, value) -> verified(options.withToken(value)))
+			.set("token-ttl", this.tokenTtl, AuthOptions::withTokenTtl)
+			.set("bcrypt-cost", this.bcryptCost, AuthOptions::withBcryptCost)
+			.get();
+	}
+
+	/** Reads the key files, so that an error is reported with the property. */
+	private static AuthOptions verified(AuthOptions options) {
+		KvServer.verifyKeys(KvServerOptions.builder().auth(options).build());
+		return options;
 	}
 
 }

@@ -3,6 +3,9 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.CompactionPolicy;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -65,6 +68,25 @@ public class CompactionProperties {
 
 	public void setSleepInterval(Duration sleepInterval) {
 		this.sleepInterval = sleepInterval;
+	}
+
+	CompactionOptions options() {
+		return OptionsMapper.of("kv.server.compaction", CompactionOptions.DEFAULTS)
+			.set("retention", this.retention, (options, value) -> options.withPolicy(policy(value)))
+			.set("batch-limit", this.batchLimit, CompactionOptions::withBatchLimit)
+			.set("sleep-interval", this.sleepInterval, CompactionOptions::withPause)
+			.get();
+	}
+
+	private CompactionPolicy policy(String retention) {
+		boolean revisions = this.mode == CompactionMode.REVISION;
+		return CompactionPolicy.parse(retention, revisions, (duration) -> {
+			if (revisions) {
+				throw new IllegalArgumentException(
+						"It must be a number of revisions when 'kv.server.compaction.mode' is 'revision'");
+			}
+			return DurationStyle.detectAndParse(duration);
+		});
 	}
 
 	/** What automatic compaction keeps. */

@@ -3,8 +3,12 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
-
+import dev.kvserver.server.options.SocketOptions;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
@@ -12,6 +16,8 @@ import org.springframework.util.unit.DataSize;
  * gRPC properties of the embedded server.
  */
 public class GrpcProperties {
+
+	private static final String PREFIX = "kv.server.grpc";
 
 	/**
 	 * Maximum size of a request (etcd: --max-request-bytes). Messages on the wire may be
@@ -170,6 +176,35 @@ public class GrpcProperties {
 		this.health = health;
 	}
 
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
+		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("max-txn-ops", this.maxTxnOps, KvServerOptions.Builder::maxTxnOps);
+		PortOptions before = OptionsMapper.of(PREFIX, port, PortOptions.Builder::build)
+			.set("handshake-timeout", this.handshakeTimeout, PortOptions.Builder::handshakeTimeout)
+			.set("reflection", this.reflection, PortOptions.Builder::reflection)
+			.get()
+			.build();
+		port.limits(OptionsMapper.of(PREFIX, before.limits())
+			.set("max-request-size", this.maxRequestSize, (limits, size) -> limits.withMaxRequestBytes(bytes(size)))
+			.set("max-metadata-size", this.maxMetadataSize, (limits, size) -> limits.withMaxMetadataBytes(bytes(size)))
+			.set("max-concurrent-streams", this.maxConcurrentStreams, PortLimits::withMaxConcurrentStreams)
+			.set("max-resets", this.maxResets, PortLimits::withMaxResets)
+			.set("max-buffered-size", this.maxBufferedSize,
+					(limits, size) -> limits.withMaxBufferedBytes(size.toBytes()))
+			.get());
+		port.sockets(OptionsMapper.of(PREFIX, before.sockets())
+			.set("transport", this.transport, SocketOptions::withTransport)
+			.set("event-loop-threads", this.eventLoopThreads, SocketOptions::withEventLoopThreads)
+			.get());
+	}
+
+	private static int bytes(DataSize size) {
+		if (size.toBytes() > Integer.MAX_VALUE) {
+			throw new IllegalArgumentException("It must not exceed " + Integer.MAX_VALUE + " bytes");
+		}
+		return (int) size.toBytes();
+	}
+
 	/**
 	 * Keepalive pings.
 	 */
@@ -232,6 +267,15 @@ public class GrpcProperties {
 
 		public void setTimeout(Duration timeout) {
 			this.timeout = timeout;
+		}
+
+		KeepaliveOptions options() {
+			return OptionsMapper.of(PREFIX + ".keepalive", KeepaliveOptions.DEFAULTS)
+				.set("min-time", this.minTime, KeepaliveOptions::withMinTime)
+				.set("permit-without-stream", this.permitWithoutStream, KeepaliveOptions::withPermitWithoutStream)
+				.set("interval", this.interval, KeepaliveOptions::withInterval)
+				.set("timeout", this.timeout, KeepaliveOptions::withTimeout)
+				.get();
 		}
 
 	}

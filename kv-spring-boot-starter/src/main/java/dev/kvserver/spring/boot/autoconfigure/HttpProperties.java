@@ -5,9 +5,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.server.options.HttpAccess;
+import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MetricsLevel;
-
+import dev.kvserver.server.options.PortOptions;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 
 /**
  * HTTP/1 properties of the embedded server.
@@ -190,6 +195,30 @@ public class HttpProperties {
 
 	public void setIdleTimeout(Duration idleTimeout) {
 		this.idleTimeout = idleTimeout;
+	}
+
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
+		OptionsMapper.of("kv.server.http", port, PortOptions.Builder::build)
+			.set("enabled", this.enabled, PortOptions.Builder::http)
+			.set("cors", this.cors,
+					(options, origins) -> options.httpAccess(HttpAccess.of(origins, this.hostWhitelist)))
+			.set("idle-timeout", this.idleTimeout, PortOptions.Builder::httpIdleTimeout);
+		server.endpoints(HttpEndpoints.builder()
+			.gateway(this.gateway)
+			.version(this.versionEndpoint)
+			.health(this.healthEndpoint)
+			.metrics(this.metricsEndpoint)
+			.metricsLevel(this.metrics)
+			.openMetrics(this.openMetrics)
+			.debugVars(this.debugVars)
+			.pprof(this.pprof)
+			.logLevels(this.logEndpoint ? HttpProperties::setRootLevel : null)
+			.build());
+	}
+
+	/** Sets the level of the root logger. Loggers with a level of their own keep it. */
+	private static void setRootLevel(String level) {
+		LoggingSystem.get(HttpProperties.class.getClassLoader()).setLogLevel(null, LogLevel.valueOf(level));
 	}
 
 }

@@ -36,8 +36,8 @@ final class InitialMembers {
 
 	/** Returns the property that determines the members. */
 	String property() {
-		return (this.service != null) ? "cluster.service"
-				: (this.domain != null) ? "cluster.discovery-srv" : "cluster.members";
+		return (this.service != null) ? "kv.cluster.service"
+				: (this.domain != null) ? "kv.cluster.discovery-srv" : "kv.cluster.members";
 	}
 
 	/** Returns the value of that property. */

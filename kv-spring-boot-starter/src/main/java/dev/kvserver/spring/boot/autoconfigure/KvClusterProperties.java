@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
+import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -311,6 +313,27 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	public TlsProperties getTls() {
 		return this.tls;
+	}
+
+	/**
+	 * Returns the options of a member.
+	 * @throws IllegalArgumentException if the initial members are invalid
+	 */
+	PeerOptions.Builder peerOptions(Map<String, List<String>> initialMembers) {
+		// The interval is checked with the shortest timeout that it allows.
+		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers), PeerOptions.Builder::build)
+			.set("heartbeat-interval", this.heartbeatInterval,
+					(options, interval) -> options.heartbeatInterval(interval)
+						.electionTimeout(interval.multipliedBy(PeerOptions.HEARTBEATS_PER_ELECTION_MIN)))
+			.set("election-timeout", this.electionTimeout, PeerOptions.Builder::electionTimeout)
+			.set("state", this.state, (options, value) -> options.existing(value == ClusterState.EXISTING))
+			.set("start-with-majority", this.startWithMajority, PeerOptions.Builder::startWithMajority)
+			.set("force-new-cluster", this.forceNewCluster, PeerOptions.Builder::forceNewCluster)
+			.set("strict-reconfig-check", this.strictReconfigCheck, PeerOptions.Builder::strictReconfigCheck)
+			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
+			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)
+			.set("catch-up-entries", this.catchUpEntries, PeerOptions.Builder::catchUpEntries)
+			.get();
 	}
 
 	/** State of the cluster at the first start of this member. */

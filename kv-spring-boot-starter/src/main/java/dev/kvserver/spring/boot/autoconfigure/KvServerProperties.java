@@ -4,9 +4,17 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
 import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.LeaseOptions;
+import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.OptionalServices;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RequestLogOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -15,6 +23,8 @@ import org.springframework.boot.convert.DurationUnit;
  */
 @ConfigurationProperties("kv.server")
 public class KvServerProperties implements KvPropertyGroup {
+
+	private static final String PREFIX = "kv.server";
 
 	/**
 	 * Server to use: 'standalone' starts one in this application; 'external' only creates
@@ -176,6 +186,56 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	public LifecycleProperties getLifecycle() {
 		return this.lifecycle;
+	}
+
+	/** Sets all options except for those of TLS, keepalive pings and the cluster. */
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, String defaultName) {
+		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
+			.set("version", this.version, KvServerOptions.Builder::version)
+			.set("in-process.name", this.inProcess.enabled ? this.inProcess.name : null,
+					KvServerOptions.Builder::inProcessName)
+			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,
+					KvServerOptions.Builder::watchProgressNotifyInterval);
+		if (!this.http.isEnabled() && !this.listen.getHttpAddresses().isEmpty()) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.http.enabled", false,
+					"'kv.server.listen.http-addresses' require HTTP.");
+		}
+		this.listen.applyTo(server, port, this.tls);
+		this.grpc.applyTo(server, port);
+		this.http.applyTo(server, port);
+		this.lifecycle.applyTo(server, this.onFailure);
+		server.auth(this.auth.options())
+			.store(this.store.options())
+			.log(new LogOptions(this.store.syncPolicy(), flushPolicy()))
+			.compaction(this.compaction.options())
+			.lease(leaseOptions())
+			.requestLog(requestLogOptions())
+			.services(OptionalServices.ALL.withHealth(this.grpc.isHealth())
+				.withElection(this.election.enabled)
+				.withLock(this.lock.enabled));
+	}
+
+	private FlushPolicy flushPolicy() {
+		return OptionsMapper.of(PREFIX, FlushPolicy.DEFAULTS)
+			.set("snapshot.count", this.snapshot.count, FlushPolicy::withEntriesMax)
+			.set("snapshot.max-wals", this.snapshot.maxWals, FlushPolicy::withFilesMax)
+			.get();
+	}
+
+	private LeaseOptions leaseOptions() {
+		return OptionsMapper.of(PREFIX, LeaseOptions.DEFAULTS)
+			.set("lease.checkpoint", this.lease.checkpoint, LeaseOptions::withCheckpoint)
+			.set("lease.checkpoint-persist", this.lease.checkpointPersist, LeaseOptions::withCheckpointPersist)
+			.get();
+	}
+
+	private RequestLogOptions requestLogOptions() {
+		return OptionsMapper.of(PREFIX, RequestLogOptions.DEFAULTS)
+			.set("warnings.apply-duration", this.warnings.applyDuration, RequestLogOptions::withSlowApply)
+			.set("warnings.request-duration", this.warnings.requestDuration, RequestLogOptions::withSlowCall)
+			.set("logging.audit", this.logging.audit, RequestLogOptions::withAudit)
+			.get();
 	}
 
 	/** Which server the application uses. */

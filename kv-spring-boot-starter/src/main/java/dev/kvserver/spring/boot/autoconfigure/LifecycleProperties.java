@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.KvServerOptions;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -65,6 +67,13 @@ public class LifecycleProperties {
 
 	public void setRecoveryTimeout(Duration recoveryTimeout) {
 		this.recoveryTimeout = recoveryTimeout;
+	}
+
+	void applyTo(KvServerOptions.Builder server, FailurePolicy.Action onFailure) {
+		OptionsMapper.of("kv.server.lifecycle", server, KvServerOptions.Builder::build)
+			.set("recovery-timeout", this.recoveryTimeout,
+					(options, timeout) -> options.onFailure(new FailurePolicy(onFailure, timeout)))
+			.set("shutdown-grace", this.shutdownGrace, KvServerOptions.Builder::shutdownGrace);
 	}
 
 }

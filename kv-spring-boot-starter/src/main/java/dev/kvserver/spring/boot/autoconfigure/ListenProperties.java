@@ -3,12 +3,19 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Listen properties of the embedded server.
  */
 public class ListenProperties {
+
+	private static final String PREFIX = "kv.server.listen";
 
 	/**
 	 * Whether to open the port. When disabled, only the application itself can use the
@@ -121,6 +128,30 @@ public class ListenProperties {
 
 	public void setMaxConnections(@Nullable Integer maxConnections) {
 		this.maxConnections = maxConnections;
+	}
+
+	/**
+	 * Sets the options. The server must have its in-process name already, without which
+	 * it needs an address.
+	 */
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, TlsProperties tls) {
+		List<PortAddress> all = new ArrayList<>(
+				ListenUrl.addresses(PREFIX + ".addresses", this.addresses, Serves.ALL, tls));
+		all.addAll(ListenUrl.addresses(PREFIX + ".http-addresses", this.httpAddresses, Serves.HTTP, tls));
+		all.addAll(ListenUrl.addresses(PREFIX + ".metrics-addresses", this.metricsAddresses, Serves.METRICS, tls));
+		PortOptions before = port.listenAddresses(all).build();
+		KvServerOptions known = OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("addresses", this.addresses, (options, any) -> options.port(before))
+			.set("advertise", this.advertise, KvServerOptions.Builder::advertisedUrls)
+			.get()
+			.build();
+		port.limits(OptionsMapper.of(PREFIX, before.limits())
+			.set("max-connections", this.maxConnections, PortLimits::withMaxConnections)
+			.get());
+		port.sockets(before.sockets().withReusePort(this.reusePort).withReuseAddress(this.reuseAddress));
+		if (!this.enabled && known.inProcessName() != null) {
+			port.listenAddresses(List.of());
+		}
 	}
 
 }

@@ -1,7 +1,12 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
 
 /**
  * Parses the addresses of {@code kv.server.listen}, which are etcd's URLs with an
@@ -10,6 +15,23 @@ import dev.kvserver.server.flags.FlagException;
 final class ListenUrl {
 
 	private ListenUrl() {
+	}
+
+	/**
+	 * Parses and resolves the addresses of a property. An invalid one is reported with
+	 * its index.
+	 */
+	static List<PortAddress> addresses(String property, List<String> texts, Serves serves, TlsProperties tls) {
+		List<EtcdUrl> urls = new ArrayList<>();
+		for (String text : texts) {
+			urls.add(OptionsMapper.convert(property + "[" + urls.size() + "]", text, () -> {
+				EtcdUrl url = parse(text, tls);
+				// Reports an unknown host with the property.
+				PortAddress.of(List.of(url), serves);
+				return url;
+			}));
+		}
+		return PortAddress.of(urls, serves);
 	}
 
 	/**

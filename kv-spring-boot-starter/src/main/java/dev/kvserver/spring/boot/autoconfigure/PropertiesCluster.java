@@ -49,23 +49,6 @@ final class PropertiesCluster {
 		this.snapshotEntries = known.log().flush().entriesMax();
 	}
 
-	/**
-	 * Validates the timeouts, even if the server is not part of a cluster.
-	 * @throws IllegalArgumentException if they are invalid
-	 */
-	void checkTimes() {
-		peers(self()).build();
-	}
-
-	/**
-	 * Validates the number of log entries, which is checked before all other options.
-	 * @param entries the number
-	 * @throws IllegalArgumentException if it is invalid
-	 */
-	void checkCatchUp(int entries) {
-		PeerOptions.builder(self()).catchUpEntries(entries).build();
-	}
-
 	private Map<String, List<String>> self() {
 		return Map.of(this.name, this.properties.getPeerUrls());
 	}
@@ -79,6 +62,8 @@ final class PropertiesCluster {
 	 * @throws IllegalArgumentException if the members are invalid
 	 */
 	ClusterOptions options(InitialMembers initial, List<PortAddress> listen, @Nullable TlsOptions tls) {
+		// The properties are checked even if the server is not part of a cluster.
+		this.properties.peerOptions(self());
 		Path data = this.store.dataDirectory();
 		boolean clustered = data != null && new KvDataDirectory(data, this.store.walDirectory()).isOfCluster();
 		// A self-signed certificate for clients does not authenticate a member.
@@ -102,9 +87,9 @@ final class PropertiesCluster {
 		List<PortAddress> addresses = (alone || !listen.isEmpty()) ? listen : listenAddresses(urls);
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		return new ClusterOptions(urls, this.properties.getToken(),
-				PortOptions.builder().listenAddresses(addresses).tls(tls).build(), peers,
-				this.properties.getMaxLearners(),
-				growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
+				PortOptions.builder().listenAddresses(addresses).tls(tls).build(), peers)
+			.withMaxLearners(this.properties.getMaxLearners())
+			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
 	}
 
 	private static boolean isSecure(String url) {
@@ -112,16 +97,7 @@ final class PropertiesCluster {
 	}
 
 	private PeerOptions.Builder peers(Map<String, List<String>> members) {
-		PeerOptions.Builder options = PeerOptions.builder(members)
-			.existing(this.properties.getState() == ClusterState.EXISTING)
-			.startWithMajority(this.properties.isStartWithMajority())
-			.forceNewCluster(this.properties.isForceNewCluster())
-			.electionTimeout(this.properties.getElectionTimeout())
-			.heartbeatInterval(this.properties.getHeartbeatInterval())
-			.strictReconfigCheck(this.properties.isStrictReconfigCheck())
-			.corruptCheckInterval(this.properties.getCorruptCheckInterval())
-			.initialCorruptCheck(this.properties.isInitialCorruptCheck())
-			.catchUpEntries(this.properties.getCatchUpEntries());
+		PeerOptions.Builder options = this.properties.peerOptions(members);
 		return (this.snapshotEntries > 0) ? options.snapshotEntries(this.snapshotEntries) : options;
 	}
 

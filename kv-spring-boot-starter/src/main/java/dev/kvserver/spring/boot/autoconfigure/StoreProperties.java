@@ -1,10 +1,14 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
 import org.jspecify.annotations.Nullable;
-
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
@@ -191,6 +195,51 @@ public class StoreProperties {
 
 	public void setBatchLimit(int batchLimit) {
 		this.batchLimit = batchLimit;
+	}
+
+	StoreOptions options() {
+		OptionsMapper<StoreOptions> mapper = OptionsMapper.of("kv.server.store", StoreOptions.DEFAULTS)
+			.set("value-cache-size", this.valueCacheSize,
+					(options, size) -> options.withValueCacheBytes(size.toBytes()))
+			.set("block-cache-size", this.blockCacheSize,
+					(options, size) -> options.withBlockCacheBytes(size.toBytes()))
+			.set("quota", this.quota, (options, size) -> options.withQuotaBytes(size.toBytes()));
+		if (this.type == StoreType.MEMORY) {
+			return mapper.get();
+		}
+		if (this.type == StoreType.ROCKSDB && this.dataDir == null) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.store.data-dir", null,
+					"It is required when 'kv.server.store.type' is 'rocksdb'.");
+		}
+		return mapper.set("data-dir", this.dataDir, (options, path) -> options.withDirectories(Path.of(path), null))
+			.set("wal-dir", this.walDir,
+					(options, path) -> options.withDirectories(options.dataDirectory(), Path.of(path)))
+			.set("restore-from", this.restoreFrom,
+					(options, path) -> options.withRestore(RestoreOptions.of(Path.of(path))))
+			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
+			.get();
+	}
+
+	private StoreOptions bumpRevision(StoreOptions options, long amount) {
+		if (this.restoreMarkCompacted != amount > 0) {
+			throw new IllegalArgumentException(
+					"'kv.server.store.restore-mark-compacted' must be true if it is above 0, and false otherwise");
+		}
+		RestoreOptions restore = options.restore();
+		return (restore != null) ? options.withRestore(new RestoreOptions(restore.from(), amount)) : options;
+	}
+
+	/** Interval and limit are checked even if they are not used. */
+	SyncPolicy syncPolicy() {
+		OptionsMapper.convert("kv.server.store.batch-interval", this.batchInterval,
+				() -> new SyncPolicy.Interval(this.batchInterval, 1));
+		SyncPolicy batches = OptionsMapper.convert("kv.server.store.batch-limit", this.batchLimit,
+				() -> new SyncPolicy.Interval(this.batchInterval, this.batchLimit));
+		return switch (this.fsync) {
+			case ALWAYS -> SyncPolicy.ALWAYS;
+			case INTERVAL -> batches;
+			case NEVER -> SyncPolicy.NEVER;
+		};
 	}
 
 	/** When writes are synced to disk. */

@@ -9,10 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvWatchRequest;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -110,10 +108,9 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 				throw new IllegalArgumentException("A key and a prefix cannot be used together");
 			}
 			KvWatchRequest request = key.isEmpty() ? KvWatchRequest.prefix(prefix) : KvWatchRequest.key(key);
-			List<KvEvent.Type> types = Arrays.asList(annotation.types());
 			return new KvWatchRequest(request.key(), request.rangeEnd(), annotation.fromRevision(), null,
-					annotation.initialValues(), annotation.previousValues(), types.contains(KvEvent.Type.PUT),
-					types.contains(KvEvent.Type.DELETE));
+					annotation.initialValues(), annotation.previousValues(),
+					Set.copyOf(Arrays.asList(annotation.types())));
 		}
 		catch (IllegalArgumentException ex) {
 			throw new IllegalStateException(

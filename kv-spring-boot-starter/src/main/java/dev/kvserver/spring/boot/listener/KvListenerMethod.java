@@ -12,7 +12,6 @@ import dev.kvserver.client.KvWatchRequest;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -122,7 +121,7 @@ final class KvListenerMethod {
 
 		@Override
 		public void onEvents(List<KvEvent> events) {
-			if (!KvListenerMethod.this.parameters.list()) {
+			if (KvListenerMethod.this.parameters.form() != KvListenerParameters.Form.EVENTS) {
 				events.forEach(this::deliver);
 			}
 			else if (this.running.getAsBoolean()) {

@@ -7,17 +7,15 @@ import java.util.List;
 
 import dev.kvserver.client.KvEvent;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.core.ResolvableType;
 
 /**
  * The parameters of a listener method.
  *
- * @param list whether it has a list of events
+ * @param form which parameters it has
  * @param value the type of the value, {@code null} if it only has events
- * @param event whether it has the event
  */
-record KvListenerParameters(boolean list, @Nullable Type value, boolean event) {
+record KvListenerParameters(Form form, @Nullable Type value) {
 
 	/** Returns the parameters, or {@code null} if they are not supported. */
 	static @Nullable KvListenerParameters of(Method method, Class<?> beanType) {
@@ -28,11 +26,14 @@ record KvListenerParameters(boolean list, @Nullable Type value, boolean event) {
 		ResolvableType first = ResolvableType.forMethodParameter(method, 0, beanType);
 		boolean list = first.resolve() == List.class && first.getGeneric(0).resolve() == KvEvent.class;
 		boolean event = first.resolve() == KvEvent.class;
+		if (list || event) {
+			return (count == 1) ? new KvListenerParameters(list ? Form.EVENTS : Form.EVENT, null) : null;
+		}
 		if (count == 1) {
-			return new KvListenerParameters(list, (list || event) ? null : first.getType(), event);
+			return new KvListenerParameters(Form.VALUE, first.getType());
 		}
 		boolean second = ResolvableType.forMethodParameter(method, 1, beanType).resolve() == KvEvent.class;
-		return (second && !list && !event) ? new KvListenerParameters(false, first.getType(), true) : null;
+		return second ? new KvListenerParameters(Form.VALUE_AND_EVENT, first.getType()) : null;
 	}
 
 	/** Returns the arguments for a call. The value of a delete event is {@code null}. */
@@ -41,7 +42,15 @@ record KvListenerParameters(boolean list, @Nullable Type value, boolean event) {
 			return new Object[] { received };
 		}
 		Object converted = received.isDelete() ? null : converter.convert(received.value(), this.value);
-		return this.event ? new @Nullable Object[] { converted, received } : new @Nullable Object[] { converted };
+		return (this.form == Form.VALUE_AND_EVENT) ? new @Nullable Object[] { converted, received }
+				: new @Nullable Object[] { converted };
+	}
+
+	/** The supported lists of parameters. */
+	enum Form {
+
+		EVENT, EVENTS, VALUE, VALUE_AND_EVENT
+
 	}
 
 }

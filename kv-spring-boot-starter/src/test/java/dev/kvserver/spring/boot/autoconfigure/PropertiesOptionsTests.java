@@ -234,6 +234,11 @@ class PropertiesOptionsTests {
 	}
 
 	@Test
+	void defaultsOfThePropertiesAreThoseOfTheOptions() {
+		assertThat(options(Map.of())).isEqualTo(KvServerOptions.builder().build());
+	}
+
+	@Test
 	void everyPropertyIsTested() {
 		Set<String> tested = new TreeSet<>(TESTED_ELSEWHERE);
 		cases().forEach((each) -> tested.add(fullName(each.property())));
@@ -247,17 +252,18 @@ class PropertiesOptionsTests {
 
 	@ParameterizedTest
 	@CsvSource({ "name, ''", "version, 3.7", "cluster.peer-urls, a:2380", "cluster.election-timeout, 100ms",
-			"cluster.catch-up-entries, -1", "listen.addresses, ''", "grpc.max-request-size, 0B",
-			"grpc.max-request-size, 4GB", "grpc.max-metadata-size, 0B", "grpc.max-metadata-size, 2GB",
-			"grpc.max-concurrent-streams, -1", "grpc.max-txn-ops, 0", "grpc.handshake-timeout, 0s",
-			"grpc.event-loop-threads, -1", "grpc.keepalive.min-time, -1s", "grpc.keepalive.interval, -1s",
-			"grpc.keepalive.timeout, 0s", "http.idle-timeout, 0s", "store.wal-dir, w", "store.restore-from, f",
-			"store.block-cache-size, -1B", "compaction.retention, x", "compaction.retention, 1ms",
-			"compaction.retention, 999999999999999999", "compaction.retention, 876001", "compaction.batch-limit, 0",
-			"compaction.sleep-interval, -1ms", "compaction.sleep-interval, 2h", "store.batch-interval, 0ms",
-			"store.batch-interval, 2h", "store.batch-limit, 0", "snapshot.count, -1", "snapshot.max-wals, -1",
-			"lease.checkpoint-persist, true", "watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s",
-			"warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
+			"cluster.catch-up-entries, -1", "cluster.heartbeat-interval, 0ms", "cluster.corrupt-check-interval, -1s",
+			"listen.addresses, ''", "grpc.max-request-size, 0B", "grpc.max-request-size, 4GB",
+			"grpc.max-metadata-size, 0B", "grpc.max-metadata-size, 2GB", "grpc.max-concurrent-streams, -1",
+			"grpc.max-txn-ops, 0", "grpc.handshake-timeout, 0s", "grpc.event-loop-threads, -1",
+			"grpc.keepalive.min-time, -1s", "grpc.keepalive.interval, -1s", "grpc.keepalive.timeout, 0s",
+			"http.idle-timeout, 0s", "store.wal-dir, w", "store.restore-from, f", "store.block-cache-size, -1B",
+			"compaction.retention, x", "compaction.retention, 1ms", "compaction.retention, 999999999999999999",
+			"compaction.retention, 876001", "compaction.batch-limit, 0", "compaction.sleep-interval, -1ms",
+			"compaction.sleep-interval, 2h", "store.batch-interval, 0ms", "store.batch-interval, 2h",
+			"store.batch-limit, 0", "snapshot.count, -1", "snapshot.max-wals, -1", "lease.checkpoint-persist, true",
+			"watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s", "warnings.request-duration, 0s",
+			"lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
 	void invalidValueIsReportedWithTheNameOfItsProperty(String property, String value) {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))

@@ -46,8 +46,8 @@ class MetricsTableTests {
 			"etcd_debugging_store_reads_failed_total", "etcd_debugging_store_reads_total",
 			"etcd_debugging_store_writes_failed_total", "etcd_debugging_store_writes_total");
 
-	private final KvServer server = LocalServer.start(KvServerOptions.builder()
-		.endpoints(new HttpEndpoints(true, true, true, true, MetricsLevel.EXTENSIVE, false, true, false, null)));
+	private final KvServer server = LocalServer.start(
+			KvServerOptions.builder().endpoints(HttpEndpoints.builder().metricsLevel(MetricsLevel.EXTENSIVE).build()));
 
 	private final Map<String, org.hawkular.agent.prometheus.types.MetricFamily> scraped = playAndScrape();
 

@@ -12,7 +12,6 @@ import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
@@ -45,7 +44,7 @@ final class OursMain {
 				.build())
 			.watchProgressNotifyInterval(Duration.ofMillis(Long.parseLong(args[1])))
 			.auth(new AuthOptions(args[2], AuthOptions.DEFAULTS.tokenTtl(), BCRYPT_COST));
-		options.endpoints(new HttpEndpoints(true, true, true, true, MetricsLevel.BASIC, false, true, true, null));
+		options.endpoints(HttpEndpoints.builder().pprof(true).build());
 		if (!args[0].equals("memory")) {
 			options.dataDirectory(Path.of(args[0]));
 		}

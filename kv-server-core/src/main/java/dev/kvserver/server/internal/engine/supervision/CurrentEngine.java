@@ -271,13 +271,14 @@ public final class CurrentEngine implements AutoCloseable {
 	public KvServerHealth health() {
 		Engine current = this.engine;
 		if (current == null) {
-			return new KvServerHealth(false, false, this.liveness.isLive(), this.supervisor.reason());
+			return KvServerHealth.down(this.liveness.isLive(), this.supervisor.reason());
 		}
 		if (current.isUp()) {
-			return new KvServerHealth(true, true, true, this.missingLeader.reason(current));
+			return KvServerHealth.running(this.missingLeader.reason(current));
 		}
 		EngineFailure failure = current.failure();
-		return new KvServerHealth(false, !failure.isBroken(), this.liveness.isLive(), failure.toString());
+		return failure.isBroken() ? KvServerHealth.down(this.liveness.isLive(), failure.toString())
+				: KvServerHealth.readOnly(this.liveness.isLive(), failure.toString());
 	}
 
 	/** Throws the exception of a member that had to leave its cluster. */

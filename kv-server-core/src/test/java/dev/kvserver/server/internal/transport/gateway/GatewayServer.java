@@ -21,7 +21,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.SocketOptions;
@@ -47,12 +46,12 @@ final class GatewayServer implements AutoCloseable {
 	}
 
 	GatewayServer(PortTransport transport) {
-		this(true, Loopback.port().sockets(new SocketOptions(false, true, transport, 0)));
+		this(true, Loopback.port().sockets(SocketOptions.DEFAULTS.withTransport(transport)));
 	}
 
 	private GatewayServer(boolean gateway, PortOptions.Builder port) {
 		this.server = KvServer.open(KvServerOptions.builder()
-			.endpoints(new HttpEndpoints(gateway, true, true, true, MetricsLevel.BASIC, false, true, false, null))
+			.endpoints(HttpEndpoints.builder().gateway(gateway).build())
 			.port(port.build())
 			.build());
 		this.server.listen();

@@ -238,15 +238,17 @@ class ListenersTests {
 	@ParameterizedTest
 	@EnumSource(value = PortTransport.class, names = { "AUTO", "NIO" })
 	void addressesMayBeShared(PortTransport transport) throws IOException {
-		try (OpenPort first = new OpenPort((options) -> options.sockets(new SocketOptions(true, true, transport, 0)))) {
+		try (OpenPort first = new OpenPort(
+				(options) -> options.sockets(SocketOptions.DEFAULTS.withReusePort(true).withTransport(transport)))) {
 			List<InetSocketAddress> same = List.of((InetSocketAddress) first.port.addresses().get(0));
 			try (OpenPort second = new OpenPort(
-					(options) -> options.sockets(new SocketOptions(true, true, transport, 0)).addresses(same))) {
+					(options) -> options.sockets(SocketOptions.DEFAULTS.withReusePort(true).withTransport(transport))
+						.addresses(same))) {
 				assertThat(health(second.channel())).isEqualTo(ServingStatus.SERVING);
 			}
 			assertThat(health(first.channel())).isEqualTo(ServingStatus.SERVING);
 			assertThatExceptionOfType(PortException.class).isThrownBy(() -> new OpenPort(
-					(options) -> options.sockets(new SocketOptions(false, true, transport, 0)).addresses(same))
+					(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(transport)).addresses(same))
 				.close());
 		}
 	}
@@ -325,7 +327,7 @@ class ListenersTests {
 		Path file = this.directory.resolve("kv.sock");
 		assertThatExceptionOfType(PortException.class)
 			.isThrownBy(() -> new OpenPort(
-					(options) -> options.sockets(new SocketOptions(false, true, PortTransport.NIO, 0))
+					(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(PortTransport.NIO))
 						.more(Serves.ALL, List.of(UnixDomainSocketAddress.of(file))))
 				.close())
 			.withMessageContaining("need the epoll transport");

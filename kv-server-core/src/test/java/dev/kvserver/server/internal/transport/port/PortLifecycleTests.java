@@ -53,7 +53,8 @@ class PortLifecycleTests {
 	@EnumSource(PortTransport.class)
 	void everyTransportServes(PortTransport transport) throws IOException {
 		this.server.close();
-		this.server = new OpenPort((options) -> options.sockets(new SocketOptions(false, true, transport, 1)));
+		this.server = new OpenPort(
+				(options) -> options.sockets(SocketOptions.DEFAULTS.withTransport(transport).withEventLoopThreads(1)));
 		try (RawConnection http = this.server.connect(); RawHttp2 grpc = new RawHttp2(this.server.port.port())) {
 			assertThat(http.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 			grpc.call(1, "/test.Service/Echo").message(1, new byte[0], true);

@@ -42,7 +42,7 @@ class UnreadPortTests {
 	private static final byte[] REQUEST = RangeRequest.newBuilder().setKey(KEY).build().toByteArray();
 
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.store(StoreOptions.DEFAULTS.withCaches(1L << 30, 0))
+		.store(StoreOptions.DEFAULTS.withValueCacheBytes(1L << 30).withBlockCacheBytes(0))
 		.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 * VALUE_BYTES)).build())
 		.build());
 

@@ -12,7 +12,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.ClockType;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
@@ -34,7 +33,7 @@ record TestServer(KvServer server, TestKv kv, KvClient client) implements AutoCl
 			.clock(clock)
 			.port(PortOptions.builder()
 				.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
-				.sockets(new SocketOptions(false, true, PortTransport.AUTO, 1))
+				.sockets(SocketOptions.DEFAULTS.withEventLoopThreads(1))
 				.build());
 		customizer.accept(builder);
 		KvServerOptions options = builder.build();
