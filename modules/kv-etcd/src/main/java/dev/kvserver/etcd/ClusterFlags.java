@@ -145,7 +145,7 @@ final class ClusterFlags {
 			.strictReconfigCheck(values.bool(EtcdFlag.STRICT_RECONFIG_CHECK))
 			.corruptCheckInterval(values.duration(EtcdFlag.CORRUPT_CHECK_TIME))
 			.initialCorruptCheck(values.gates().enabled(FeatureGates.INITIAL_CORRUPT_CHECK))
-			.snapshotEntries((int) Math.min(Integer.MAX_VALUE, Math.max(1, values.number(EtcdFlag.SNAPSHOT_COUNT))));
+			.snapshotEntries(ServerOptions.snapshotCount(values));
 		// As in etcd, 0 is the default.
 		long catchUp = values.isSet(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES)
 				? values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES) : 0;

@@ -47,8 +47,8 @@ final class HelpText {
 			}
 			text.append("  --").append(flag.flagName()).append(" '").append(flag.defaultText()).append("'\n");
 			text.append(INDENTATION).append(flag.description());
-			if (flag.effect() != FlagEffect.FULL) {
-				text.append(' ').append(flag.effect().text());
+			if (ServerOptions.effect(flag) != FlagEffect.FULL) {
+				text.append(' ').append(ServerOptions.effect(flag).text());
 			}
 			text.append('\n');
 			if (flag == EtcdFlag.FEATURE_GATES) {

@@ -7,6 +7,7 @@ import java.util.List;
 
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FeatureGates;
+import dev.kvserver.etcd.flags.FlagEffect;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts etcd's flags to the options of the server. */
+/** Converts etcd's flags to the options of the server, and lists those that set none. */
 final class ServerOptions {
 
 	/**
@@ -52,6 +53,9 @@ final class ServerOptions {
 	private static final long STREAMS_MAX = Integer.MAX_VALUE;
 
 	private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
+
+	/** The pause of etcd if the flag is 0, which is its default. */
+	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
 
 	private final FlagValues values;
 
@@ -75,6 +79,23 @@ final class ServerOptions {
 		return new ServerOptions(values, directories).options((database != null) ? RestoreOptions.of(database) : null);
 	}
 
+	/** Whether a flag has an effect in this server, and why not. */
+	static FlagEffect effect(EtcdFlag flag) {
+		return switch (flag) {
+			case INITIAL_ELECTION_TICK_ADVANCE, RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT, DISCOVERY_KEEPALIVE_TIME,
+					DISCOVERY_KEEPALIVE_TIMEOUT, DISCOVERY_FALLBACK, V2_DEPRECATION, CLIENT_CERT_FILE, CLIENT_KEY_FILE,
+					ENABLE_DISTRIBUTED_TRACING, DISTRIBUTED_TRACING_ADDRESS, DISTRIBUTED_TRACING_SERVICE_NAME,
+					DISTRIBUTED_TRACING_INSTANCE_ID, DISTRIBUTED_TRACING_SAMPLING_RATE, COMPACT_HASH_CHECK_TIME,
+					DOWNGRADE_CHECK_TIME ->
+				FlagEffect.NEVER;
+			case MAX_SNAPSHOTS, MEMORY_MLOCK, BACKEND_BBOLT_FREELIST_TYPE, BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES ->
+				FlagEffect.OTHER_STORAGE;
+			case BACKEND_BATCH_INTERVAL, BACKEND_BATCH_LIMIT -> FlagEffect.OWN_BATCHES;
+			case SOCKET_REUSE_ADDRESS, PRE_VOTE -> FlagEffect.ALWAYS;
+			default -> FlagEffect.FULL;
+		};
+	}
+
 	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
 		try {
 			return KvServerOptions.builder()
@@ -91,7 +112,7 @@ final class ServerOptions {
 				.watchProgressNotifyInterval(progress())
 				.compaction(CompactionOptions.DEFAULTS.withPolicy(compaction())
 					.withBatchLimit(batchLimit())
-					.withPause(this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL)))
+					.withPause(compactionPause()))
 				.log(new LogOptions(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS,
 						flushes()))
 				.lease(LeaseOptions.DEFAULTS.withCheckpoint(this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
@@ -146,15 +167,28 @@ final class ServerOptions {
 		return duration.isZero() ? new FlagValues().duration(flag) : duration;
 	}
 
+	private Duration compactionPause() {
+		Duration pause = this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL);
+		return pause.isZero() ? COMPACTION_PAUSE_DEFAULT : pause;
+	}
+
 	private Duration progress() {
 		Duration interval = notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL);
 		return (interval.compareTo(PROGRESS_MIN) < 0) ? PROGRESS_MIN : interval;
 	}
 
+	/** Zero is the default. */
+	static int snapshotCount(FlagValues values) {
+		long count = values.number(EtcdFlag.SNAPSHOT_COUNT);
+		return (int) Math.min(Integer.MAX_VALUE,
+				(count > 0) ? count : new FlagValues().number(EtcdFlag.SNAPSHOT_COUNT));
+	}
+
 	/** Unless the flag is set, only the size of the log matters. */
 	private FlushPolicy flushes() {
-		return new FlushPolicy(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? number(EtcdFlag.SNAPSHOT_COUNT) : 0,
-				number(EtcdFlag.MAX_WALS));
+		return FlushPolicy.DEFAULTS
+			.withEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
+			.withFilesMax(number(EtcdFlag.MAX_WALS));
 	}
 
 	private CompactionPolicy compaction() {

@@ -67,7 +67,7 @@ class ClusterFlagsTests {
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "1234");
 		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(1234);
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
-		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(1);
+		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(10_000);
 		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "5000000000");
 		assertThat(requireNonNull(peers(true)).snapshotEntries()).isEqualTo(Integer.MAX_VALUE);
 	}

@@ -111,6 +111,17 @@ class DiscoveryTests {
 		}
 	}
 
+	@Test
+	void discoveryTokenReplacesTheTokenOfTheCluster() throws Exception {
+		try (KvServer service = service()) {
+			setSize(service, "1");
+			FlagValues flags = flagsWithService("a", service);
+			flags.set(EtcdFlag.INITIAL_CLUSTER_TOKEN, "green");
+			ClusterFlags.discover(flags);
+			assertThat(ServerOptions.of(flags, EtcdDirectories.of(flags), null).cluster().token()).isEqualTo("blue");
+		}
+	}
+
 	/** As if the first start had ended before the member had a log. */
 	private void deleteLog(String name) throws IOException {
 		Path log = this.directory.resolve(name).resolve("member").resolve("log").resolve("raft");

@@ -57,6 +57,7 @@ class EtcdCommandTests {
 			--listen-peer-urls=http://example.org:1 | expected IP in URL for binding (http://example.org:1)
 			--auto-compaction-mode=x | unknown auto-compaction-mode \\"x\\"
 			--discovery-token=x | both --discovery-token and --discovery-endpoints must be set
+			--discovery-endpoints=a:1 | both --discovery-token and --discovery-endpoints must be set
 			--discovery-fallback=proxy | v2 proxy is deprecated, and --discovery-fallback can't be \
 			configured as \\"proxy\\"
 			--compact-hash-check-time=0s | --compact-hash-check-time must be >0 (set to 0s)

@@ -10,10 +10,6 @@ import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
-import static dev.kvserver.etcd.flags.FlagEffect.ALWAYS;
-import static dev.kvserver.etcd.flags.FlagEffect.NEVER;
-import static dev.kvserver.etcd.flags.FlagEffect.OTHER_STORAGE;
-import static dev.kvserver.etcd.flags.FlagEffect.OWN_BATCHES;
 import static dev.kvserver.etcd.flags.FlagGroup.AUTH;
 import static dev.kvserver.etcd.flags.FlagGroup.CLUSTERING;
 import static dev.kvserver.etcd.flags.FlagGroup.COMMAND;
@@ -41,7 +37,8 @@ import static dev.kvserver.etcd.flags.FlagKind.URLS;
 
 /**
  * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help. The name of
- * a constant is that of the environment variable without {@code ETCD_}.
+ * a constant is that of the environment variable without {@code ETCD_}. This table only
+ * describes etcd; the command decides which option a flag sets.
  */
 public enum EtcdFlag {
 
@@ -54,19 +51,19 @@ public enum EtcdFlag {
 			"Number of writes after which the database is flushed. A start replays at most about that many."),
 	HEARTBEAT_INTERVAL(MEMBER, UINT, "100", "Time between heartbeats of the leader in milliseconds."),
 	ELECTION_TIMEOUT(MEMBER, UINT, "1000", "Time without a heartbeat after which an election starts, in milliseconds."),
-	INITIAL_ELECTION_TICK_ADVANCE(MEMBER, BOOLEAN, "true", NEVER, "Whether the first election starts early."),
+	INITIAL_ELECTION_TICK_ADVANCE(MEMBER, BOOLEAN, "true", "Whether the first election starts early."),
 	LISTEN_PEER_URLS(MEMBER, URLS, "http://localhost:2380", "URLs to listen on for other members."),
 	LISTEN_CLIENT_URLS(MEMBER, URLS, "http://localhost:2379",
 			"URLs to listen on for clients. With --listen-client-http-urls, they only accept gRPC."),
 	LISTEN_CLIENT_HTTP_URLS(MEMBER, URLS, "", "URLs to listen on for HTTP clients, without gRPC."),
-	MAX_SNAPSHOTS(MEMBER, UINT, "5", OTHER_STORAGE, "Maximum number of snapshot files to keep."),
+	MAX_SNAPSHOTS(MEMBER, UINT, "5", "Maximum number of snapshot files to keep."),
 	MAX_WALS(MEMBER, UINT, "5", "Maximum number of log files to keep; 0 for no limit."),
-	MEMORY_MLOCK(MEMBER, BOOLEAN, "false", OTHER_STORAGE, "Whether to lock the database in memory."),
+	MEMORY_MLOCK(MEMBER, BOOLEAN, "false", "Whether to lock the database in memory."),
 	QUOTA_BACKEND_BYTES(MEMBER, INT64, "0",
 			"Size of the data in bytes above which writes are rejected; 0 for 2 GiB, negative for no limit."),
-	BACKEND_BBOLT_FREELIST_TYPE(MEMBER, TEXT, "", OTHER_STORAGE, "Representation of free pages: array or map."),
-	BACKEND_BATCH_INTERVAL(MEMBER, DURATION, "0s", OWN_BATCHES, "Maximum time between commits of the database."),
-	BACKEND_BATCH_LIMIT(MEMBER, INT, "0", OWN_BATCHES, "Maximum number of writes between commits of the database."),
+	BACKEND_BBOLT_FREELIST_TYPE(MEMBER, TEXT, "", "Representation of free pages: array or map."),
+	BACKEND_BATCH_INTERVAL(MEMBER, DURATION, "0s", "Maximum time between commits of the database."),
+	BACKEND_BATCH_LIMIT(MEMBER, INT, "0", "Maximum number of writes between commits of the database."),
 	MAX_TXN_OPS(MEMBER, UINT, "128", "Maximum number of operations in a transaction."),
 	MAX_REQUEST_BYTES(MEMBER, UINT, "1572864", "Maximum size of a request in bytes."),
 	MAX_CONCURRENT_STREAMS(MEMBER, UINT32, "4294967295", "Maximum number of concurrent calls on a connection."),
@@ -76,11 +73,11 @@ public enum EtcdFlag {
 			"Time after which a connection without a response to the ping is closed; 0 for never."),
 	SOCKET_REUSE_PORT(MEMBER, BOOLEAN, "false",
 			"Whether to set SO_REUSEPORT, so that other processes can use the same port."),
-	SOCKET_REUSE_ADDRESS(MEMBER, BOOLEAN, "false", ALWAYS,
+	SOCKET_REUSE_ADDRESS(MEMBER, BOOLEAN, "false",
 			"Whether to set SO_REUSEADDR, so that the port can be reused immediately."),
 	ENABLE_GRPC_GATEWAY(MEMBER, BOOLEAN, "true", "Whether to enable the JSON gateway."),
-	RAFT_READ_TIMEOUT(MEMBER, DURATION, "5s", NEVER, "Read timeout of connections to other members."),
-	RAFT_WRITE_TIMEOUT(MEMBER, DURATION, "5s", NEVER, "Write timeout of connections to other members."),
+	RAFT_READ_TIMEOUT(MEMBER, DURATION, "5s", "Read timeout of connections to other members."),
+	RAFT_WRITE_TIMEOUT(MEMBER, DURATION, "5s", "Write timeout of connections to other members."),
 	FEATURE_GATES(MEMBER, GATES, "", "Comma-separated list of features to enable or disable:"),
 	INITIAL_ADVERTISE_PEER_URLS(CLUSTERING, URLS, "http://localhost:2380",
 			"Peer URLs of this member to advertise. The ids of the cluster and the member are derived from them."),
@@ -94,8 +91,8 @@ public enum EtcdFlag {
 	DISCOVERY_ENDPOINTS(CLUSTERING, NAMES, "", "Endpoints of a discovery service, which is another cluster."),
 	DISCOVERY_DIAL_TIMEOUT(CLUSTERING, DURATION, "2s", "Timeout for connecting to the discovery service."),
 	DISCOVERY_REQUEST_TIMEOUT(CLUSTERING, DURATION, "5s", "Timeout for requests to the discovery service."),
-	DISCOVERY_KEEPALIVE_TIME(CLUSTERING, DURATION, "2s", NEVER, "Interval between pings to the discovery service."),
-	DISCOVERY_KEEPALIVE_TIMEOUT(CLUSTERING, DURATION, "6s", NEVER, "Timeout for the response to such a ping."),
+	DISCOVERY_KEEPALIVE_TIME(CLUSTERING, DURATION, "2s", "Interval between pings to the discovery service."),
+	DISCOVERY_KEEPALIVE_TIMEOUT(CLUSTERING, DURATION, "6s", "Timeout for the response to such a ping."),
 	DISCOVERY_INSECURE_TRANSPORT(CLUSTERING, BOOLEAN, "true",
 			"Whether to connect to the discovery service without TLS."),
 	DISCOVERY_INSECURE_SKIP_TLS_VERIFY(CLUSTERING, BOOLEAN, "false",
@@ -106,22 +103,22 @@ public enum EtcdFlag {
 	DISCOVERY_USER(CLUSTERING, TEXT, "",
 			"User name for the discovery service, optionally with a password as name:password."),
 	DISCOVERY_PASSWORD(CLUSTERING, TEXT, "", "Password for the discovery service."),
-	DISCOVERY_FALLBACK(CLUSTERING, TEXT, "exit", NEVER, "Behavior if discovery fails. Only 'exit' is supported."),
+	DISCOVERY_FALLBACK(CLUSTERING, TEXT, "exit", "Behavior if discovery fails. Only 'exit' is supported."),
 	DISCOVERY_SRV(CLUSTERING, TEXT, "", "DNS domain with SRV records of the members."),
 	DISCOVERY_SRV_NAME(CLUSTERING, TEXT, "", "Suffix of the service name in these records."),
 	STRICT_RECONFIG_CHECK(CLUSTERING, BOOLEAN, "true",
 			"Whether to reject membership changes that would cause a loss of quorum."),
-	PRE_VOTE(CLUSTERING, BOOLEAN, "true", ALWAYS,
+	PRE_VOTE(CLUSTERING, BOOLEAN, "true",
 			"Whether to run an additional election phase, so that a rejoining member does not disrupt the cluster."),
 	AUTO_COMPACTION_RETENTION(CLUSTERING, TEXT, "0", "History to keep in automatic compactions; 0 disables them."),
 	AUTO_COMPACTION_MODE(CLUSTERING, TEXT, "periodic",
 			"Type of the retention: 'periodic' for a duration (in hours without a unit), 'revision' for a number."),
-	V2_DEPRECATION(CLUSTERING, NAMES, "write-only", NEVER, "Stage of the removal of the v2 store."),
+	V2_DEPRECATION(CLUSTERING, NAMES, "write-only", "Stage of the removal of the v2 store."),
 	CERT_FILE(SECURITY, TEXT, "", "Server certificate file for clients."),
 	KEY_FILE(SECURITY, TEXT, "", "Server key file for clients."),
 	CLIENT_CERT_AUTH(SECURITY, BOOLEAN, "false", "Whether to require client certificates."),
-	CLIENT_CERT_FILE(SECURITY, TEXT, "", NEVER, "Client certificate file for connections that the server opens."),
-	CLIENT_KEY_FILE(SECURITY, TEXT, "", NEVER, "Client key file for connections that the server opens."),
+	CLIENT_CERT_FILE(SECURITY, TEXT, "", "Client certificate file for connections that the server opens."),
+	CLIENT_KEY_FILE(SECURITY, TEXT, "", "Client key file for connections that the server opens."),
 	CLIENT_CRL_FILE(SECURITY, TEXT, "", "Certificate revocation list for clients."),
 	CLIENT_CERT_ALLOWED_CN(FILE, TEXTS, "", "Allowed common names of client certificates. Only in the file."),
 	CLIENT_CERT_ALLOWED_HOSTNAME(SECURITY, TEXTS, "", "Allowed host names of client certificates."),
@@ -160,13 +157,13 @@ public enum EtcdFlag {
 			"{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\": false}",
 			"Maximum size of a log file in MB, and maximum age in days and number of old files; 0 for no limit."),
 	WARNING_UNARY_REQUEST_DURATION(LOGGING, DURATION, "300ms", "Duration of a request above which it is logged."),
-	ENABLE_DISTRIBUTED_TRACING(TRACING, BOOLEAN, "false", NEVER, "Whether to trace requests."),
-	DISTRIBUTED_TRACING_ADDRESS(TRACING, TEXT, "localhost:4317", NEVER, "Address of the collector."),
-	DISTRIBUTED_TRACING_SERVICE_NAME(TRACING, TEXT, "etcd", NEVER, "Service name in traces."),
-	DISTRIBUTED_TRACING_INSTANCE_ID(TRACING, TEXT, "", NEVER, "Instance id in traces."),
-	DISTRIBUTED_TRACING_SAMPLING_RATE(TRACING, INT, "0", NEVER, "Number of traced requests per million."),
+	ENABLE_DISTRIBUTED_TRACING(TRACING, BOOLEAN, "false", "Whether to trace requests."),
+	DISTRIBUTED_TRACING_ADDRESS(TRACING, TEXT, "localhost:4317", "Address of the collector."),
+	DISTRIBUTED_TRACING_SERVICE_NAME(TRACING, TEXT, "etcd", "Service name in traces."),
+	DISTRIBUTED_TRACING_INSTANCE_ID(TRACING, TEXT, "", "Instance id in traces."),
+	DISTRIBUTED_TRACING_SAMPLING_RATE(TRACING, INT, "0", "Number of traced requests per million."),
 	CORRUPT_CHECK_TIME(FEATURES, DURATION, "0s", "Interval between comparisons of the members' data."),
-	COMPACT_HASH_CHECK_TIME(FEATURES, DURATION, "1m", NEVER,
+	COMPACT_HASH_CHECK_TIME(FEATURES, DURATION, "1m",
 			"Interval between comparisons of the members' compaction hashes."),
 	COMPACTION_BATCH_LIMIT(FEATURES, INT, "1000",
 			"Maximum number of revisions that a compaction removes in one batch."),
@@ -175,11 +172,11 @@ public enum EtcdFlag {
 	WATCH_PROGRESS_NOTIFY_INTERVAL(FEATURES, DURATION, "10m",
 			"Interval between progress notifications of idle watches."),
 	WARNING_APPLY_DURATION(FEATURES, DURATION, "100ms", "Duration of applying a request above which it is logged."),
-	BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES(FEATURES, UINT, "0", OTHER_STORAGE,
+	BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES(FEATURES, UINT, "0",
 			"Free space in MB above which the database is defragmented at the start."),
 	MAX_LEARNERS(FEATURES, INT, "1", "Maximum number of learners."),
-	COMPACTION_SLEEP_INTERVAL(FEATURES, DURATION, "0s", "Pause between two batches of a compaction."),
-	DOWNGRADE_CHECK_TIME(FEATURES, DURATION, "5s", NEVER, "Interval between checks of the progress of a downgrade."),
+	COMPACTION_SLEEP_INTERVAL(FEATURES, DURATION, "0s", "Pause between two batches of a compaction; 0 for 10ms."),
+	DOWNGRADE_CHECK_TIME(FEATURES, DURATION, "5s", "Interval between checks of the progress of a downgrade."),
 	SNAPSHOT_CATCHUP_ENTRIES(FEATURES, UINT64, "5000",
 			"Number of log entries to keep for slow members. If not set, up to 500000 are kept."),
 	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false", "Whether to remove all other members at the start."),
@@ -209,20 +206,13 @@ public enum EtcdFlag {
 
 	private final String defaultText;
 
-	private final FlagEffect effect;
-
 	private final String description;
 
 	EtcdFlag(FlagGroup group, FlagKind kind, String defaultText, String description) {
-		this(group, kind, defaultText, FlagEffect.FULL, description);
-	}
-
-	EtcdFlag(FlagGroup group, FlagKind kind, String defaultText, FlagEffect effect, String description) {
 		this.flagName = name().toLowerCase(Locale.ROOT).replace('_', '-');
 		this.group = group;
 		this.kind = kind;
 		this.defaultText = defaultText;
-		this.effect = effect;
 		this.description = description;
 	}
 
@@ -267,11 +257,6 @@ public enum EtcdFlag {
 	 */
 	public String defaultText() {
 		return this.defaultText;
-	}
-
-	/** Whether the flag has an effect in this server. */
-	public FlagEffect effect() {
-		return this.effect;
 	}
 
 	/**
