@@ -88,9 +88,8 @@ public final class Engine implements AutoCloseable {
 		this.watches = startWatches(options, store, this.headers, this.data.memberId(), resources);
 		this.space = SpaceLimits.of(options.store(), this.data, opener.segmentBytes(), this.state.alarms(), consensus,
 				resources.heap());
-		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers,
-				options.maxTxnOps(), this.space.quota(), resources.workers().readers(), resources.memory(),
-				this.auth.access());
+		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
+				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.access());
 
 		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL);
 		this.metrics = new EngineMetrics(this, options, this.replication.applyMetrics());

@@ -33,6 +33,7 @@ import dev.kvserver.server.internal.support.memory.MemoryShortageException;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
+import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -78,15 +79,15 @@ public final class KvRequests {
 	 * @param proposer adds requests to the log
 	 * @param barrier makes reads linearizable
 	 * @param headers creates response headers
-	 * @param txnOpsMax the maximum number of operations in a txn
+	 * @param options the limits for requests
 	 * @param quota the limit for the size of the store
 	 * @param readers executes large reads and those from the disk
 	 * @param memory the limit for the size of responses
 	 * @param access checks permissions
 	 */
-	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers, int txnOpsMax,
-			SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
-		this(store, proposer, barrier, headers, new RequestChecks(txnOpsMax), quota, readers,
+	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
+			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
+		this(store, proposer, barrier, headers, new RequestChecks(options), quota, readers,
 				new LargeResponses(memory, readers), access, Credentials.NONE);
 	}
 

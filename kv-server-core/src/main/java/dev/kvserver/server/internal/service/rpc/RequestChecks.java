@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.log.Nesting;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check
@@ -17,11 +18,10 @@ import dev.kvserver.server.internal.replication.log.Nesting;
  */
 final class RequestChecks {
 
-	private final int txnOpsMax;
+	private final int maxTxnOps;
 
-	/** Creates the checks with the maximum number of operations in a txn. */
-	RequestChecks(int txnOpsMax) {
-		this.txnOpsMax = txnOpsMax;
+	RequestChecks(KvServerOptions options) {
+		this.maxTxnOps = options.maxTxnOps();
 	}
 
 	static void check(RangeRequest request) {
@@ -60,7 +60,7 @@ final class RequestChecks {
 	}
 
 	void check(TxnRequest request) {
-		check(request, this.txnOpsMax);
+		check(request, this.maxTxnOps);
 		TxnKeys.check(request);
 	}
 

@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,7 +113,7 @@ class KvRequestsTests {
 		return new KvRequests(store, (request, completion) -> {
 			throw new AssertionError("nothing is written");
 		}, new ReadBarrier(ReadBarrier.Reader::ready),
-				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), 128,
+				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
 				}, new HeapQuota()), readers, new MemoryBudget(1 << 30),
 				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))));
