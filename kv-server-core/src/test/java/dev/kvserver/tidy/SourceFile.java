@@ -73,7 +73,7 @@ record SourceFile(String path, String text) {
 	}
 
 	/** The directory of the Maven wrapper, at or above the module the test runs in. */
-	private static Path root() {
+	static Path root() {
 		Path directory = Path.of("").toAbsolutePath();
 		while (!Files.exists(directory.resolve("mvnw"))) {
 			Path parent = directory.getParent();

@@ -132,16 +132,6 @@ class CompatibilityTests {
 		assertThat(missing).isEmpty();
 	}
 
-	@Test
-	void everyLinkedFileExists() {
-		Pattern link = Pattern.compile("\\]\\((\\.\\./[^)#]+)");
-		List<String> targets = this.lines.stream()
-			.flatMap((line) -> link.matcher(line).results())
-			.map((found) -> found.group(1))
-			.toList();
-		assertThat(targets).isNotEmpty().allMatch((target) -> Files.exists(ROOT.resolve("docs").resolve(target)));
-	}
-
 	private SortedMap<String, Boolean> claims(Predicate<String> names) {
 		SortedMap<String, Boolean> claims = new TreeMap<>();
 		for (String line : this.lines) {

@@ -90,7 +90,7 @@ public final class EngineMetrics {
 				"Whether or not a feature is enabled. 1 is enabled, 0 is not.", this::features);
 	}
 
-	/** Earlier versions are reported with the value 0. */
+	/** Versions that the cluster had before are reported with the value 0. */
 	private void clusterVersions(SampleSink sink) {
 		ClusterVersion version = this.engine.membership().version();
 		MinorVersion now = version.now();

@@ -43,7 +43,7 @@ class KubernetesManifestTests {
 
 	private static Map<String, Map<String, Object>> specs() {
 		try {
-			String page = Files.readString(Path.of("..", "docs", "operations.md"));
+			String page = Files.readString(Path.of("..", "docs", "kubernetes.md"));
 			int begin = page.indexOf("apiVersion: v1");
 			Map<String, Map<String, Object>> specs = new HashMap<>();
 			for (Object document : new Yaml().loadAll(page.substring(begin, page.indexOf("```", begin)))) {

@@ -21,7 +21,7 @@ public enum FlagGroup {
 	LOGGING("Logging"),
 	/** Distributed tracing. */
 	TRACING("Distributed tracing"),
-	/** Features that were experimental in earlier versions. */
+	/** Features that were experimental in older versions of etcd. */
 	FEATURES("Features"),
 	/** Flags that can cause a loss of data. */
 	UNSAFE("Unsafe feature");

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * Those about the cluster and its members are generated, since the store has them in
  * another form.
  * <p>
- * Names of users and roles that are too long for bbolt are left out. Earlier versions of
- * the server accepted them, while etcd panics.
+ * Names of users and roles that are too long for bbolt are left out, since etcd panics on
+ * them.
  */
 final class DatabaseWalk implements AutoCloseable {
 
