@@ -161,7 +161,7 @@ final class SimulatedWatcher implements WatchSink {
 			return candidate.equals(this.key);
 		}
 		return ORDER.compare(candidate, this.key) >= 0
-				&& (this.end.equals(SimulatedLife.ZERO) || ORDER.compare(candidate, this.end) < 0);
+				&& (this.end.equals(ServerSimulation.ZERO) || ORDER.compare(candidate, this.end) < 0);
 	}
 
 	boolean wantsPrevious() {

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Checks that all watchers have received the same history as a reference watcher, which
  * has received all revisions.
  */
-final class LifeCheck {
+final class WatchHistoryCheck {
 
 	private final List<Event> expectedEvents;
 
@@ -25,7 +25,7 @@ final class LifeCheck {
 
 	private final Map<ByteString, KeyValue> state = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
-	LifeCheck(List<SimulatedWatcher.Stretch> reference) {
+	WatchHistoryCheck(List<SimulatedWatcher.Stretch> reference) {
 		assertThat(reference).hasSize(1);
 		this.expectedEvents = reference.get(0).events();
 		long revision = 1;

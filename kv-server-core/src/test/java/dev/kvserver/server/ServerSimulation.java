@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates a server with writers, watchers, leases and crashes on one thread. A seed
  * determines the order of all steps.
  */
-final class SimulatedLife {
+final class ServerSimulation {
 
 	static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
@@ -61,7 +61,7 @@ final class SimulatedLife {
 	/** The key of each put that was acknowledged, by revision. */
 	private final Map<Long, ByteString> acknowledged = new TreeMap<>();
 
-	private final Map<Long, LeaseLife> leases = new HashMap<>();
+	private final Map<Long, ExpectedLease> leases = new HashMap<>();
 
 	/** Whether the remaining time of leases survives crashes. */
 	private final boolean checkpoints;
@@ -76,7 +76,7 @@ final class SimulatedLife {
 
 	private int crashes;
 
-	SimulatedLife(long seed) {
+	ServerSimulation(long seed) {
 		this.random = new SplittableRandom(seed);
 		this.checkpoints = seed % 2 == 1;
 		this.watchers.add(this.reference);
@@ -95,8 +95,8 @@ final class SimulatedLife {
 			checkLeases();
 		}
 		finish();
-		new LifeCheck(this.reference.stretchesUpTo(server().view().revision())).check(this.watchers, this.acknowledged,
-				server());
+		new WatchHistoryCheck(this.reference.stretchesUpTo(server().view().revision())).check(this.watchers,
+				this.acknowledged, server());
 		return this.crashes;
 	}
 
@@ -137,7 +137,7 @@ final class SimulatedLife {
 	 * A lease has its full time again, unless it was about to end. With checkpoints it
 	 * can have less, but not less than was granted.
 	 */
-	private void restarted(long id, LeaseLife lease) {
+	private void restarted(long id, ExpectedLease lease) {
 		long nowNanos = this.clock.nanoTime();
 		if (server().lessor().find(id) != null) {
 			if (!this.checkpoints) {
@@ -182,7 +182,7 @@ final class SimulatedLife {
 			@Override
 			public void done(Message response) {
 				long revision = ((PutResponse) response).getHeader().getRevision();
-				assertThat(SimulatedLife.this.acknowledged.put(revision, key)).isNull();
+				assertThat(ServerSimulation.this.acknowledged.put(revision, key)).isNull();
 			}
 		});
 	}
@@ -214,7 +214,7 @@ final class SimulatedLife {
 
 	private void grant() {
 		long id = 1L + this.leases.size();
-		LeaseLife lease = new LeaseLife();
+		ExpectedLease lease = new ExpectedLease();
 		this.leases.put(id, lease);
 		InternalRaftRequest grant = InternalRaftRequest.newBuilder()
 			.setLeaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL_SECONDS))
@@ -224,14 +224,14 @@ final class SimulatedLife {
 			public void done(Message response) {
 				assertThat(((LeaseGrantResponse) response).getTTL()).isEqualTo(TTL_SECONDS);
 				lease.granted = true;
-				lease.renewed(SimulatedLife.this.clock.nanoTime());
+				lease.renewed(ServerSimulation.this.clock.nanoTime());
 			}
 		});
 	}
 
 	private void revokeOrRenew() {
 		long id = anyLease();
-		LeaseLife lease = this.leases.get(id);
+		ExpectedLease lease = this.leases.get(id);
 		if (lease == null) {
 			return;
 		}
@@ -247,7 +247,7 @@ final class SimulatedLife {
 	}
 
 	/** A renewal counts from its request, also if the response is delayed. */
-	private void renew(long id, LeaseLife lease) {
+	private void renew(long id, ExpectedLease lease) {
 		long nowNanos = this.clock.nanoTime();
 		long ttl = server().lessor().renew(id, nowNanos, (lateTtl, failure) -> {
 			if (lateTtl > 0) {
@@ -340,7 +340,7 @@ final class SimulatedLife {
 	}
 
 	/** The expected state of a lease. */
-	private static final class LeaseLife {
+	private static final class ExpectedLease {
 
 		private boolean granted;
 
