@@ -24,6 +24,7 @@
 		<module>modules/kv-bom</module>
 		<module>proto</module>
 		<module>modules/kv-api</module>
+		<module>tests/kv-test-support</module>
 		<module>kv-server-core</module>
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>
@@ -80,6 +81,11 @@
 				<version>${project.version}</version>
 				<type>pom</type>
 				<scope>import</scope>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-test-support</artifactId>
+				<version>${project.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>at.favre.lib</groupId>

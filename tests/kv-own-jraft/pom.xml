@@ -44,8 +44,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.awaitility</groupId>
-			<artifactId>awaitility</artifactId>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -12,7 +12,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Logins, tokens and the Auth service, over real gRPC. */
@@ -183,12 +183,9 @@ class AuthServerTests {
 			for (int i = 0; i < 300; i++) {
 				tokens.add(server.token("root", "root"));
 			}
-			String seen = "OK";
-			while (seen.equals("OK") && !tokens.isEmpty()) {
-				LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-				seen = read(server.with(tokens.remove()));
-			}
-			assertThat(seen).isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
+			await().pollInterval(Duration.ofMillis(100))
+				.until(() -> read(server.with(tokens.remove())),
+						"UNAUTHENTICATED: etcdserver: invalid auth token"::equals);
 		}
 	}
 

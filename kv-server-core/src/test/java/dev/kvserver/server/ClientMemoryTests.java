@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -99,7 +99,7 @@ class ClientMemoryTests {
 			requests.add(server.socket("/v3/watch", "Transfer-Encoding: chunked"));
 			begin(requests.get(i - 1), 1_000_000);
 			int begun = i;
-			assertEventually("request " + i, () -> server.engine.memory().bytes() > begun * 1_000_000L);
+			await("request " + i).until(() -> server.engine.memory().bytes() > begun * 1_000_000L);
 		}
 		Socket refused = server.socket("/v3/watch", "Transfer-Encoding: chunked");
 		begin(refused, 300_000);
@@ -108,7 +108,7 @@ class ClientMemoryTests {
 		for (Socket request : requests) {
 			request.close();
 		}
-		assertEventually("all memory is free", () -> server.engine.memory().bytes() == 0);
+		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
 	}
 
 	@Test
@@ -119,7 +119,7 @@ class ClientMemoryTests {
 		request.getOutputStream().write(body.getBytes(StandardCharsets.US_ASCII));
 		assertThat(new String(request.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
 			.startsWith("HTTP/1.1 200");
-		assertEventually("all memory is free", () -> server.engine.memory().bytes() == 0);
+		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
 	}
 
 	private static void begin(Socket request, int bytes) throws IOException {
@@ -227,10 +227,10 @@ class ClientMemoryTests {
 		 */
 		int rangeWaitsUntil(End end) throws Exception {
 			ListenableFuture<RangeResponse> other = KVGrpc.newFutureStub(this.channel).range(ALL);
-			assertEventually("a request waits for memory", () -> this.engine.memory().waiting() == 1);
+			await("a request waits for memory").until(() -> this.engine.memory().waiting() == 1);
 			end.run();
 			int keys = other.get(60, TimeUnit.SECONDS).getKvsCount();
-			assertEventually("all memory is free", () -> this.engine.memory().bytes() == 0);
+			await("all memory is free").until(() -> this.engine.memory().bytes() == 0);
 			return keys;
 		}
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -126,9 +127,7 @@ class DurabilityOptionsTests {
 			assertThat(put(server)).isNull();
 			assertThat(server.health().up()).isTrue();
 			this.clock.advance(Duration.ofMillis(1));
-			while (server.health().up()) {
-				Thread.onSpinWait();
-			}
+			await().until(() -> !server.health().up());
 			assertThat(put(server)).hasMessageContaining("etcdserver: server stopped");
 		}
 	}

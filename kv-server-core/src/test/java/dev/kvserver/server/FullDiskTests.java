@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -71,7 +71,7 @@ class FullDiskTests {
 			KvStore store = server.store();
 			store.put("a", VALUE, TIMEOUT);
 			this.disk.reportRoom(SEGMENT_BYTES - 1);
-			assertEventually("the alarm is raised", () -> server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("the alarm is raised").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> store.put(put("b")).join())
 				.withMessageContaining("etcdserver: mvcc: database space exceeded");
 			assertThat(store.delete("a", TIMEOUT)).isTrue();
@@ -80,7 +80,7 @@ class FullDiskTests {
 			assertThat(get(server, "/metrics")).contains("etcd_debugging_server_alarms{alarm_type=\"NOSPACE\"");
 			assertAlarmIsReported(server);
 			this.disk.reportRoom(Long.MAX_VALUE);
-			assertEventually("the alarm has ended", () -> !server.controls().hasAlarm(AlarmType.NOSPACE));
+			await("the alarm has ended").until(() -> !server.controls().hasAlarm(AlarmType.NOSPACE));
 			store.put("b", VALUE, TIMEOUT);
 			assertThat(get(server, "/health")).startsWith("200");
 		}
@@ -108,7 +108,7 @@ class FullDiskTests {
 			assertHasAll(server);
 			this.disk.makeSpace();
 			this.disk.repair();
-			assertEventually("the server is up", () -> server.health().up());
+			await("the server is up").until(() -> server.health().up());
 			server.store().put("after", VALUE, TIMEOUT);
 			assertHasAll(server);
 		}
@@ -123,10 +123,10 @@ class FullDiskTests {
 			putUntilRefused(server, true);
 			assertThat(get(server, "/livez")).startsWith("200");
 			this.disk.reportRoom(Long.MAX_VALUE);
-			assertEventually("the server is not live", () -> !server.health().live());
-			assertEventually("the port reports it", () -> answers(server, "/livez", "503"));
+			await("the server is not live").until(() -> !server.health().live());
+			await("the port reports it").until(() -> answers(server, "/livez", "503"));
 			this.disk.makeSpace();
-			assertEventually("the server is up", () -> server.health().up());
+			await("the server is up").until(() -> server.health().up());
 			assertThat(server.health().live()).isTrue();
 			assertThat(get(server, "/livez")).startsWith("200");
 		}

@@ -31,6 +31,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -114,9 +115,7 @@ class KvServerBrokenTests {
 		// Wakes up the thread, which then reads the clock.
 		Future<?> granting = server.store().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
 		assertThat(granting).isNotNull();
-		while (server.health().up()) {
-			Thread.onSpinWait();
-		}
+		await().until(() -> !server.health().up());
 	}
 
 	private KvServer open() {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -123,9 +124,7 @@ class KvServerDiskFailureTests {
 			assertThatExceptionOfType(ExecutionException.class)
 				.isThrownBy(() -> server.store().put(put("a")).get(60, TimeUnit.SECONDS))
 				.withMessageContaining("etcdserver: server stopped");
-			while (server.health().up()) {
-				Thread.onSpinWait();
-			}
+			await().until(() -> !server.health().up());
 			assertThat(server.health().reason()).contains("kv-apply: syncing " + this.directory, ".log failed");
 			server.listen();
 			try (ClosableChannel channel = new ClosableChannel(server.port())) {

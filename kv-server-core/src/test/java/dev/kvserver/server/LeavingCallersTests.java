@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -100,9 +100,9 @@ class LeavingCallersTests {
 	private <Q> void leave(Way way, MethodDescriptor<Q, ?> method, Q request) throws Exception {
 		ManagedChannel own = connect();
 		TestCall<Q, ?> call = start(own, method, request, way);
-		assertEventually("the call waits", () -> keys() == 2 && watchers() == 1);
+		await("the call waits").until(() -> keys() == 2 && watchers() == 1);
 		end(way, own, call);
-		assertEventually("key and watch are removed", () -> keys() == 1 && watchers() == 0);
+		await("key and watch are removed").until(() -> keys() == 1 && watchers() == 0);
 		assertThat(call.status().getCode()).isIn(Status.Code.CANCELLED, Status.Code.DEADLINE_EXCEEDED,
 				Status.Code.UNAVAILABLE);
 		own.shutdownNow();
@@ -125,9 +125,9 @@ class LeavingCallersTests {
 		ManagedChannel own = connect();
 		LeaderRequest request = LeaderRequest.newBuilder().setName(NAME).build();
 		TestCall<LeaderRequest, ?> call = start(own, ElectionGrpc.getObserveMethod(), request, way);
-		assertEventually("the watch", () -> watchers() == 1);
+		await("the watch").until(() -> watchers() == 1);
 		end(way, own, call);
-		assertEventually("no watch", () -> watchers() == 0);
+		await("no watch").until(() -> watchers() == 0);
 		own.shutdownNow();
 	}
 
@@ -156,9 +156,9 @@ class LeavingCallersTests {
 		own.shutdownNow();
 		TestCall<LockRequest, ?> waiting = start(this.channel, LockGrpc.getLockMethod(),
 				LockRequest.newBuilder().setName(NAME).build(), Way.CANCEL);
-		assertEventually("the second call waits", () -> keys() == 2 && watchers() == 1);
+		await("the second call waits").until(() -> keys() == 2 && watchers() == 1);
 		waiting.cancel();
-		assertEventually("only the first key is left", () -> keys() == 1);
+		await("only the first key is left").until(() -> keys() == 1);
 	}
 
 	private <Q> TestCall<Q, ?> start(ManagedChannel from, MethodDescriptor<Q, ?> method, Q request, Way way) {

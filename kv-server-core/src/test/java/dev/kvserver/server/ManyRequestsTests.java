@@ -8,7 +8,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -137,16 +137,15 @@ class ManyRequestsTests {
 	}
 
 	/** Waits until all requests are waiting in the server, and lets it process them. */
-	private void awaitWaiting(BooleanSupplier allAreWaiting, List<? extends Future<?>> requests, Runnable check)
-			throws Exception {
-		while (!allAreWaiting.getAsBoolean()) {
+	private void awaitWaiting(BooleanSupplier allAreWaiting, List<? extends Future<?>> requests, Runnable check) {
+		await().until(() -> {
 			for (Future<?> request : requests) {
 				if (request.isDone()) {
 					throw new AssertionError("A request did not wait: " + request.get());
 				}
 			}
-			LockSupport.parkNanos(1_000_000);
-		}
+			return allAreWaiting.getAsBoolean();
+		});
 		check.run();
 		this.arrived.countDown();
 	}

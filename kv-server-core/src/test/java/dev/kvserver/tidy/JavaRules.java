@@ -42,6 +42,14 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 	private static final Pattern BANNED = Pattern.compile("(java\\.lang\\.)?(System\\.currentTimeMillis|Thread\\.sleep)"
 			+ "|(java\\.util\\.concurrent\\.)?TimeUnit\\.[A-Z]+\\.sleep|(java\\.util\\.)?Random\\.(new|<init>)");
 
+	/** Other ways to wait than those of {@code Waiting}. */
+	private static final Pattern WAITING = Pattern.compile("([a-z.]+\\.)?(LockSupport\\.park\\w*|Awaitility\\.\\w+)");
+
+	private static final Pattern SPINNING = Pattern.compile("(java\\.lang\\.)?Thread\\.(onSpinWait|yield)");
+
+	/** Tests that keep a processor busy on purpose, to cause races or to use up time. */
+	private static final Pattern MAY_SPIN = Pattern.compile(".*/(Http2Connection|LeaseRace|ProposalQueue)Tests\\.java");
+
 	private static final Pattern CONSOLE = Pattern.compile("(java\\.lang\\.)?System\\.(out|err)");
 
 	private static final Pattern RANDOM = Pattern.compile("(java\\.util\\.)?Random");
@@ -123,9 +131,22 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 	}
 
 	private void checkName(Tree tree, String name) {
-		if (BANNED.matcher(name).matches() || (CONSOLE.matcher(name).matches() && !mayPrint())) {
+		if (this.file.path().contains("/src/test/") && isOwnWayToWait(name)) {
+			complain(tree, name + " is not to be used in tests: take Waiting.await or Waiting.pause");
+		}
+		if ((BANNED.matcher(name).matches() && !isThePause(name)) || (CONSOLE.matcher(name).matches() && !mayPrint())) {
 			complain(tree, name + " is not to be used");
 		}
+	}
+
+	private boolean isOwnWayToWait(String name) {
+		return WAITING.matcher(name).matches()
+				|| (SPINNING.matcher(name).matches() && !MAY_SPIN.matcher(this.file.path()).matches());
+	}
+
+	/** {@code Waiting.pause} is the only code that sleeps. */
+	private boolean isThePause(String name) {
+		return name.endsWith(".sleep") && this.file.path().endsWith("/dev/kvserver/testing/Waiting.java");
 	}
 
 	/** The load driver is a command line program: what it prints is its result. */

@@ -82,6 +82,15 @@ class TidyTests {
 		assertThat(complaintsAbout(method(statement + "\n"))).isEmpty();
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "LockSupport.parkNanos(1);", "java.util.concurrent.locks.LockSupport.park();",
+			"Thread.onSpinWait();", "Thread.yield();", "Awaitility.await();" })
+	void ownWayToWaitIsFoundInTests(String statement) throws IOException {
+		SourceFile main = method(statement);
+		assertThat(complaintsAbout(main)).isEmpty();
+		assertThat(complaintsAbout(new SourceFile("m/src/test/java/a/ATests.java", main.text()))).hasSize(1);
+	}
+
 	@Test
 	void staticImportOfABannedCallIsFound() throws IOException {
 		assertThat(complaintsAbout(java("import static java.lang.Thread.sleep;"))).hasSize(1);

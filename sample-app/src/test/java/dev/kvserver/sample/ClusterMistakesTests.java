@@ -3,7 +3,6 @@ package dev.kvserver.sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +33,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.FileSystemUtils;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Applications with a member of a cluster that is configured wrongly, and where its
@@ -45,8 +44,6 @@ import static org.awaitility.Awaitility.await;
  */
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterMistakesTests {
-
-	private static final Duration LONG = Duration.ofMinutes(1);
 
 	/** A random part of the loopback network, so that no free ports are needed. */
 	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),
@@ -91,12 +88,12 @@ class ClusterMistakesTests {
 	}
 
 	private static void awaitReason(ConfigurableApplicationContext member, String text) {
-		await().atMost(LONG).until(() -> String.valueOf(health(member).getDetails().get("reason")).contains(text));
+		await().until(() -> String.valueOf(health(member).getDetails().get("reason")).contains(text));
 		assertThat(health(member).getStatus()).isEqualTo(Status.DOWN);
 	}
 
 	private static void awaitUp(ConfigurableApplicationContext member) {
-		await().atMost(LONG).until(() -> health(member).getStatus().equals(Status.UP));
+		await().until(() -> health(member).getStatus().equals(Status.UP));
 	}
 
 	@Test
@@ -106,10 +103,9 @@ class ClusterMistakesTests {
 		ConfigurableApplicationContext b = start("b", "--kv.cluster.token=other");
 		awaitReason(a, "'kv.cluster.token'");
 		awaitReason(b, "'kv.cluster.token'");
-		await().atMost(LONG)
-			.until(() -> output.getOut()
-				.contains("Waiting for b at http://" + this.network
-						+ "2:2380 (cluster ID mismatch: set the same 'kv.cluster.token'"));
+		await().until(() -> output.getOut()
+			.contains("Waiting for b at http://" + this.network
+					+ "2:2380 (cluster ID mismatch: set the same 'kv.cluster.token'"));
 		b.close();
 		b = start("b");
 		awaitUp(a);
@@ -122,12 +118,11 @@ class ClusterMistakesTests {
 		ConfigurableApplicationContext a = start("a");
 		ConfigurableApplicationContext b = start("b");
 		// Members add their URLs when the cluster is complete.
-		await().atMost(LONG)
-			.until(() -> a.getBean(KvServer.class)
-				.status()
-				.members()
-				.stream()
-				.allMatch((member) -> member.getClientURLsCount() > 0));
+		await().until(() -> a.getBean(KvServer.class)
+			.status()
+			.members()
+			.stream()
+			.allMatch((member) -> member.getClientURLsCount() > 0));
 		b.close();
 		FileSystemUtils.deleteRecursively(data(2));
 		assertThatException().isThrownBy(() -> start("b", "--kv.cluster.token=other"));
@@ -162,8 +157,7 @@ class ClusterMistakesTests {
 		ConfigurableApplicationContext wrong = startAt(3, "a");
 		start("a");
 		awaitReason(wrong, "another process already runs as member 'a'");
-		await().atMost(LONG)
-			.until(() -> output.getOut().contains("this member had to leave its cluster: another process already"));
+		await().until(() -> output.getOut().contains("this member had to leave its cluster: another process already"));
 	}
 
 	/** The server is opened and fails before messages are logged. */
@@ -171,7 +165,7 @@ class ClusterMistakesTests {
 	void memberThatFailsWhileConfigurationIsImportedDoesNotStart(CapturedOutput output) {
 		CompletableFuture<@Nullable Object> wrong = CompletableFuture.supplyAsync(
 				() -> startAt(3, "a", "--spring.config.import=optional:kv:", "--kv.client.request-timeout=1m"));
-		await().atMost(LONG).until(() -> Files.exists(data(3).resolve("log/raft/vote")));
+		await().until(() -> Files.exists(data(3).resolve("log/raft/vote")));
 		start("a");
 		assertThatException().isThrownBy(wrong::join);
 		assertThat(output).contains("APPLICATION FAILED TO START")
@@ -183,11 +177,10 @@ class ClusterMistakesTests {
 	void clockOfAnotherTimeIsReported(CapturedOutput output) {
 		ConfigurableApplicationContext a = start("a");
 		ConfigurableApplicationContext b = start("b", "--spring.main.sources=" + LateClock.class.getName());
-		await().atMost(LONG)
-			.until(() -> output.getOut()
-				.lines()
-				.anyMatch((line) -> line.matches(".*The clock of this member is 3[56]\\d\\d s (ahead of|behind) the "
-						+ "clock of the leader.*")));
+		await().until(() -> output.getOut()
+			.lines()
+			.anyMatch((line) -> line.matches(
+					".*The clock of this member is 3[56]\\d\\d s (ahead of|behind) the " + "clock of the leader.*")));
 		awaitUp(a);
 		awaitUp(b);
 		assertThat(output.getOut())

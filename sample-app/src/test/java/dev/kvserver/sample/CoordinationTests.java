@@ -13,10 +13,9 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.web.server.ResponseStatusException;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /** Leader election, locks, services and configuration of the application. */
 @SpringBootTest(properties = "kv.leader.identity=blue")
@@ -35,7 +34,7 @@ class CoordinationTests {
 	@Test
 	void leaderDeletesRetiredFlags(@Autowired RetiredFlags retired) {
 		this.kv.putAll(Map.of("flags/old", "retired", "flags/new", "on"));
-		await().atMost(30, SECONDS).untilAsserted(() -> {
+		await().untilAsserted(() -> {
 			retired.delete();
 			assertThat(this.kv).key("flags/old").doesNotExist();
 		});
@@ -46,15 +45,15 @@ class CoordinationTests {
 	void instancesAndLeaderAreListed() {
 		InstanceController.Instances alone = new InstanceController.Instances("blue", "blue", List.of("blue"),
 				"sample-app");
-		await().atMost(30, SECONDS).until(this.instances::instances, alone::equals);
+		await().until(this.instances::instances, alone::equals);
 	}
 
 	@Test
 	void instanceWithAnOldCandidacyIsListedOnce() {
-		await().atMost(30, SECONDS).until(() -> "blue".equals(this.instances.instances().leader()));
+		await().until(() -> "blue".equals(this.instances.instances().leader()));
 		this.kv.put("leaders/retired-flags/1", "blue");
 		this.kv.put("leaders/retired-flags/2", "green");
-		await().atMost(30, SECONDS).until(() -> this.instances.instances().all().contains("green"));
+		await().until(() -> this.instances.instances().all().contains("green"));
 		assertThat(this.instances.instances().all()).containsExactly("blue", "green");
 	}
 
@@ -70,18 +69,17 @@ class CoordinationTests {
 
 	@Test
 	void instanceIsCalledByTheNameOfTheApplication() {
-		await().atMost(30, SECONDS).ignoreExceptions().until(this.instances::next, "blue"::equals);
+		await().ignoreExceptions().until(this.instances::next, "blue"::equals);
 	}
 
 	@Test
 	void flagsAreReadOnlyWhileThatIsConfiguredInTheStore() {
 		this.kv.put("config/sample-app/sample/read-only", "true");
-		await().atMost(30, SECONDS)
-			.untilAsserted(() -> assertThatExceptionOfType(ResponseStatusException.class)
-				.isThrownBy(() -> this.flags.set("a", "1"))
-				.withMessageContaining("flags are read-only"));
+		await().untilAsserted(() -> assertThatExceptionOfType(ResponseStatusException.class)
+			.isThrownBy(() -> this.flags.set("a", "1"))
+			.withMessageContaining("flags are read-only"));
 		this.kv.delete("config/sample-app/sample/read-only");
-		await().atMost(30, SECONDS).ignoreExceptions().until(() -> this.flags.set("a", "1") > 0);
+		await().ignoreExceptions().until(() -> this.flags.set("a", "1") > 0);
 	}
 
 	@Test

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 import static java.util.Objects.requireNonNull;
 
@@ -48,17 +46,6 @@ final class EventLog implements KvWatchListener {
 				last = log.next();
 			}
 			return last.entry();
-		}
-	}
-
-	/** Waits until a condition is true. */
-	static void await(BooleanSupplier condition) {
-		long begin = System.nanoTime();
-		while (!condition.getAsBoolean()) {
-			if (System.nanoTime() - begin > TimeUnit.MINUTES.toNanos(1)) {
-				throw new AssertionError("The condition is not true in time");
-			}
-			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
 		}
 	}
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -233,7 +234,7 @@ class KvElectionTests {
 		KvElection waiting = KvElection.join(this.near, "e", "blue", this.blue);
 		EventLog.awaitKey(this.far, "e/", 2);
 		waiting.close();
-		EventLog.await(() -> this.timer.waiting() == 0);
+		await().until(() -> this.timer.waiting() == 0);
 	}
 
 	@Test
@@ -253,7 +254,7 @@ class KvElectionTests {
 		String key = ((Hold) requireNonNull(blue().leadership())).key().toStringUtf8();
 		int tasks = this.timer.waiting();
 		this.line.rejectWatches(EtcdError.PERMISSION_DENIED);
-		EventLog.await(() -> this.timer.waiting() > tasks);
+		await().until(() -> this.timer.waiting() > tasks);
 		assertThat(this.far.delete(key)).isTrue();
 		this.timer.advance(TTL.dividedBy(2));
 		EventLog.next(this.blue.revoked);
@@ -271,7 +272,7 @@ class KvElectionTests {
 	}
 
 	private static void awaitCandidates(KvElection election, String... identities) {
-		EventLog.await(() -> election.candidates().equals(List.of(identities)));
+		await().until(() -> election.candidates().equals(List.of(identities)));
 	}
 
 	/** Records the calls. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -186,7 +187,7 @@ class KvServicesTests {
 		assertThat(watchers()).isEqualTo(1);
 		this.timer.advance(Duration.ofMinutes(7));
 		// If the stream is still being opened, that thread closes it.
-		EventLog.await(() -> watchers() == 0);
+		await().until(() -> watchers() == 0);
 	}
 
 	private int watchers() {

@@ -17,6 +17,7 @@ import kotlinx.coroutines.jdk9.ReactiveFlowKt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Subscribers with limited demand. */
@@ -70,10 +71,7 @@ class KvWatchPublisherTests {
 	@Test
 	void cancellingAWaitingSubscriptionEndsTheWatch() throws Exception {
 		subscribe().cancel();
-		// Processed by the thread of the watches after the cancellation.
-		while (this.server.server().status().watches().watchers() > 0) {
-			this.server.server().slowestWatchers(1).join();
-		}
+		await().until(() -> this.server.server().status().watches().watchers() == 0);
 		assertThat(this.recorder.events).isEmpty();
 	}
 

@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -80,15 +81,13 @@ class ServiceResolverTests {
 
 	/** Calls the service until exactly these instances respond. */
 	private void awaitCallsTo(String... names) {
-		Set<String> expected = Set.of(names);
-		Set<String> responding = new HashSet<>();
-		for (int calls = 0; !responding.equals(expected) || calls < 4; calls++) {
-			if (calls == 4) {
-				calls = 0;
-				responding.clear();
+		await().until(() -> {
+			Set<String> responding = new HashSet<>();
+			for (int i = 0; i < 4; i++) {
+				responding.add(call(this.channel, true));
 			}
-			responding.add(call(this.channel, true));
-		}
+			return responding;
+		}, Set.of(names)::equals);
 	}
 
 	@Test

@@ -18,6 +18,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
+import static dev.kvserver.testing.Waiting.await;
+
 /** A store that can be disconnected, or lose a response. */
 final class UnreliableStore extends ForwardingStore {
 
@@ -46,7 +48,7 @@ final class UnreliableStore extends ForwardingStore {
 
 	/** Rejects all watches that are open, of which there must be one at least. */
 	void rejectWatches(EtcdError error) {
-		EventLog.await(() -> !this.watches.isEmpty());
+		await().until(() -> !this.watches.isEmpty());
 		this.watches.forEach((watch) -> watch.onEnded(error.exception()));
 		this.watches.clear();
 	}

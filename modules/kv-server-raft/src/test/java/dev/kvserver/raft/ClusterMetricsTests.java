@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,11 +45,11 @@ class ClusterMetricsTests {
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", from)).isNegative();
 
 			long id = cluster.get(follower).status().memberId();
-			Conditions.await("a response", () -> cluster.get(leader).status().responding().contains(id));
+			Waiting.await("a response").until(() -> cluster.get(leader).status().responding().contains(id));
 			assertThat(cluster.get(follower).status().responding()).isEmpty();
 
 			cluster.get(follower).controls().isolate(true);
-			Conditions.await("no response", () -> !cluster.get(leader).status().responding().contains(id));
+			Waiting.await("no response").until(() -> !cluster.get(leader).status().responding().contains(id));
 			sender.await("etcd_network_disconnected_peers_total", "Local", from, "Remote", to);
 			sender.await("etcd_network_peer_sent_failures_total", "To", to);
 			sender.await("etcd_network_peer_received_failures_total", "From", to);
@@ -90,11 +91,11 @@ class ClusterMetricsTests {
 			ByteString key = ByteString.copyFromUtf8("key");
 			List<CompletableFuture<?>> calls = List.of(store.put(PutRequest.newBuilder().setKey(key).build()),
 					store.range(RangeRequest.newBuilder().setKey(key).build()));
-			Conditions.await("the failures", () -> {
+			Waiting.await("the failures").until(() -> {
 				ahead.addAndGet(TimeUnit.SECONDS.toNanos(10));
 				return calls.stream().allMatch(CompletableFuture::isCompletedExceptionally);
 			});
-			before.forEach((name, value) -> Conditions.await(name, () -> member.value(name) > value));
+			before.forEach((name, value) -> Waiting.await(name).until(() -> member.value(name) > value));
 		}
 	}
 
@@ -110,7 +111,7 @@ class ClusterMetricsTests {
 			int leader = cluster.leader();
 			int away = cluster.follower();
 			write(cluster, leader);
-			Conditions.await("the first entries", () -> revision(cluster, away) == revision(cluster, leader));
+			Waiting.await("the first entries").until(() -> revision(cluster, away) == revision(cluster, leader));
 			String to = Long.toHexString(cluster.get(away).status().memberId());
 			cluster.stop(away);
 			int other = cluster.follower();
@@ -121,7 +122,7 @@ class ClusterMetricsTests {
 				}
 			}
 			cluster.start(away, (peers) -> peers.catchUpEntries(1_000_000));
-			Conditions.await("all entries", () -> revision(cluster, away) == revision(cluster, leader));
+			Waiting.await("all entries").until(() -> revision(cluster, away) == revision(cluster, leader));
 			assertThat(new Member(cluster, leader).value("etcd_network_snapshot_send_success", "To", to))
 				.isLessThanOrEqualTo(0);
 		}
@@ -132,16 +133,16 @@ class ClusterMetricsTests {
 	void idleMembersHaveAppliedAllEntriesAfterAChangeOfTheLeader() {
 		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
 			int first = cluster.leader();
-			Conditions.await("the URLs of all members",
-					() -> cluster.get(first)
-						.status()
-						.members()
-						.stream()
-						.allMatch((member) -> member.getClientURLsCount() > 0));
+			Waiting.await("the URLs of all members")
+				.until(() -> cluster.get(first)
+					.status()
+					.members()
+					.stream()
+					.allMatch((member) -> member.getClientURLsCount() > 0));
 			cluster.stop(first);
 			int leader = cluster.leader();
 			Member member = new Member(cluster, leader);
-			Conditions.await("all entries", () -> {
+			Waiting.await("all entries").until(() -> {
 				KvServerStatus status = cluster.get(leader).status();
 				return status.appliedIndex() == status.committedIndex()
 						&& member.value("etcd_server_proposals_applied_total") == status.committedIndex();
@@ -168,7 +169,7 @@ class ClusterMetricsTests {
 
 		/** Waits until a counter or the number of values of a histogram is above 0. */
 		void await(String name, String... labels) {
-			Conditions.await(name, () -> value(name, labels) > 0);
+			Waiting.await(name).until(() -> value(name, labels) > 0);
 		}
 
 		/** The value of a sample, -1 if there is none. */

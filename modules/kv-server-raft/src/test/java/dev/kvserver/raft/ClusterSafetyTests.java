@@ -53,6 +53,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,12 +88,11 @@ class ClusterSafetyTests {
 		}
 		this.cluster.leader();
 		put(0);
-		Conditions.await("the client URLs of all members",
-				() -> this.cluster.get(0)
-					.status()
-					.members()
-					.stream()
-					.allMatch((member) -> member.getClientURLsCount() == 1));
+		await("the client URLs of all members").until(() -> this.cluster.get(0)
+			.status()
+			.members()
+			.stream()
+			.allMatch((member) -> member.getClientURLsCount() == 1));
 	}
 
 	/**
@@ -141,7 +141,7 @@ class ClusterSafetyTests {
 	private static void awaitLog(String category, String text, Runnable action) {
 		try (LogMessages messages = new LogMessages(category)) {
 			action.run();
-			Conditions.await(text, () -> messages.contain(text));
+			await(text).until(() -> messages.contain(text));
 		}
 	}
 
@@ -319,20 +319,19 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
 		put(0);
-		Conditions.await("the removal of the others", () -> this.cluster.get(0).status().members().size() == 1);
+		await("the removal of the others").until(() -> this.cluster.get(0).status().members().size() == 1);
 		int added = this.cluster.add();
 		ManagedChannel channel = this.cluster.channel(0);
 		ClusterGrpc.newBlockingStub(channel)
 			.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(added)).build());
 		channel.shutdownNow();
 		this.cluster.start(added, (peers) -> peers.existing(true));
-		Conditions.await("the new member",
-				() -> this.cluster.get(0)
-					.status()
-					.members()
-					.stream()
-					.filter((member) -> !member.getName().isEmpty())
-					.count() == 2);
+		await("the new member").until(() -> this.cluster.get(0)
+			.status()
+			.members()
+			.stream()
+			.filter((member) -> !member.getName().isEmpty())
+			.count() == 2);
 		this.cluster.stop(0);
 		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
 		this.cluster.leader();
@@ -359,12 +358,11 @@ class ClusterSafetyTests {
 	}
 
 	private void awaitVersion(String version) {
-		Conditions.await("version " + version,
-				() -> this.cluster.running()
-					.stream()
-					.allMatch((member) -> maintain(member, (stub) -> stub.status(StatusRequest.getDefaultInstance()))
-						.getStorageVersion()
-						.equals(version)));
+		await("version " + version).until(() -> this.cluster.running()
+			.stream()
+			.allMatch((member) -> maintain(member, (stub) -> stub.status(StatusRequest.getDefaultInstance()))
+				.getStorageVersion()
+				.equals(version)));
 	}
 
 	@Test
@@ -377,10 +375,10 @@ class ClusterSafetyTests {
 		this.cluster.leader();
 		put(0);
 		disk.setFull(true);
-		Conditions.await("the alarm", () -> !alarms(0).isEmpty());
+		await("the alarm").until(() -> !alarms(0).isEmpty());
 		assertThatThrownBy(() -> put(0)).hasMessageContaining("database space exceeded");
 		disk.setFull(false);
-		Conditions.await("the end of the alarm", () -> {
+		await("the end of the alarm").until(() -> {
 			alarms(1).forEach((alarm) -> maintain(1,
 					(stub) -> stub.alarm(AlarmRequest.newBuilder()
 						.setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -407,7 +405,7 @@ class ClusterSafetyTests {
 	}
 
 	private void awaitEnd(int member, String reason) {
-		Conditions.await("the end of member " + member, () -> !this.cluster.get(member).health().up());
+		await("the end of member " + member).until(() -> !this.cluster.get(member).health().up());
 		assertThat(this.cluster.get(member).health().reason()).contains(reason);
 	}
 

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -78,11 +79,10 @@ class ClusterTests {
 
 	@Test
 	void membersKnowEachOther() {
-		Conditions.await("names and client URLs",
-				() -> cluster.running()
-					.stream()
-					.allMatch((member) -> members(member).stream()
-						.allMatch((other) -> !other.getName().isEmpty() && other.getClientURLsCount() == 1)));
+		await("names and client URLs").until(() -> cluster.running()
+			.stream()
+			.allMatch((member) -> members(member).stream()
+				.allMatch((other) -> !other.getName().isEmpty() && other.getClientURLsCount() == 1)));
 		assertThat(members(0)).hasSize(3).isEqualTo(members(1)).isEqualTo(members(2));
 	}
 
@@ -120,7 +120,7 @@ class ClusterTests {
 			.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build())
 			.getKeysList()).containsExactly(ByteString.copyFromUtf8("leased"));
 		channel.shutdownNow();
-		Conditions.await("the end of the lease", () -> read(follower, "leased").getKvsCount() == 0);
+		await("the end of the lease").until(() -> read(follower, "leased").getKvsCount() == 0);
 		assertThat(store.leaseKeepAlive(id).join().getTTL()).isZero();
 		assertSameDataOnAllMembers();
 	}
@@ -171,7 +171,7 @@ class ClusterTests {
 		int leader = cluster.leader();
 		int follower = cluster.follower();
 		long id = cluster.get(follower).status().memberId();
-		Conditions.await("a member without a lag", () -> lag(leader, id) == 0);
+		await("a member without a lag").until(() -> lag(leader, id) == 0);
 		cluster.stop(follower);
 		for (int i = 0; i < 3; i++) {
 			put(leader, "key", "value " + i);
@@ -179,7 +179,7 @@ class ClusterTests {
 		long lag = lag(leader, id);
 		cluster.start(follower);
 		assertThat(lag).isGreaterThanOrEqualTo(3);
-		Conditions.await("the end of the lag", () -> lag(cluster.leader(), id) == 0);
+		await("the end of the lag").until(() -> lag(cluster.leader(), id) == 0);
 	}
 
 	@Test
@@ -196,10 +196,10 @@ class ClusterTests {
 				puts.add(store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key " + i)).build()));
 			}
 			puts.forEach(CompletableFuture::join);
-			Conditions.await("a shorter log", () -> !cluster.cut(leader).equals(before));
+			await("a shorter log").until(() -> !cluster.cut(leader).equals(before));
 		}
 		cluster.start(behind);
-		Conditions.await("all data", () -> cluster.get(behind).health().up()
+		await("all data").until(() -> cluster.get(behind).health().up()
 				&& revision(behind) == cluster.get(cluster.leader()).status().revision());
 		assertThat(get(behind, "old")).isEqualTo("value");
 		// The disk of the log may be too small for snapshots.
@@ -216,7 +216,7 @@ class ClusterTests {
 		double changes = metric(0, "etcd_server_leader_changes_seen_total");
 		cluster.stop(1);
 		cluster.stop(2);
-		Conditions.await("the loss of the leader", () -> cluster.get(0).status().leaderId() == 0);
+		await("the loss of the leader").until(() -> cluster.get(0).status().leaderId() == 0);
 		ManagedChannel channel = cluster.channel(0);
 		Metadata headers = new Metadata();
 		headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -45,7 +46,7 @@ class CorruptionCheckTests {
 			cluster.start(healthy, (options) -> check(options, initial));
 			cluster.start(corrupt, (options) -> check(options, initial));
 			int leader = cluster.leader();
-			Conditions.await("an alarm", () -> cluster.get(leader).controls().hasAlarm(AlarmType.CORRUPT));
+			await("an alarm").until(() -> cluster.get(leader).controls().hasAlarm(AlarmType.CORRUPT));
 			assertThat(cluster.get(leader).status().alarms())
 				.containsExactly(AlarmMember.newBuilder().setMemberID(id).setAlarm(AlarmType.CORRUPT).build());
 			assertThatExceptionOfType(EtcdException.class)

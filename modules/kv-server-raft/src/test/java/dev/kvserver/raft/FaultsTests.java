@@ -1,6 +1,7 @@
 package dev.kvserver.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -8,11 +9,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 import dev.kvserver.raft.ToyCluster.Answer;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +29,7 @@ class FaultsTests {
 
 	private static final int WRITERS = 3;
 
-	private static final long FAULT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+	private static final long FAULT_MILLIS = 400;
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -75,17 +76,17 @@ class FaultsTests {
 		switch (random.nextInt(4)) {
 			case 0 -> {
 				member.stop();
-				LockSupport.parkNanos(random.nextLong(FAULT_NANOS));
+				Waiting.pause(Duration.ofMillis(random.nextLong(FAULT_MILLIS)));
 				member.start(false);
 			}
 			case 1, 2 -> {
 				member.isolate(true);
-				LockSupport.parkNanos(random.nextLong(2 * FAULT_NANOS));
+				Waiting.pause(Duration.ofMillis(random.nextLong(2 * FAULT_MILLIS)));
 				member.isolate(false);
 			}
 			default -> cluster.leader().consensus().transferLeadership(member.id(), new Answer());
 		}
-		LockSupport.parkNanos(random.nextLong(FAULT_NANOS));
+		Waiting.pause(Duration.ofMillis(random.nextLong(FAULT_MILLIS)));
 		member.reopenIfFailed();
 	}
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -68,7 +69,7 @@ class JRaftNodeTests {
 		NodeImpl node = leader.node().jraft();
 		long last = node.getLastLogIndex();
 		CompletableFuture<Status> status = append(leader, JRaftNode.ANY_TERM);
-		Conditions.await("the entry", () -> node.getLastLogIndex() > last);
+		await("the entry").until(() -> node.getLastLogIndex() > last);
 		leader.node().close();
 		assertThat(status.join().getRaftError()).isEqualTo(RaftError.EPERM);
 		assertThat(JRaftNode.isNotTaken(status.join())).isFalse();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A new cluster of three, of which two members are started first. */
@@ -59,7 +60,7 @@ class MajorityStartTests {
 		start(1);
 		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
 		start(2);
-		Conditions.await("the name of the last member", this.cluster.get(2)::hasJoined);
+		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
 		this.cluster.stop(0);
 		assertThat(this.cluster.get(2).store().get("key", TIMEOUT)).isEqualTo(VALUE);
 	}
@@ -68,7 +69,7 @@ class MajorityStartTests {
 	void lastMemberJoinsWhileTheLeaderIsNotAnInitialMember() {
 		start(0);
 		start(1);
-		Conditions.await("the new cluster", this.cluster.get(this.cluster.leader())::hasJoined);
+		await("the new cluster").until(this.cluster.get(this.cluster.leader())::hasJoined);
 		int added = this.cluster.add();
 		ManagedChannel channel = this.cluster.channel(this.cluster.leader());
 		try {
@@ -77,8 +78,8 @@ class MajorityStartTests {
 				.getMember()
 				.getID();
 			this.cluster.start(added, (peers) -> peers.existing(true));
-			Conditions.await("the added member as the leader",
-					() -> moveLeader(channel, id) || this.cluster.leader() == added);
+			await("the added member as the leader")
+				.until(() -> moveLeader(channel, id) || this.cluster.leader() == added);
 		}
 		finally {
 			channel.shutdownNow();
@@ -87,7 +88,7 @@ class MajorityStartTests {
 				List.of(this.cluster.url(1)), "m2", List.of(this.cluster.url(2))))
 			.build();
 		this.cluster.start(2, initial);
-		Conditions.await("the name of the last member", this.cluster.get(2)::hasJoined);
+		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
 	}
 
 	/** Fails until the member votes. */

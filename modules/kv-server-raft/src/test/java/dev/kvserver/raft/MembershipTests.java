@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static java.util.Objects.requireNonNull;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +62,7 @@ class MembershipTests {
 	/** Until the log contains the first member, all changes of members are rejected. */
 	private void awaitFounded() {
 		MemberRemoveRequest unknown = MemberRemoveRequest.newBuilder().setID(1).build();
-		Conditions.await("changes of members", () -> {
+		await("changes of members").until(() -> {
 			try {
 				call(0, (stub) -> stub.memberRemove(unknown));
 				return false;
@@ -87,7 +86,7 @@ class MembershipTests {
 		long first = this.cluster.get(0).status().memberId();
 		assertThat(call(1, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(first).build()))
 			.getMembersList()).hasSize(2);
-		Conditions.await("the end of the removed member", () -> !this.cluster.get(0).health().up());
+		await("the end of the removed member").until(() -> !this.cluster.get(0).health().up());
 		this.cluster.stop(0);
 		assertThatThrownBy(() -> this.cluster.start(0))
 			.hasMessageStartingWith("the member has been permanently removed from the cluster");
@@ -118,8 +117,7 @@ class MembershipTests {
 		this.cluster = new ServerCluster(this.directory.resolve("three"), 3);
 		this.cluster.leader();
 		put(0);
-		Conditions.await("client URLs",
-				() -> members(0).stream().allMatch((member) -> member.getClientURLsCount() == 1));
+		await("client URLs").until(() -> members(0).stream().allMatch((member) -> member.getClientURLsCount() == 1));
 		this.cluster.stop(1);
 		this.cluster.lose(1);
 		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("has already been bootstrapped");
@@ -160,7 +158,7 @@ class MembershipTests {
 			return leader == 3 || move(leader, added);
 		});
 		this.cluster.stop(0);
-		Conditions.await("the loss of the majority", () -> this.cluster.get(3).status().leaderId() == 0);
+		await("the loss of the majority").until(() -> this.cluster.get(3).status().leaderId() == 0);
 		this.cluster.start(1);
 		put(3);
 	}
@@ -179,17 +177,7 @@ class MembershipTests {
 
 	/** Repeats a call while the cluster refuses it. */
 	private static <T> T eventually(String what, Supplier<T> call) {
-		AtomicReference<T> result = new AtomicReference<>();
-		Conditions.await(what, () -> {
-			try {
-				result.set(call.get());
-				return true;
-			}
-			catch (StatusRuntimeException ex) {
-				return false;
-			}
-		});
-		return requireNonNull(result.get());
+		return await(what).ignoreException(StatusRuntimeException.class).until(call::get, (result) -> true);
 	}
 
 	/** Enough of them must be left even if the new one does not start. */
@@ -212,7 +200,7 @@ class MembershipTests {
 			.addPeerURLs(this.cluster.url(0))
 			.setIsLearner(true)
 			.build();
-		Conditions.await(reason, () -> {
+		await(reason).until(() -> {
 			try {
 				call(0, (stub) -> stub.memberAdd(used));
 				return false;
@@ -285,9 +273,9 @@ class MembershipTests {
 		assertThatThrownBy(() -> promote(id)).isInstanceOf(StatusRuntimeException.class)
 			.hasMessageContaining("can only promote a learner member which is in sync with leader");
 		this.cluster.start(learner, (peers) -> peers.existing(true));
-		Conditions.await("the learner's data",
+		await("the learner's data").until(
 				() -> this.cluster.get(learner).status().appliedIndex() == this.cluster.get(0).status().appliedIndex());
-		Conditions.await("its promotion", () -> {
+		await("its promotion").until(() -> {
 			try {
 				promote(id);
 				return true;
@@ -349,7 +337,7 @@ class MembershipTests {
 		this.cluster.add();
 		add(1, true);
 		this.cluster.start(1, (peers) -> peers.existing(true));
-		Conditions.await("the data of the learner", () -> count(1) == 1);
+		await("the data of the learner").until(() -> count(1) == 1);
 		this.cluster.stop(1);
 		this.cluster.stop(0);
 		this.cluster.start(0, (peers) -> peers.forceNewCluster(true));
@@ -368,10 +356,10 @@ class MembershipTests {
 		call(1, (stub) -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(first).build()));
 		long second = this.cluster.get(1).status().memberId();
 		// The first one leads until it has no vote.
-		Conditions.await("another leader", () -> this.cluster.get(1).status().leaderId() == second);
+		await("another leader").until(() -> this.cluster.get(1).status().leaderId() == second);
 		this.cluster.stop(0);
 		ByteString cut = this.cluster.cut(1);
-		Conditions.await("a shorter log", () -> {
+		await("a shorter log").until(() -> {
 			put(1);
 			return !this.cluster.cut(1).equals(cut);
 		});
@@ -379,15 +367,14 @@ class MembershipTests {
 		call(1, (stub) -> stub
 			.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(last)).setIsLearner(true).build()));
 		this.cluster.start(last, (peers) -> peers.existing(true));
-		Conditions.await("its data", () -> this.cluster.status(last, KvServerStatus::appliedIndex) > 0);
+		await("its data").until(() -> this.cluster.status(last, KvServerStatus::appliedIndex) > 0);
 		awaitKey(last);
 	}
 
 	private void awaitVoters(int count) {
-		Conditions.await(count + " voters",
-				() -> members(0).stream()
-					.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
-					.count() == count);
+		await(count + " voters").until(() -> members(0).stream()
+			.filter((member) -> !member.getIsLearner() && !member.getName().isEmpty())
+			.count() == count);
 	}
 
 	private void promote(long id) {
@@ -423,7 +410,7 @@ class MembershipTests {
 	 * A new member may reopen with the data of the leader, and rejects reads meanwhile.
 	 */
 	private void awaitKey(int member) {
-		Conditions.await("the data of a new member", () -> {
+		await("the data of a new member").until(() -> {
 			try {
 				return count(member) == 1;
 			}

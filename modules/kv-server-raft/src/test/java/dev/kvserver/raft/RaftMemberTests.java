@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,7 +127,7 @@ class RaftMemberTests {
 		Path file = this.directory.resolve("m" + member.id()).resolve("state");
 		byte[] older = Files.readAllBytes(file);
 		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		Conditions.await("a snapshot", () -> member.snapshotIndex() > 0);
+		await("a snapshot").until(() -> member.snapshotIndex() > 0);
 		member.stop();
 		Files.write(file, older);
 		member.start(false);
@@ -139,12 +140,12 @@ class RaftMemberTests {
 	void nodeThatCannotBeOpenedHasNoThreads() throws IOException {
 		ToyMember member = this.cluster.follower();
 		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		Conditions.await("a snapshot", () -> member.snapshotIndex() > 0);
+		await("a snapshot").until(() -> member.snapshotIndex() > 0);
 		member.stop();
 		Files.delete(this.directory.resolve("m" + member.id()).resolve("state"));
 		Set<Thread> before = nodeThreads();
 		assertThatThrownBy(() -> member.start(false)).hasMessage("the log of the cluster cannot be opened");
-		Conditions.await("the end of the threads", () -> before.containsAll(nodeThreads()));
+		await("the end of the threads").until(() -> before.containsAll(nodeThreads()));
 	}
 
 	@Test
@@ -154,7 +155,7 @@ class RaftMemberTests {
 			member.stop();
 			assertThat(Thread.interrupted()).isTrue();
 		}
-		Conditions.await("the end of the nodes", () -> Thread.getAllStackTraces()
+		await("the end of the nodes").until(() -> Thread.getAllStackTraces()
 			.values()
 			.stream()
 			.flatMap(Stream::of)
@@ -165,7 +166,7 @@ class RaftMemberTests {
 	void memberThatCannotBeOpenedHasNoOpenFiles() throws IOException {
 		ToyMember member = this.cluster.follower();
 		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		Conditions.await("a snapshot", () -> member.snapshotIndex() > 0);
+		await("a snapshot").until(() -> member.snapshotIndex() > 0);
 		member.stop();
 		Files.write(this.directory.resolve("m" + member.id()).resolve("snapshot").resolve("mark"), new byte[3]);
 		long before = openFiles();
@@ -206,11 +207,11 @@ class RaftMemberTests {
 	private void shortenLog(ToyMember leader) {
 		long before = leader.snapshotIndex();
 		this.cluster.proposeAll(leader, ToyMember.SNAPSHOT_ENTRIES + 10);
-		Conditions.await("a shorter log", () -> leader.snapshotIndex() > before);
+		await("a shorter log").until(() -> leader.snapshotIndex() > before);
 	}
 
 	private static void awaitSnapshot(ToyMember member) {
-		Conditions.await("a snapshot", () -> member.state().failure() instanceof NewerSnapshotException);
+		await("a snapshot").until(() -> member.state().failure() instanceof NewerSnapshotException);
 	}
 
 	@Test

@@ -19,6 +19,7 @@ import dev.kvserver.server.tls.TlsSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members with mutual TLS. */
@@ -65,7 +66,7 @@ class SecuredClusterTests {
 			cluster.start(0);
 			threads.clear();
 			ahead.addAndGet(TimeUnit.MINUTES.toNanos(2));
-			Conditions.await("another thread", () -> !threads.isEmpty());
+			await("another thread").until(() -> !threads.isEmpty());
 			assertThat(threads).containsOnly("kv-raft-blocking");
 		}
 	}
@@ -82,8 +83,8 @@ class SecuredClusterTests {
 			cluster.add();
 			cluster.start(0);
 			cluster.start(1);
-			Conditions.await("the reason",
-					() -> cluster.get(1).health().reason().contains("remote error: tls: bad certificate"));
+			await("the reason")
+				.until(() -> cluster.get(1).health().reason().contains("remote error: tls: bad certificate"));
 		}
 	}
 

@@ -33,6 +33,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.jspecify.annotations.Nullable;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 
 /** Servers in one JVM that form a cluster. */
@@ -208,7 +209,7 @@ final class ServerCluster implements AutoCloseable {
 
 	/** Waits until all running members have the same leader, and returns its number. */
 	int leader() {
-		Conditions.await("a leader that all members know", () -> leaders().size() == 1 && !leaders().contains(0L)
+		await("a leader that all members know").until(() -> leaders().size() == 1 && !leaders().contains(0L)
 				&& running().stream().anyMatch((member) -> leaders().contains(get(member).status().memberId())));
 		long leader = leaders().get(0);
 		return running().stream()

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -68,12 +69,11 @@ class SmallDiskTests {
 		eventually("a learner", (stub) -> this.returningId = stub.memberAdd(add).getMember().getID());
 		this.cluster.openWith(this.disk::open);
 		this.cluster.start(RETURNING, (peers) -> peers.existing(true));
-		Conditions.await("its name",
-				() -> this.cluster.get(LEADER)
-					.status()
-					.members()
-					.stream()
-					.noneMatch((each) -> each.getName().isEmpty()));
+		await("its name").until(() -> this.cluster.get(LEADER)
+			.status()
+			.members()
+			.stream()
+			.noneMatch((each) -> each.getName().isEmpty()));
 	}
 
 	@AfterEach
@@ -114,8 +114,8 @@ class SmallDiskTests {
 		put(1);
 		returnWithSpace();
 		eventually("the removal", (stub) -> stub.memberRemove(remove));
-		Conditions.await("the new leader",
-				() -> this.cluster.status(RETURNING, KvServerStatus::leaderId) == this.returningId);
+		await("the new leader")
+			.until(() -> this.cluster.status(RETURNING, KvServerStatus::leaderId) == this.returningId);
 	}
 
 	private void returnWithoutSpace() {
@@ -123,21 +123,21 @@ class SmallDiskTests {
 		for (int i = 0; i < 3; i++) {
 			ByteString cut = this.cluster.cut(LEADER);
 			put(SNAPSHOT_ENTRIES);
-			Conditions.await("a shorter log", () -> !this.cluster.cut(LEADER).equals(cut));
+			await("a shorter log").until(() -> !this.cluster.cut(LEADER).equals(cut));
 		}
 		this.disk.setFreeBytes(ALARM_BYTES);
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.snapshot")) {
 			this.cluster.start(RETURNING);
-			Conditions.await("an attempt to receive the state",
-					() -> messages.contain("not enough free space") || freeBytes() < ALARM_BYTES);
+			await("an attempt to receive the state")
+				.until(() -> messages.contain("not enough free space") || freeBytes() < ALARM_BYTES);
 		}
 	}
 
 	/** The URL is in use, which is only checked if both members respond. */
 	private void awaitActive() {
 		MemberAddRequest used = MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(LEADER)).build();
-		Conditions.await("a response to the leader",
-				() -> String.valueOf(catchThrowable(() -> stub().memberAdd(used))).contains("URLs already exists"));
+		await("a response to the leader")
+			.until(() -> String.valueOf(catchThrowable(() -> stub().memberAdd(used))).contains("URLs already exists"));
 	}
 
 	/** The restart ends the pause before the next attempt. */
@@ -152,8 +152,8 @@ class SmallDiskTests {
 	}
 
 	private void awaitSameState() {
-		Conditions.await("the same state", () -> this.cluster.status(RETURNING,
-				KvServerStatus::appliedIndex) == this.cluster.status(LEADER, KvServerStatus::appliedIndex));
+		await("the same state").until(() -> this.cluster.status(RETURNING, KvServerStatus::appliedIndex) == this.cluster
+			.status(LEADER, KvServerStatus::appliedIndex));
 	}
 
 	private void put(int count) {
@@ -170,15 +170,7 @@ class SmallDiskTests {
 
 	/** Repeats a call while the cluster refuses it. */
 	private void eventually(String what, Consumer<ClusterBlockingStub> call) {
-		Conditions.await(what, () -> {
-			try {
-				call.accept(stub());
-				return true;
-			}
-			catch (StatusRuntimeException ex) {
-				return false;
-			}
-		});
+		await(what).ignoreException(StatusRuntimeException.class).untilAsserted(() -> call.accept(stub()));
 	}
 
 }

@@ -21,6 +21,8 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 
+import static dev.kvserver.testing.Waiting.await;
+
 /** Members with simple states in one JVM, with real connections. */
 final class ToyCluster implements AutoCloseable {
 
@@ -82,7 +84,7 @@ final class ToyCluster implements AutoCloseable {
 	}
 
 	ToyMember leader() {
-		Conditions.await("a leader that all members know", () -> {
+		await("a leader that all members know").until(() -> {
 			List<Long> leaders = running().stream()
 				.map((member) -> member.consensus().leadership().leaderId())
 				.distinct()
@@ -102,7 +104,7 @@ final class ToyCluster implements AutoCloseable {
 	}
 
 	void makeLeader(ToyMember next) {
-		Conditions.await("the transfer of the leadership", () -> {
+		await("the transfer of the leadership").until(() -> {
 			running().stream()
 				.filter((member) -> member != next && member.consensus().leadership().isLeading())
 				.forEach((leader) -> leader.consensus().transferLeadership(next.id(), new Answer()));
@@ -147,8 +149,8 @@ final class ToyCluster implements AutoCloseable {
 	}
 
 	void awaitSameState() {
-		Conditions.await("the same state everywhere",
-				() -> running().stream().map(ToyMember::applied).distinct().count() == 1);
+		await("the same state everywhere")
+			.until(() -> running().stream().map(ToyMember::applied).distinct().count() == 1);
 	}
 
 	@Override

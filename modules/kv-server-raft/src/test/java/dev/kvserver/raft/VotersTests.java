@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Changes of the voting members. */
@@ -54,7 +55,7 @@ class VotersTests {
 	}
 
 	private void awaitVoters(Long... ids) {
-		Conditions.await("voters " + List.of(ids), () -> this.cluster.leader().voters().equals(Set.of(ids)));
+		await("voters " + List.of(ids)).until(() -> this.cluster.leader().voters().equals(Set.of(ids)));
 	}
 
 	@Test
@@ -76,13 +77,13 @@ class VotersTests {
 	void memberContinuesAloneAfterAnIncompleteRemoval() {
 		ToyMember removed = this.cluster.follower();
 		this.cluster.agree(without(removed));
-		Conditions.await("two voters", () -> this.cluster.leader().voters().size() == 2);
+		await("two voters").until(() -> this.cluster.leader().voters().size() == 2);
 		removed.stop();
 		ToyMember first = this.cluster.leader();
 		ToyMember other = this.cluster.follower();
 		other.isolate(true);
 		this.cluster.agree(List.of(first.member(false)));
-		Conditions.await("the entry without the other member", () -> first.voters().equals(Set.of(first.id())));
+		await("the entry without the other member").until(() -> first.voters().equals(Set.of(first.id())));
 		other.stop();
 		first.stop();
 		first.start((options) -> options.forceNewCluster(true));
@@ -114,7 +115,7 @@ class VotersTests {
 		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
 			ToyMember remaining = two.leader();
 			two.follower().stop();
-			Conditions.await("no leader", () -> remaining.node().jraft().getLeaderId() == null);
+			await("no leader").until(() -> remaining.node().jraft().getLeaderId() == null);
 			WriteLock lock = (WriteLock) remaining.fields().writeLock();
 			List<Boolean> locked = new ArrayList<>();
 			remaining.node().continueWithoutRemoved((id) -> {
@@ -140,9 +141,9 @@ class VotersTests {
 			});
 			small.agree(List.of(first.member(false), second.member(false)));
 			second.start(true);
-			Conditions.await("the end of its term", () -> lost.get() && !first.consensus().leadership().isLeading());
+			await("the end of its term").until(() -> lost.get() && !first.consensus().leadership().isLeading());
 			second.dropEntries((request) -> false);
-			Conditions.await("two voters", () -> first.voters().size() == 2);
+			await("two voters").until(() -> first.voters().size() == 2);
 			small.proposeAll(small.leader(), 1);
 		}
 	}
@@ -157,7 +158,7 @@ class VotersTests {
 		added.start(true);
 		ToyMember member = this.cluster.member(0);
 		// The state only receives entries with requests, and nobody proposes any.
-		Conditions.await("an entry", () -> member.state().appliedIndex() > 0);
+		await("an entry").until(() -> member.state().appliedIndex() > 0);
 	}
 
 	/** The other one may already lead alone, and have further writes. */
@@ -173,7 +174,7 @@ class VotersTests {
 			lock.lock();
 			try {
 				two.agree(List.of(other.member(false)));
-				Conditions.await("the entry without the leader",
+				await("the entry without the leader").until(
 						() -> leader.consensus().voters().size() == 1 || !leader.consensus().leadership().isLeading());
 				leader.consensus().readIndex(new ReadBarrier.Reader() {
 
@@ -188,7 +189,7 @@ class VotersTests {
 					}
 
 				});
-				Conditions.await("the end of its term", () -> !leader.consensus().leadership().isLeading());
+				await("the end of its term").until(() -> !leader.consensus().leadership().isLeading());
 				assertThat(confirmed).isFalse();
 			}
 			finally {
@@ -250,10 +251,10 @@ class VotersTests {
 			learners.forEach((member) -> member.start(true));
 			small.agree(
 					Stream.concat(Stream.of(first), learners.stream()).map((member) -> member.member(false)).toList());
-			Conditions.await("three voters", () -> first.voters().size() == 3);
+			await("three voters").until(() -> first.voters().size() == 3);
 			first.isolate(true);
-			Conditions.await("a leader of the others",
-					() -> learners.stream().anyMatch((member) -> member.consensus().leadership().isLeading()));
+			await("a leader of the others")
+				.until(() -> learners.stream().anyMatch((member) -> member.consensus().leadership().isLeading()));
 		}
 	}
 
@@ -262,11 +263,10 @@ class VotersTests {
 		ToyMember leader = this.cluster.leader();
 		this.cluster.proposeAll(leader, 10);
 		this.cluster.agree(without(leader));
-		Conditions.await("another leader",
-				() -> this.cluster.running()
-					.stream()
-					.anyMatch((member) -> member != leader && member.consensus().leadership().isLeading()
-							&& member.voters().size() == 2));
+		await("another leader").until(() -> this.cluster.running()
+			.stream()
+			.anyMatch((member) -> member != leader && member.consensus().leadership().isLeading()
+					&& member.voters().size() == 2));
 		leader.stop();
 		this.cluster.proposeAll(this.cluster.leader(), 10);
 		this.cluster.awaitSameState();

@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** An application runs its own Raft node, and then starts a cluster of three servers. */
 class OwnJRaftTests {
@@ -66,7 +65,7 @@ class OwnJRaftTests {
 			members.put("m" + i, List.of("http://" + network + i + ":2380"));
 		}
 		members.keySet().forEach((name) -> servers.add(startMember(name, members, directory)));
-		await().atMost(Duration.ofMinutes(1)).until(() -> servers.stream().allMatch(KvServer::hasJoined));
+		await().until(() -> servers.stream().allMatch(KvServer::hasJoined));
 	}
 
 	private static KvServer startMember(String name, Map<String, List<String>> members, Path directory) {

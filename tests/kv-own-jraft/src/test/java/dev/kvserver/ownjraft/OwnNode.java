@@ -20,7 +20,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.CliOptions;
 import com.alipay.sofa.jraft.option.NodeOptions;
 
-import static org.awaitility.Awaitility.await;
+import static dev.kvserver.testing.Waiting.await;
 
 /** The Raft node of the application, with SOFAJRaft's own transport and storage. */
 final class OwnNode extends StateMachineAdapter {

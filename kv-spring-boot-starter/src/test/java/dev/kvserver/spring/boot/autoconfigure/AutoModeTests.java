@@ -30,8 +30,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Several instances of one application on one machine. */
 class AutoModeTests {
@@ -62,7 +62,7 @@ class AutoModeTests {
 				second.getBean(KvStore.class).put("key", VALUE, TIMEOUT);
 				assertThat(first.getBean(KvStore.class).get("key", TIMEOUT)).isEqualTo(VALUE);
 				first.close();
-				await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> {
+				await().ignoreExceptions().untilAsserted(() -> {
 					second.getBean(KvClient.class).put("later", "value");
 					assertThat(outside.get("later", TIMEOUT)).isEqualTo(VALUE);
 				});

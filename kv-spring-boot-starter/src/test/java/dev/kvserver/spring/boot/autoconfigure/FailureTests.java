@@ -12,7 +12,6 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +24,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,9 +48,7 @@ class FailureTests {
 	void applicationIsBrokenIfTheServerStaysDown() {
 		this.contextRunner.withPropertyValues("kv.server.on-failure=stay").run((context) -> {
 			fail(context.getBean(KvServer.class));
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(30))
-				.until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
+			await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
 			HealthIndicator indicator = context.getBean("kvHealthContributor", HealthIndicator.class);
 			Health health = requireNonNull(indicator.health());
 			assertThat(health.getStatus()).isEqualTo(Status.DOWN);
@@ -67,13 +65,9 @@ class FailureTests {
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
 				fail(server);
-				Awaitility.await()
-					.atMost(Duration.ofSeconds(30))
-					.until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
+				await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
 				this.clock.failing = false;
-				Awaitility.await()
-					.atMost(Duration.ofSeconds(30))
-					.until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN, LivenessState.CORRECT)));
+				await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN, LivenessState.CORRECT)));
 				context.getBean(KvStore.class).put("a", ByteString.EMPTY, Duration.ofSeconds(30));
 			});
 	}
@@ -82,7 +76,7 @@ class FailureTests {
 		this.clock.failing = true;
 		// Wakes up the thread, which then reads the clock.
 		assertThat(server.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())).isNotNull();
-		Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !server.health().up());
+		await().until(() -> !server.health().up());
 	}
 
 	/** A clock that fails in the thread of the leases. */

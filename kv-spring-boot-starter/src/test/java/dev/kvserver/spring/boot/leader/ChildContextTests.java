@@ -10,6 +10,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Methods for the leader in child contexts. */
@@ -23,9 +24,7 @@ class ChildContextTests {
 	}
 
 	private static void awaitLeadership(KvLeadership leadership, ApplicationContext context) {
-		while (leadership.leadership("web") == null) {
-			Thread.onSpinWait();
-		}
+		await().until(() -> leadership.leadership("web") != null);
 		assertThat(context.getBean(Job.class).run()).isEqualTo("done");
 	}
 

@@ -44,6 +44,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -99,9 +100,7 @@ class KvLeaderOnlyTests {
 				assertThat(leadership.leader("other")).isNull();
 				assertThat(leadership.roles()).containsExactly("shop");
 				assertThat(leadership.identity()).isEqualTo("blue");
-				while (!leadership.candidates("shop").equals(List.of("blue", "green"))) {
-					Thread.onSpinWait();
-				}
+				await().until(() -> leadership.candidates("shop").equals(List.of("blue", "green")));
 				leadership.stepDown("shop").get(30, TimeUnit.SECONDS);
 				leading(green);
 				assertThat(next(leader.events().revoked()).role()).isEqualTo("shop");
@@ -123,9 +122,7 @@ class KvLeaderOnlyTests {
 				CompletableFuture<Void> closing = CompletableFuture
 					.runAsync(green.getSourceApplicationContext()::close);
 				KvLeadership leadership = green.getBean(KvLeadership.class);
-				while (leadership.isRunning()) {
-					Thread.onSpinWait();
-				}
+				await().until(() -> !leadership.isRunning());
 				assertThat(jobs.run()).isNull();
 				assertThat(blue.getBean(Jobs.class).events().granted()).isEmpty();
 				jobs.mayEnd().countDown();
@@ -145,9 +142,7 @@ class KvLeaderOnlyTests {
 			assertThat(outer.started().await(30, TimeUnit.SECONDS)).isTrue();
 			KvLeadership leadership = blue.getBean(KvLeadership.class);
 			CompletableFuture<?> handedOver = leadership.stepDown("shop");
-			while (leadership.leadership("shop") != null) {
-				Thread.onSpinWait();
-			}
+			await().until(() -> leadership.leadership("shop") == null);
 			assertThat(blue.getBean(Jobs.class).run()).isNull();
 			outer.mayEnd().countDown();
 			assertThat(working).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("done");
@@ -220,9 +215,7 @@ class KvLeaderOnlyTests {
 			leadership.leadership("a");
 			leadership.start();
 			leadership.leadership("b");
-			while (leadership.leadership("a") == null || leadership.leadership("b") == null) {
-				Thread.onSpinWait();
-			}
+			await().until(() -> leadership.leadership("a") != null && leadership.leadership("b") != null);
 			leadership.stop();
 		});
 	}

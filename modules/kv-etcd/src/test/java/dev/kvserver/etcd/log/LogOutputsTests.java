@@ -5,8 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
@@ -22,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -100,12 +99,7 @@ class LogOutputsTests {
 		for (int i = 0; i < 3; i++) {
 			file.write(LogLevel.INFO, ("line " + i + "..\n").getBytes(StandardCharsets.UTF_8));
 		}
-		long begin = System.nanoTime();
-		while (!names().matches("etcd-[\\dT.-]+\\.log\\.gz etcd\\.log")
-				&& System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(60)) {
-			LockSupport.parkNanos(1_000_000);
-		}
-		assertThat(names()).matches("etcd-[\\dT.-]+\\.log\\.gz etcd\\.log");
+		await().untilAsserted(() -> assertThat(names()).matches("etcd-[\\dT.-]+\\.log\\.gz etcd\\.log"));
 		assertThat(log).hasContent("line 2..");
 	}
 

@@ -19,6 +19,7 @@ import io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class PeerLinkTests {
@@ -38,9 +39,7 @@ class PeerLinkTests {
 			CompletableFuture<Void> plaintext = CompletableFuture.runAsync(() -> answerWithoutTls(server));
 			assertThat(link.isReachable()).isFalse();
 			plaintext.join();
-			while (!link.failure().contains("SSL")) {
-				Thread.onSpinWait();
-			}
+			await().until(() -> link.failure().contains("SSL"));
 			assertThat(link.isReachable()).isFalse();
 			assertThat(connections).hasValue(1);
 			link.close();

@@ -1,7 +1,9 @@
 package dev.kvserver.spring.cloud;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
@@ -25,6 +27,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,10 +78,8 @@ class DiscoveryTests {
 		another.registered().join();
 		other.close();
 		// The cache would contain the removed instance for 35 seconds.
-		int rightInARow = 0;
-		while (rightInARow < 4) {
-			rightInARow = (port("stock") == 2) ? rightInARow + 1 : 0;
-		}
+		await().atMost(Duration.ofSeconds(30))
+			.until(() -> IntStream.range(0, 4).allMatch((call) -> port("stock") == 2));
 		another.close();
 	}
 

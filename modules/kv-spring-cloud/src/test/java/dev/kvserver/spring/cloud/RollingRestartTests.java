@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Three instances that are replaced one after the other while they are called. */
 class RollingRestartTests {
 
-	private static final long CALL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final Duration CALL_PAUSE = Duration.ofMillis(1);
 
 	private final KvServer registry = KvServer.open(KvServerOptions.builder()
 		.port(PortOptions.builder()
@@ -68,7 +68,7 @@ class RollingRestartTests {
 		try (ConfigurableApplicationContext caller = run("spring.application.name=caller",
 				"kv.registration.enabled=false", "spring.cloud.loadbalancer.retry.enabled=false")) {
 			DiscoveryClient discovery = caller.getBean(DiscoveryClient.class);
-			await().atMost(Duration.ofSeconds(30)).until(() -> discovery.getInstances("orders").size() == 3);
+			await().until(() -> discovery.getInstances("orders").size() == 3);
 			RestClient http = caller.getBean(RestClient.Builder.class).build();
 			AtomicBoolean ended = new AtomicBoolean();
 			CompletableFuture<Long> calls = CompletableFuture.supplyAsync(() -> {
@@ -77,7 +77,7 @@ class RollingRestartTests {
 					assertThat(http.get().uri("http://orders/hello").retrieve().body(String.class)).isEqualTo("hello");
 					count++;
 					// Leaves the processor to the instances, which start meanwhile.
-					LockSupport.parkNanos(CALL_PAUSE_NANOS);
+					Waiting.pause(CALL_PAUSE);
 				}
 				return count;
 			});

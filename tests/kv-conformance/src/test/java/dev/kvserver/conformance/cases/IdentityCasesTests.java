@@ -2,8 +2,6 @@ package dev.kvserver.conformance.cases;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.conformance.grpc.Connection;
@@ -26,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -36,8 +35,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class IdentityCasesTests {
 
 	private static final List<String> URLS = List.of("http://b:2380", "http://a:2380");
-
-	private static final int LOOKS_MAX = 1_000;
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -64,11 +61,7 @@ class IdentityCasesTests {
 	 */
 	private static void compare(int etcd, int ours, int index) {
 		try (Connection left = new Connection(etcd); Connection right = new Connection(ours)) {
-			StatusResponse expected = status(left);
-			for (int i = 0; i < LOOKS_MAX && expected.getRaftIndex() < index; i++) {
-				LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-				expected = status(left);
-			}
+			StatusResponse expected = await().until(() -> status(left), (status) -> status.getRaftIndex() >= index);
 			assertThat(expected.getRaftIndex()).isEqualTo(index);
 			StatusResponse actual = status(right);
 			assertThat(actual.getHeader()).isEqualTo(expected.getHeader());

@@ -52,6 +52,7 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -97,7 +98,7 @@ class MembersCasesTests {
 			MemberPromoteRequest promotion = MemberPromoteRequest.newBuilder().setID(added.getID()).build();
 			cluster.askUntilDone(follower, ClusterGrpc.getMemberPromoteMethod(), promotion);
 			cluster.ask(leader, ClusterGrpc.getMemberPromoteMethod(), promotion);
-			cluster.await("the vote", () -> !cluster.status(3).getIsLearner());
+			await("the vote").until(() -> !cluster.status(3).getIsLearner());
 			states(cluster, 3);
 			update(cluster, follower, added);
 			MemberRemoveRequest removal = MemberRemoveRequest.newBuilder().setID(added.getID()).build();
@@ -145,8 +146,8 @@ class MembersCasesTests {
 
 	/** Sends what a learner refuses, and what it does not. */
 	private static void learner(RecordedCluster cluster, int learner) {
-		cluster.await("the learner's data",
-				() -> cluster.connection(learner).run(Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ)).isOk());
+		await("the learner's data")
+			.until(() -> cluster.connection(learner).run(Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ)).isOk());
 		cluster.askAll(learner,
 				List.of(Call.of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
 						Call.of(KVGrpc.getRangeMethod(), SERIALIZABLE_READ), Call.of(KVGrpc.getRangeMethod(), READ),
@@ -202,7 +203,7 @@ class MembersCasesTests {
 					LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(5_000).build());
 			cluster.kill(leader);
 			cluster.kill(other);
-			cluster.await("the loss of the leader", () -> cluster.status(left).getLeader() == 0);
+			await("the loss of the leader").until(() -> cluster.status(left).getLeader() == 0);
 			cluster.askAll(left, changes(ownId, otherId));
 			cluster.askAll(left, requests());
 			cluster.health(left);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -50,8 +51,6 @@ class QuotaCasesTests {
 	private static final long QUOTA_BYTES = 4_000_000;
 
 	private static final int PUTS_MAX = 100;
-
-	private static final int ASKED_MAX = 10_000;
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("full/");
 
@@ -135,10 +134,7 @@ class QuotaCasesTests {
 
 	/** This server activates the alarm shortly after it has rejected the request. */
 	private static void awaitAlarm(Connection connection) {
-		int asked = 0;
-		while (alarms(connection).getAlarmsCount() == 0) {
-			assertThat(asked++).as("times that no alarm was there").isLessThan(ASKED_MAX);
-		}
+		await("an alarm").until(() -> alarms(connection).getAlarmsCount() > 0);
 	}
 
 	private static AlarmResponse alarms(Connection connection) {

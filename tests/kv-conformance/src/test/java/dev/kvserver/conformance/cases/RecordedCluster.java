@@ -4,12 +4,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -29,7 +27,8 @@ import dev.kvserver.proto.etcdserverpb.MemberListResponse;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import io.grpc.MethodDescriptor;
-import org.awaitility.Awaitility;
+
+import static dev.kvserver.testing.Waiting.await;
 
 /**
  * A cluster of three processes, to which a fourth one can be added, and their responses,
@@ -38,8 +37,6 @@ import org.awaitility.Awaitility;
 final class RecordedCluster implements AutoCloseable {
 
 	static final int MEMBERS = 3;
-
-	private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
 	private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -106,24 +103,15 @@ final class RecordedCluster implements AutoCloseable {
 	 * members have the version of the cluster. A learner does not list members.
 	 */
 	private void awaitMembers(int count) {
-		await("names and client URLs",
-				() -> IntStream.range(0, MEMBERS)
-					.allMatch((member) -> members(member).stream()
-						.filter((other) -> !other.getName().isEmpty() && other.getClientURLsCount() > 0)
-						.count() == count));
+		await("names and client URLs").until(() -> IntStream.range(0, MEMBERS)
+			.allMatch((member) -> members(member).stream()
+				.filter((other) -> !other.getName().isEmpty() && other.getClientURLsCount() > 0)
+				.count() == count));
 		this.connections.forEach((connection) -> StorageVersions.await(connection, "3.7.0"));
 	}
 
 	void kill(int member) {
 		this.members.get(member).kill();
-	}
-
-	void await(String what, BooleanSupplier condition) {
-		Awaitility.await(what)
-			.atMost(TIMEOUT)
-			.pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(50))
-			.until(condition::getAsBoolean);
 	}
 
 	/** The members as one of them knows them; none if it does not respond. */
@@ -145,7 +133,7 @@ final class RecordedCluster implements AutoCloseable {
 	/** Blocks until the first members agree on a leader, and returns its number. */
 	int leader() {
 		int[] leader = new int[1];
-		await("a leader", () -> {
+		await("a leader").until(() -> {
 			List<Long> leaders = IntStream.range(0, MEMBERS)
 				.mapToObj((member) -> status(member).getLeader())
 				.distinct()
@@ -176,8 +164,8 @@ final class RecordedCluster implements AutoCloseable {
 	/** Repeats a request until it succeeds, and keeps that response. */
 	<T extends Message> Message askUntilDone(int member, MethodDescriptor<T, ?> method, T request) {
 		List<Outcome> outcomes = new ArrayList<>();
-		await(method.getFullMethodName(),
-				() -> outcomes.add(run(member, method, request)) && outcomes.get(outcomes.size() - 1).isOk());
+		await(method.getFullMethodName())
+			.until(() -> outcomes.add(run(member, method, request)) && outcomes.get(outcomes.size() - 1).isOk());
 		return keep(Call.of(method, request), outcomes.get(outcomes.size() - 1)).message();
 	}
 

@@ -2,7 +2,6 @@ package dev.kvserver.conformance.clients;
 
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +29,9 @@ import io.etcd.jetcd.options.GetOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * jetcd's Cluster, Maintenance, Election and Lock clients on a real etcd and on the
@@ -179,8 +178,7 @@ class JetcdOperatorTests extends SampleAppBesideEtcd {
 		/** Blocks until there are this many keys with a prefix. */
 		void awaitKeys(String prefix, int count) {
 			GetOption keys = GetOption.builder().isPrefix(true).withCountOnly(true).build();
-			await().atMost(Duration.ofSeconds(30))
-				.until(() -> this.client.getKVClient().get(bytes(prefix), keys).join().getCount() == count);
+			await().until(() -> this.client.getKVClient().get(bytes(prefix), keys).join().getCount() == count);
 		}
 
 	}

@@ -9,9 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -26,8 +24,11 @@ import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.testing.Waiting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import static dev.kvserver.testing.Waiting.await;
 
 /**
  * Applies faults to a new cluster while clients use it, and checks that all members have
@@ -157,14 +158,14 @@ final class FaultRounds implements AutoCloseable {
 	}
 
 	private void disturbNetwork(Dice choices) {
-		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(choices.below(SECOND_FAULT_DELAY_MILLIS)));
+		Waiting.pause(Duration.ofMillis(choices.below(SECOND_FAULT_DELAY_MILLIS)));
 		Fault fault = choices.pick(Fault.OF_NETWORK);
 		LOGGER.info("{} meanwhile", fault);
 		fault.run(this.cluster, choices, () -> pause(choices));
 	}
 
 	private static void pause(Dice choices) {
-		LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(choices.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX)));
+		Waiting.pause(Duration.ofMillis(choices.between(FAULT_MILLIS_MAX / 10, FAULT_MILLIS_MAX)));
 	}
 
 	/** Compares the data of the members and returns the events. */
@@ -174,8 +175,8 @@ final class FaultRounds implements AutoCloseable {
 			.setRangeEnd(ByteString.copyFromUtf8("leasf"))
 			.setCountOnly(true)
 			.build();
-		this.cluster.await("the end of all leases", () -> range(leases).getCount() == 0);
-		this.cluster.await("a last write", () -> client.write(ByteString.copyFromUtf8("key0"), 0));
+		await("the end of all leases").until(() -> range(leases).getCount() == 0);
+		await("a last write").until(() -> client.write(ByteString.copyFromUtf8("key0"), 0));
 		long revision = range(leases).getHeader().getRevision();
 		List<Event> events = List.of();
 		long hash = 0;
@@ -202,7 +203,7 @@ final class FaultRounds implements AutoCloseable {
 	/** Repeats a failed read, for example if the leader has just changed. */
 	private RangeResponse range(RangeRequest request) {
 		List<Message> found = new ArrayList<>();
-		this.cluster.await("a read", () -> {
+		await("a read").until(() -> {
 			found.addAll(this.cluster.connection(0).run(Call.of(KVGrpc.getRangeMethod(), request)).messages());
 			return !found.isEmpty();
 		});

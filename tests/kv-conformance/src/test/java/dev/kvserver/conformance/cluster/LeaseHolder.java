@@ -2,7 +2,6 @@ package dev.kvserver.conformance.cluster;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +14,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.testing.Waiting;
 import io.grpc.StatusRuntimeException;
 
 /**
@@ -28,7 +28,7 @@ final class LeaseHolder implements Runnable {
 
 	private static final long TTL_SECONDS = 2;
 
-	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+	private static final Duration PAUSE = Duration.ofMillis(400);
 
 	private final ProcessCluster cluster;
 
@@ -59,7 +59,7 @@ final class LeaseHolder implements Runnable {
 			Outcome outcome = connection().run(Call.of(LeaseGrpc.getLeaseGrantMethod(),
 					LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build()));
 			if (outcome.messages().isEmpty()) {
-				LockSupport.parkNanos(PAUSE_NANOS);
+				Waiting.pause(PAUSE);
 				continue;
 			}
 			long lease = ((LeaseGrantResponse) outcome.message()).getID();
@@ -87,7 +87,7 @@ final class LeaseHolder implements Runnable {
 				}
 				renewed = called;
 			}
-			LockSupport.parkNanos(PAUSE_NANOS);
+			Waiting.pause(PAUSE);
 		}
 	}
 

@@ -1,12 +1,12 @@
 package dev.kvserver.conformance.cluster;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.testing.Waiting;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
@@ -40,7 +41,7 @@ final class LoadClient implements Runnable {
 	private static final long CALL_SECONDS = 3;
 
 	/** Few requests are enough, since each of them is checked. */
-	private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+	private static final Duration PAUSE = Duration.ofMillis(20);
 
 	private final ProcessCluster cluster;
 
@@ -95,7 +96,7 @@ final class LoadClient implements Runnable {
 			else {
 				write(TxnRequest.newBuilder().addSuccess(delete(key())).addSuccess(put(last(), 0)).build());
 			}
-			LockSupport.parkNanos(PAUSE_NANOS);
+			Waiting.pause(PAUSE);
 		}
 	}
 

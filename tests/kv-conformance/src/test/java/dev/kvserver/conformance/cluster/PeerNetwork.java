@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
+
+import dev.kvserver.testing.Waiting;
 
 /**
  * The network between the members of a cluster, which can lose and delay messages in each
@@ -38,7 +39,7 @@ public final class PeerNetwork implements AutoCloseable {
 	/** Guarded by this. */
 	private final boolean[][] cut;
 
-	private volatile long delayNanos;
+	private volatile Duration delay = Duration.ZERO;
 
 	private PeerNetwork(int members, String prefix) throws IOException {
 		this.members = members;
@@ -144,7 +145,7 @@ public final class PeerNetwork implements AutoCloseable {
 	}
 
 	private void awaitPath(int from, int to) {
-		LockSupport.parkNanos(this.delayNanos);
+		Waiting.pause(this.delay);
 		synchronized (this) {
 			while (this.cut[from][to]) {
 				try {
@@ -188,12 +189,12 @@ public final class PeerNetwork implements AutoCloseable {
 
 	/** Delays all messages. */
 	void delay(Duration delay) {
-		this.delayNanos = delay.toNanos();
+		this.delay = delay;
 	}
 
 	/** Ends all disturbances. */
 	public synchronized void heal() {
-		this.delayNanos = 0;
+		this.delay = Duration.ZERO;
 		for (boolean[] targets : this.cut) {
 			Arrays.fill(targets, false);
 		}

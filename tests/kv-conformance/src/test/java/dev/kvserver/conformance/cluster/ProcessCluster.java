@@ -1,12 +1,10 @@
 package dev.kvserver.conformance.cluster;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -21,14 +19,13 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import org.awaitility.Awaitility;
+
+import static dev.kvserver.testing.Waiting.await;
 
 /** Three members as processes, and a connection to each of them. */
 final class ProcessCluster implements AutoCloseable {
 
 	static final int MEMBERS = 3;
-
-	private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
 	private static final long CALL_SECONDS = 3;
 
@@ -82,18 +79,17 @@ final class ProcessCluster implements AutoCloseable {
 	void awaitReads() {
 		RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key0")).build();
 		for (int member : all()) {
-			await("reads from member " + member,
-					() -> succeeds(member,
-							(channel) -> KVGrpc.newBlockingStub(channel)
-								.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-								.range(read)));
+			await("reads from member " + member).until(() -> succeeds(member,
+					(channel) -> KVGrpc.newBlockingStub(channel)
+						.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+						.range(read)));
 		}
 	}
 
 	/** Returns a member that considers itself the leader. Blocks until there is one. */
 	int leader() {
 		int[] leader = { -1 };
-		await("a leader", () -> {
+		await("a leader").until(() -> {
 			for (int member : all()) {
 				succeeds(member, (channel) -> {
 					StatusResponse status = status(channel);
@@ -133,14 +129,6 @@ final class ProcessCluster implements AutoCloseable {
 		catch (StatusRuntimeException ex) {
 			return false;
 		}
-	}
-
-	void await(String what, BooleanSupplier condition) {
-		Awaitility.await(what)
-			.atMost(RECOVERY_TIMEOUT)
-			.pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(50))
-			.until(condition::getAsBoolean);
 	}
 
 	/** Returns the newest output of all members, to explain a failure. */

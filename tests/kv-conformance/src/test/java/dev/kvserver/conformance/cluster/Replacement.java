@@ -14,6 +14,8 @@ import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import io.grpc.StatusRuntimeException;
 
+import static dev.kvserver.testing.Waiting.await;
+
 /** Replaces a random member by a new one with the same address. All methods block. */
 final class Replacement {
 
@@ -59,7 +61,7 @@ final class Replacement {
 	 * each attempt receives the member as it is listed now.
 	 */
 	private void change(String what, Consumer<Optional<Member>> attempt) {
-		this.cluster.await(what + " of member " + this.member, () -> {
+		await(what + " of member " + this.member).until(() -> {
 			try {
 				attempt.accept(stub().memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
 					.getMembersList()

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Three processes that count in one file while they hold a lock. They are killed,
@@ -110,7 +110,7 @@ class HolderProcessTests {
 		this.holders.add(second);
 		this.network.isolate(0);
 		awaitWriter(file, second);
-		await().atMost(60, TimeUnit.SECONDS).until(() -> file.losses().contains(first.pid()));
+		await().until(() -> file.losses().contains(first.pid()));
 		this.network.heal();
 		second.destroyForcibly().waitFor();
 		awaitWriter(file, first);
@@ -119,7 +119,7 @@ class HolderProcessTests {
 	}
 
 	private static void awaitWriter(FencedFile file, Process writer) {
-		await().atMost(60, TimeUnit.SECONDS).until(() -> file.last().writer() == writer.pid());
+		await().until(() -> file.last().writer() == writer.pid());
 	}
 
 	private Process start(int holder, Path file, int writes) throws IOException {
@@ -141,9 +141,7 @@ class HolderProcessTests {
 					assertThat(lock.isValid()).isTrue();
 					signal("STOP", holder);
 					// A thread may end while it is checked.
-					await().atMost(60, TimeUnit.SECONDS)
-						.ignoreExceptionsInstanceOf(IOException.class)
-						.until(() -> isStopped(holder));
+					await().ignoreExceptionsInstanceOf(IOException.class).until(() -> isStopped(holder));
 				}
 				awaitChanges();
 				signal("CONT", holder);

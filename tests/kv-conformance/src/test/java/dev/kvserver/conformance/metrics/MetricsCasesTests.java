@@ -1,7 +1,5 @@
 package dev.kvserver.conformance.metrics;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -30,8 +29,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 @Tag("real-etcd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MetricsCasesTests {
-
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
 
 	/** Metrics that depend only on the requests, and not on time, disk or process. */
 	private static final Pattern COUNTED = Pattern.compile("grpc_server_(started|handled|msg_received|msg_sent)_total"
@@ -88,14 +85,8 @@ class MetricsCasesTests {
 
 	/** Waits for the version of the cluster, which etcd sets shortly after its start. */
 	private static Scrape fresh(ServerUnderTest server) {
-		long deadline = System.nanoTime() + PATIENCE.toNanos();
-		Scrape scrape = Scrape.of(server.port());
-		while (scrape.numbers((name) -> name.startsWith("etcd_cluster_version")).isEmpty()
-				&& System.nanoTime() - deadline < 0) {
-			Thread.onSpinWait();
-			scrape = Scrape.of(server.port());
-		}
-		return scrape;
+		return await().until(() -> Scrape.of(server.port()),
+				(scrape) -> !scrape.numbers((name) -> name.startsWith("etcd_cluster_version")).isEmpty());
 	}
 
 	@AfterAll
@@ -106,39 +97,16 @@ class MetricsCasesTests {
 
 	@Test
 	void afterEachPartOfAHistoryTheCountersAreEtcds() {
-		List<String> differences = new ArrayList<>();
 		try (MetricsHistory left = new MetricsHistory(this.reference.port());
 				MetricsHistory right = new MetricsHistory(this.candidate.port())) {
-			Map<String, String> known = new TreeMap<>();
 			for (Map.Entry<String, MetricsHistory.Part> part : MetricsHistory.parts().entrySet()) {
 				part.getValue().play(left);
 				part.getValue().play(right);
 				this.renewsByChance = part.getKey().equals(MetricsHistory.LOCKS);
-				Map<String, String> now = awaitEqual(known);
-				now.forEach((series, both) -> {
-					if (!both.equals(known.get(series))) {
-						differences.add("after " + part.getKey() + ": " + series + " " + both);
-					}
-				});
-				known.clear();
-				known.putAll(now);
+				// The end of a stream is counted with a delay.
+				await("after " + part.getKey()).until(this::differences, Map::isEmpty);
 			}
 		}
-		assertThat(differences).isEmpty();
-	}
-
-	/**
-	 * Waits for the same differences as before, since the end of a stream is counted with
-	 * a delay.
-	 */
-	private Map<String, String> awaitEqual(Map<String, String> known) {
-		long deadline = System.nanoTime() + PATIENCE.toNanos();
-		Map<String, String> differences = differences();
-		while (!known.keySet().containsAll(differences.keySet()) && System.nanoTime() - deadline < 0) {
-			Thread.onSpinWait();
-			differences = differences();
-		}
-		return differences;
 	}
 
 	private Map<String, String> differences() {

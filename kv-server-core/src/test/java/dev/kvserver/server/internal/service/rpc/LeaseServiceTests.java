@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -265,7 +265,7 @@ class LeaseServiceTests {
 		}
 		call.cancel();
 		assertThat(call.status().getCode()).isEqualTo(Status.Code.CANCELLED);
-		assertEventually("all streams have ended", () -> this.service.openStreams() == 0);
+		await("all streams have ended").until(() -> this.service.openStreams() == 0);
 		revoke(1);
 		this.expiry.doWork();
 		assertThat(timeToLive(1, false).getTTL()).isEqualTo(-1);

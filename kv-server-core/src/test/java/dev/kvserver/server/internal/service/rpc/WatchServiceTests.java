@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Watch over real gRPC (etcd-contract sections 2.9 and 9). */
@@ -63,7 +63,7 @@ class WatchServiceTests {
 			client.create(WatchClient.watch("b").setStartRevision(100));
 			assertThat(server.loop.stats().streams()).isOne();
 			client.cancel();
-			assertEventually("all calls have ended", () -> server.service.openCalls() == 0
+			await("all calls have ended").until(() -> server.service.openCalls() == 0
 					&& server.loop.stats().streams() == 0 && server.loop.stats().watchers() == 0);
 		}
 	}
@@ -74,8 +74,8 @@ class WatchServiceTests {
 			server.client().create(WatchClient.watch("a"));
 			server.client().create(WatchClient.watch("a"));
 			server.reconnect();
-			assertEventually("all calls have ended",
-					() -> server.service.openCalls() == 0 && server.loop.stats().streams() == 0);
+			await("all calls have ended")
+				.until(() -> server.service.openCalls() == 0 && server.loop.stats().streams() == 0);
 			WatchClient client = server.client();
 			client.create(WatchClient.watch("a"));
 			server.put("a", "1");
@@ -92,8 +92,8 @@ class WatchServiceTests {
 			server.service.drain(EtcdError.STOPPED.status());
 			assertStopped(client.status());
 			assertStopped(server.client().status());
-			assertEventually("all calls have ended",
-					() -> server.service.openCalls() == 0 && server.loop.stats().streams() == 0);
+			await("all calls have ended")
+				.until(() -> server.service.openCalls() == 0 && server.loop.stats().streams() == 0);
 		}
 	}
 
@@ -108,7 +108,7 @@ class WatchServiceTests {
 			WatchClient late = server.client();
 			late.send(WatchClient.watch("a"));
 			assertStopped(late.status());
-			assertEventually("all calls have ended", () -> server.service.openCalls() == 0);
+			await("all calls have ended").until(() -> server.service.openCalls() == 0);
 		}
 	}
 
@@ -158,7 +158,7 @@ class WatchServiceTests {
 				server.put("a", value + i);
 			}
 			assertThat(other.takeEvents(SLOW_EVENTS)).hasSize(SLOW_EVENTS);
-			assertEventually("a watcher is slow", () -> server.loop.stats().slowWatchers() == 1);
+			await("a watcher is slow").until(() -> server.loop.stats().slowWatchers() == 1);
 			client.read(1_000);
 			var events = client.takeEvents(SLOW_EVENTS);
 			for (int i = 0; i < SLOW_EVENTS; i++) {

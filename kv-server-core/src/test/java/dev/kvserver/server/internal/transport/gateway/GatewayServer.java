@@ -12,8 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -25,6 +23,7 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.PortTransport;
 import dev.kvserver.server.options.SocketOptions;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A server, and an HTTP/1 client for it. */
@@ -92,12 +91,8 @@ final class GatewayServer implements AutoCloseable {
 	}
 
 	/** Waits until the store has a number of keys. */
-	void awaitKeys(long count) throws Exception {
-		long start = System.nanoTime();
-		while (keys() != count && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(60)) {
-			LockSupport.parkNanos(500_000);
-		}
-		assertThat(keys()).isEqualTo(count);
+	void awaitKeys(long count) {
+		await().until(this::keys, (keys) -> keys == count);
 	}
 
 	/** The number of keys in the store. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -121,7 +121,7 @@ class CallCountTests {
 			http2.call(1, '/' + method).frame(RawHttp2.DATA, 0, 1, RawHttp2.delimitedHead(2 * MAX_REQUEST_BYTES));
 			assertThat(http2.outcome(1).status()).startsWith("8 ");
 		}
-		assertEventually("counted", () -> of("grpc_server_handled_total", method) == 1);
+		await("counted").until(() -> of("grpc_server_handled_total", method) == 1);
 		assertThat(of("grpc_server_handled_total", method, code)).isEqualTo(1);
 		assertThat(of("grpc_server_started_total", method)).isEqualTo(1);
 		assertThat(of("grpc_server_msg_received_total", method)).isEqualTo(1);
@@ -137,7 +137,7 @@ class CallCountTests {
 			http2.call(1, '/' + method).message(1, new byte[0], false);
 			assertThat(http2.outcome(1).status()).startsWith("2 ");
 		}
-		assertEventually("counted", () -> of("grpc_server_handled_total", method, "Unknown") == 1);
+		await("counted").until(() -> of("grpc_server_handled_total", method, "Unknown") == 1);
 		assertThat(count("etcd_network_server_stream_failures_total", name, "receive")).isEqualTo(1);
 		assertThat(count("etcd_network_server_stream_failures_total")).isEqualTo(1);
 	}

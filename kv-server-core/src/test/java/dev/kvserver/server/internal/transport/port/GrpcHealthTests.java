@@ -11,7 +11,7 @@ import io.grpc.health.v1.HealthGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -71,7 +71,7 @@ class GrpcHealthTests {
 		assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 		assertThat(this.server.health.watchers()).isEqualTo(1);
 		watch.cancel();
-		assertEventually("forgotten", () -> this.server.health.watchers() == 0);
+		await("forgotten").until(() -> this.server.health.watchers() == 0);
 	}
 
 	private String check(String service) {

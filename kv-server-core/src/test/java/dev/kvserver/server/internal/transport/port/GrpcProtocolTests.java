@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -100,7 +100,7 @@ class GrpcProtocolTests {
 		try (RawHttp2 client = connect()) {
 			client.call(1, WATCH).ping(1).ping(2).ping(3).ping(4);
 			assertTooManyPings(client);
-			assertEventually("the call is over", () -> this.server.services.openWatches.get() == 0);
+			await("the call is over").until(() -> this.server.services.openWatches.get() == 0);
 		}
 	}
 
@@ -143,7 +143,7 @@ class GrpcProtocolTests {
 			client.call(1, WATCH);
 			client.await(RawHttp2.PING);
 			client.connection().readToEnd();
-			assertEventually("the call is over", () -> this.server.services.openWatches.get() == 0);
+			await("the call is over").until(() -> this.server.services.openWatches.get() == 0);
 		}
 	}
 
@@ -230,7 +230,7 @@ class GrpcProtocolTests {
 			client.frame(RawHttp2.DATA, 0, 1, RawHttp2.delimitedHead(2_097_153));
 			assertThat(client.outcome(1).status())
 				.isEqualTo("8 grpc: received message larger than max (2097153 vs. 2097152)");
-			assertEventually("the service knows", () -> this.server.services.openWatches.get() == 0);
+			await("the service knows").until(() -> this.server.services.openWatches.get() == 0);
 			StreamObserver<byte[]> owner = this.server.services.watches.poll(60, TimeUnit.SECONDS);
 			assertThat(owner).isNotNull();
 		}
@@ -243,9 +243,9 @@ class GrpcProtocolTests {
 			for (int i = 0; i < 3; i++) {
 				client.message(1, new byte[16_000], false);
 			}
-			assertEventually("counted", () -> this.server.memory.bytes() > 0);
+			await("counted").until(() -> this.server.memory.bytes() > 0);
 			Objects.requireNonNull(this.server.services.paused.poll(60, TimeUnit.SECONDS)).request(3);
-			assertEventually("released", () -> this.server.memory.bytes() == 0);
+			await("released").until(() -> this.server.memory.bytes() == 0);
 		}
 	}
 
@@ -331,7 +331,7 @@ class GrpcProtocolTests {
 			assertThat(client.call(1, ECHO, "grpc-timeout", "0S").outcome(1).status()).isEqualTo(late);
 			assertThat(client.call(3, ECHO, "grpc-timeout", "50m").outcome(3).status()).isEqualTo(late);
 			assertThat(client.call(5, WATCH, "grpc-timeout", "50m").outcome(5).resetCode()).isEqualTo(8);
-			assertEventually("the service knows", () -> this.server.services.openWatches.get() == 0);
+			await("the service knows").until(() -> this.server.services.openWatches.get() == 0);
 			assertThat(client.call(7, ECHO, "grpc-timeout", "1H").message(7, EMPTY, true).outcome(7).status())
 				.isEqualTo("0 ");
 		}

@@ -11,6 +11,7 @@ import dev.kvserver.server.extension.HttpReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -69,7 +70,7 @@ class Http1PortTests {
 	void aClientThatStopsSendingStillGetsALateResponse() throws IOException {
 		try (RawConnection client = this.server.connect()) {
 			client.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n" + GET_VERSION).endOutput();
-			Eventually.assertEventually("requested", () -> this.server.laterRequests.get() == 1);
+			await("requested").until(() -> this.server.laterRequests.get() == 1);
 			this.server.later.complete(HttpReply.text(200, "late"));
 			assertThat(client.readResponse().body()).isEqualTo("late");
 			assertThat(client.readResponse().status()).isEqualTo(200);
@@ -92,7 +93,7 @@ class Http1PortTests {
 	void requestsSentAheadWaitForTheCurrentResponse() throws IOException {
 		try (RawConnection client = this.server.connect()) {
 			client.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-			Eventually.assertEventually("requested", () -> this.server.laterRequests.get() == 1);
+			await("requested").until(() -> this.server.laterRequests.get() == 1);
 			String ahead = GET_VERSION.repeat(1000);
 			client.send(ahead);
 			this.server.later.complete(HttpReply.text(200, "late"));

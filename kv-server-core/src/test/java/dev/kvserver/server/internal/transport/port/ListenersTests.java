@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -197,10 +197,9 @@ class ListenersTests {
 				try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
 					String own = "remote-addr /127.0.0.1:" + socket.getLocalPort();
 					assertThat(bad.ask(socket)).isEmpty();
-					assertEventually("logged",
-							() -> log.messages()
-								.stream()
-								.anyMatch((line) -> line.contains(own) && line.endsWith("revoked")));
+					await("logged").until(() -> log.messages()
+						.stream()
+						.anyMatch((line) -> line.contains(own) && line.endsWith("revoked")));
 				}
 				log.clear();
 			}

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -89,7 +89,7 @@ class PortAbuseTests {
 		try (RawConnection client = this.server.connect()) {
 			client.send(beginning).readToEnd();
 		}
-		assertEventually("closed", () -> this.server.port.openConnections() == 0);
+		await("closed").until(() -> this.server.port.openConnections() == 0);
 	}
 
 	@Test
@@ -129,13 +129,13 @@ class PortAbuseTests {
 			http.send("POST /length HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nabc");
 			answering.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
 			grpc.call(1, WATCH).message(1, new byte[] { 1 }, false).await(RawHttp2.DATA);
-			assertEventually("connected", () -> this.server.port.openConnections() == 4);
+			await("connected").until(() -> this.server.port.openConnections() == 4);
 			sniffed.reset();
 			http.reset();
 			answering.reset();
 			grpc.connection().reset();
-			assertEventually("closed", () -> this.server.port.openConnections() == 0);
-			assertEventually("the call is over", () -> this.server.services.openWatches.get() == 0);
+			await("closed").until(() -> this.server.port.openConnections() == 0);
+			await("the call is over").until(() -> this.server.services.openWatches.get() == 0);
 		}
 		assertServes();
 	}
@@ -155,7 +155,7 @@ class PortAbuseTests {
 			client.connection().readToEnd();
 		}
 		assertThat(this.server.services.remotes).hasSizeBetween(100, 102);
-		assertEventually("the calls are over", () -> this.server.services.openWatches.get() == 0);
+		await("the calls are over").until(() -> this.server.services.openWatches.get() == 0);
 		assertServes();
 	}
 
@@ -191,7 +191,7 @@ class PortAbuseTests {
 			for (int i = 101; i <= 1_100; i++) {
 				client.call(2 * i + 1, WATCH);
 			}
-			assertEventually("open", () -> this.server.services.openWatches.get() == 1_100);
+			await("open").until(() -> this.server.services.openWatches.get() == 1_100);
 		}
 		assertServes();
 	}
@@ -334,13 +334,13 @@ class PortAbuseTests {
 				idle.add(this.server.connect().send("GET /version HTTP/1.1\r\n"));
 				idle.add(new RawHttp2(this.server.port.port()));
 			}
-			assertEventually("connected", () -> this.server.port.openConnections() == 1000);
+			await("connected").until(() -> this.server.port.openConnections() == 1000);
 			assertServes();
 		}
 		finally {
 			idle.forEach(PortAbuseTests::closeQuietly);
 		}
-		assertEventually("closed", () -> this.server.port.openConnections() <= 1);
+		await("closed").until(() -> this.server.port.openConnections() <= 1);
 	}
 
 	private static void closeQuietly(AutoCloseable connection) {
@@ -363,7 +363,7 @@ class PortAbuseTests {
 			}
 			assertThat(second.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 		}
-		assertEventually("closed", () -> this.server.port.openConnections() == 0);
+		await("closed").until(() -> this.server.port.openConnections() == 0);
 		assertServes();
 	}
 

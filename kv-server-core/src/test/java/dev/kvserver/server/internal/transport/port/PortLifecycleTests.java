@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -83,7 +83,7 @@ class PortLifecycleTests {
 		try (RawConnection idle = this.server.connect(); RawConnection began = this.server.connect()) {
 			assertThat(idle.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 			began.send("GET /ver");
-			assertEventually("connected", () -> this.server.port.openConnections() == 2);
+			await("connected").until(() -> this.server.port.openConnections() == 2);
 			this.server.port.shutdown();
 			assertThat(idle.readToEnd()).isEmpty();
 			assertThat(began.readToEnd()).isEmpty();
@@ -95,7 +95,7 @@ class PortLifecycleTests {
 	void shutdownLetsAnHttp1RequestFinish() throws Exception {
 		try (RawConnection client = this.server.connect()) {
 			client.send(GET_LATER + GET_VERSION);
-			assertEventually("requested", () -> this.server.laterRequests.get() == 1);
+			await("requested").until(() -> this.server.laterRequests.get() == 1);
 			this.server.port.shutdown();
 			assertThat(this.server.port.awaitDrained(Duration.ofMillis(20))).isFalse();
 			this.server.later.complete(HttpReply.text(200, "done"));
@@ -153,7 +153,7 @@ class PortLifecycleTests {
 			http.send("GET /ver");
 			answering.send(GET_LATER);
 			grpc.call(1, WATCH).message(1, new byte[] { 1 }, false).await(RawHttp2.DATA);
-			assertEventually("connected", () -> other.port.openConnections() == 4);
+			await("connected").until(() -> other.port.openConnections() == 4);
 			assertThat(portThreads()).hasSizeGreaterThan(before.size());
 			other.port.close();
 			assertThat(silent.readToEnd()).isEmpty();
@@ -183,7 +183,7 @@ class PortLifecycleTests {
 					client.frame(RawHttp2.DATA, 0, 2 * i + 1, message);
 				}
 			}
-			assertEventually("called", () -> this.server.services.watches.size() == 64);
+			await("called").until(() -> this.server.services.watches.size() == 64);
 			this.server.port.close();
 			assertThat(this.server.services.openWatches).hasValue(0);
 		}

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -66,7 +66,7 @@ class TlsAbuseTests {
 						.isEqualTo(200);
 				}
 			}
-			assertEventually("closed", () -> server.port.openConnections() == 1);
+			await("closed").until(() -> server.port.openConnections() == 1);
 			assertThat(good.send("GET /version HTTP/1.1\r\nHost: x\r\n\r\n").readResponse().status()).isEqualTo(200);
 			for (RawConnection each : silent.subList(1, silent.size())) {
 				each.readToEnd();
@@ -91,7 +91,7 @@ class TlsAbuseTests {
 				RawConnection second = new RawConnection(this.client.connect(mixed.port.port(), "h2"))) {
 			first.readToEnd();
 			second.readToEnd();
-			assertEventually("closed", () -> secure.port.openConnections() + mixed.port.openConnections() == 0);
+			await("closed").until(() -> secure.port.openConnections() + mixed.port.openConnections() == 0);
 		}
 	}
 
@@ -104,7 +104,7 @@ class TlsAbuseTests {
 			try (RawConnection connection = server.connect()) {
 				connection.send(garbage).endOutput().readToEnd();
 			}
-			assertEventually("logged", () -> !log.messages().isEmpty());
+			await("logged").until(() -> !log.messages().isEmpty());
 			assertThat(this.client.ask(server.port.port())).isNotEmpty();
 			assertThat(health(server.channel(this.client))).isEqualTo(ServingStatus.SERVING);
 			assertThat(log.messages()).hasSize(1);
@@ -122,11 +122,11 @@ class TlsAbuseTests {
 			Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port.port());
 			RawConnection secure = new RawConnection(this.client.over(plain, this.client.parameters()));
 			secure.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-			assertEventually("requested", () -> server.laterRequests.get() == 1);
+			await("requested").until(() -> server.laterRequests.get() == 1);
 			// The TLS socket would send a close_notify first.
 			plain.setSoLinger(true, 0);
 			plain.close();
-			assertEventually("closed", () -> server.port.openConnections() == 0);
+			await("closed").until(() -> server.port.openConnections() == 0);
 			assertThat(log.isPlain()).isTrue();
 			assertThat(this.client.ask(server.port.port())).isNotEmpty();
 		}

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -88,7 +88,7 @@ class TlsClientCertificateTests {
 				Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port.port())) {
 			String prefix = PREFIX + socket.getLocalPort() + ", error: ";
 			assertThat(client.ask(socket)).isEmpty();
-			assertEventually("logged", () -> log.messages(prefix).size() == 1);
+			await("logged").until(() -> log.messages(prefix).size() == 1);
 			assertThat(isServed(port, client(GOOD))).isTrue();
 			assertThat(log.messages(prefix)).hasSize(1);
 			assertThat(log.messages(prefix).get(0)).containsPattern(reason).doesNotContain("\n");
@@ -184,10 +184,9 @@ class TlsClientCertificateTests {
 		Files.delete(list);
 		try (CapturedLog log = CapturedLog.ofRejections()) {
 			assertThat(isServed(port, client(GOOD))).isFalse();
-			assertEventually("logged",
-					() -> log.messages("")
-						.stream()
-						.anyMatch((line) -> line.contains("revocation list cannot be read")));
+			await("logged").until(() -> log.messages("")
+				.stream()
+				.anyMatch((line) -> line.contains("revocation list cannot be read")));
 		}
 		CERTIFICATES.revoke(list);
 		assertThat(isServed(port, client(revoked))).isTrue();
@@ -274,10 +273,9 @@ class TlsClientCertificateTests {
 			try (FileChannel silent = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
 				assertThat(silent.isOpen()).isTrue();
 				assertThat(isServed(port, resuming)).isFalse();
-				assertEventually("logged",
-						() -> log.messages("")
-							.stream()
-							.anyMatch((line) -> line.contains("could not be checked in time")));
+				await("logged").until(() -> log.messages("")
+					.stream()
+					.anyMatch((line) -> line.contains("could not be checked in time")));
 			}
 		}
 	}

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -266,7 +266,7 @@ class TlsPortTests {
 		try (CapturedLog log = CapturedLog.ofRejections(); RawConnection plain = this.server.connect()) {
 			plain.send("GET /version HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer secret-1\r\n\r\n");
 			assertThat(plain.readToEnd()).doesNotContain("etcdserver");
-			assertEventually("logged", () -> log.messages().size() == 1);
+			await("logged").until(() -> log.messages().size() == 1);
 			assertThat(log.messages().get(0)).startsWith("rejected connection on client endpoint: remote-addr ")
 				.endsWith(", error: first record does not look like a TLS handshake");
 			assertThat(log.isPlain()).isTrue();
@@ -281,7 +281,7 @@ class TlsPortTests {
 		try (CapturedLog log = CapturedLog.ofRejections()) {
 			TlsClient stranger = new TlsClient(new TestCertificates().authority(), null);
 			assertThat(stranger.ask(this.server.port.port())).isEmpty();
-			assertEventually("logged", () -> log.messages().size() == 1);
+			await("logged").until(() -> log.messages().size() == 1);
 			assertThat(log.messages().get(0))
 				.startsWith("rejected connection on client endpoint: remote-addr /127.0.0.1:");
 		}

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,7 +70,7 @@ class UnreadPortTests {
 			for (int i = 0; i < 4; i++) {
 				ask(client, i);
 			}
-			Eventually.assertEventually("sent", () -> sentBytes() >= 4 * VALUE_BYTES);
+			await("sent").until(() -> sentBytes() >= 4 * VALUE_BYTES);
 			for (int i = 4; i < 20; i++) {
 				ask(client, i);
 			}

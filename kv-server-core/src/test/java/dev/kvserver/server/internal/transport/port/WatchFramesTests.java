@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static dev.kvserver.server.internal.transport.port.Eventually.assertEventually;
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,7 +84,7 @@ class WatchFramesTests {
 		readAllOf(WINDOW);
 		setWindow(WINDOW + 10_000);
 		readAllOf(WINDOW + 10_000);
-		assertEventually("a watcher is slow", () -> this.server.status().watches().slowWatchers() > 0);
+		await("a watcher is slow").until(() -> this.server.status().watches().slowWatchers() > 0);
 		setWindow(Integer.MAX_VALUE);
 		List<WatchResponse> responses = readEvents(5 * WATCHERS);
 		for (int watcher = 0; watcher < WATCHERS; watcher++) {

@@ -27,6 +27,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,9 +79,10 @@ class ClientTlsReloadTests {
 	void contextCanBeGarbageCollected() {
 		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("kv", trusting(this.first.authority()));
 		WeakReference<SslContext> client = new WeakReference<>(ReloadingSslContext.of("kv", bundles));
-		while (client.get() != null) {
+		await().until(() -> {
 			System.gc();
-		}
+			return client.get() == null;
+		});
 		bundles.updateBundle("kv", trusting(this.second.authority()));
 	}
 

@@ -32,8 +32,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** The configuration that {@code spring.config.import=kv:} reads, and its changes. */
 class KvConfigImportTests {
@@ -213,7 +213,7 @@ class KvConfigImportTests {
 			int port = this.server.server().port();
 			this.server.close();
 			try (RemoteServer empty = new RemoteServer(null, port)) {
-				await().atMost(Duration.ofSeconds(30)).until(() -> output.getOut().contains("has lost its data"));
+				await().until(() -> output.getOut().contains("has lost its data"));
 				assertThat(context.getEnvironment().getProperty("limit")).isEqualTo("1");
 				empty.server().store().put("config/orders/limit", ByteString.copyFromUtf8("2"), Duration.ofSeconds(30));
 				assertThat(context.getBean(ImportingApplication.class).nextChange()).containsExactly("limit");
@@ -253,8 +253,7 @@ class KvConfigImportTests {
 					assertThat(context.getEnvironment().getProperty("limit")).isEqualTo("2");
 				}
 				else {
-					await().atMost(Duration.ofSeconds(30))
-						.until(() -> output.getOut().contains("has lost its data, including"));
+					await().until(() -> output.getOut().contains("has lost its data, including"));
 					next.store()
 						.compact(CompactionRequest.newBuilder().setRevision(next.status().revision()).build())
 						.join();

@@ -1,6 +1,5 @@
 package dev.kvserver.spring.boot.autoconfigure.coordination;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
@@ -41,16 +40,14 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.messaging.support.GenericMessage;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Spring Integration's locks and leaders.
  */
 class KvIntegrationAutoConfigurationTests {
-
-	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class,
@@ -118,15 +115,15 @@ class KvIntegrationAutoConfigurationTests {
 		this.runner.withUserConfiguration(Endpoints.class).run((context) -> {
 			SmartLifecycleRoleController endpoints = context.getBean(SmartLifecycleRoleController.class);
 			KvLeadership leadership = context.getBean(KvLeadership.class);
-			await().atMost(TIMEOUT).until(() -> endpoints.allEndpointsRunning("files"));
+			await().until(() -> endpoints.allEndpointsRunning("files"));
 			try (KvElection other = KvElection.join(context.getBean(KvClient.class), "leaders/files", "other",
 					(granted) -> {
 					})) {
-				await().atMost(TIMEOUT).until(() -> other.candidates().size() == 2);
+				await().until(() -> other.candidates().size() == 2);
 				leadership.stepDown("files").get(30, TimeUnit.SECONDS);
-				await().atMost(TIMEOUT).until(() -> endpoints.noEndpointsRunning("files"));
+				await().until(() -> endpoints.noEndpointsRunning("files"));
 			}
-			await().atMost(TIMEOUT).until(() -> endpoints.allEndpointsRunning("files"));
+			await().until(() -> endpoints.allEndpointsRunning("files"));
 		});
 	}
 

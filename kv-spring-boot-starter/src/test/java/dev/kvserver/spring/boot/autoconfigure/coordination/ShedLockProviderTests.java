@@ -16,6 +16,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.testing.Waiting;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 /**
  * ShedLock's own tests for providers, with a virtual clock. Set {@code -Dkv.endpoint} to
@@ -71,8 +71,7 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 	@Override
 	protected void sleepFor(Duration duration) {
 		if (!ENDPOINT.isEmpty()) {
-			Duration time = duration.plus(ROUNDED);
-			await().pollDelay(time).atMost(time.plus(TIMEOUT)).until(() -> true);
+			Waiting.pause(duration.plus(ROUNDED));
 			return;
 		}
 		this.server.controls().settle(TIMEOUT);

@@ -32,8 +32,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Actuator endpoints over HTTP, compared with those of the client port. */
 @Timeout(120)
@@ -130,7 +130,7 @@ class ActuatorTests {
 		assertThat(response.statusCode()).isEqualTo(200);
 		assertThat(response.headers().firstValue("Content-Type")).hasValue("application/octet-stream");
 		// The response ends a moment before the file is deleted.
-		await().atMost(Duration.ofSeconds(30)).until(() -> before.containsAll(temporaryFiles()));
+		await().until(() -> before.containsAll(temporaryFiles()));
 		try (KvServer restored = KvServer.open(KvServerOptions.builder()
 			.dataDirectory(this.directory.resolve("restored"))
 			.restore(RestoreOptions.of(file))

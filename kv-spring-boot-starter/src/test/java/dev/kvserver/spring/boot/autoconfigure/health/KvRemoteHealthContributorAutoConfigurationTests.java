@@ -24,6 +24,7 @@ import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,12 +46,10 @@ class KvRemoteHealthContributorAutoConfigurationTests {
 						"kv.client.request-timeout=200ms")
 				.run((context) -> {
 					KvRemoteHealthIndicator indicator = context.getBean(KvRemoteHealthIndicator.class);
-					Health health = requireNonNull(indicator.health());
-					while (!health.getStatus().equals(Status.UP)) {
-						// On a busy machine, the first connection can take longer than
-						// the timeout.
-						health = requireNonNull(indicator.health());
-					}
+					// On a busy machine, the first connection can take longer than the
+					// timeout.
+					Health health = await().until(() -> requireNonNull(indicator.health()),
+							(now) -> now.getStatus().equals(Status.UP));
 					assertThat(health.getDetails()).containsEntry("revision", 1L);
 					server.close();
 					assertThat(requireNonNull(indicator.health()).getStatus()).isEqualTo(Status.DOWN);

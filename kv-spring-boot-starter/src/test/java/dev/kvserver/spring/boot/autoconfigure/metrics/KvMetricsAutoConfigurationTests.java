@@ -33,6 +33,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.event.EventListener;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,10 +87,8 @@ class KvMetricsAutoConfigurationTests {
 				context.getBean(KvLocks.class).tryAcquire("import");
 				context.getBean(KvLocks.class).releaseAll();
 				// Other threads call the listeners.
-				while (registry.get("kv.lock.lost").counter().count() < 1
-						|| registry.get("kv.lock.wait").timer().count() < 1) {
-					Thread.onSpinWait();
-				}
+				await().until(() -> registry.get("kv.lock.lost").counter().count() >= 1
+						&& registry.get("kv.lock.wait").timer().count() >= 1);
 				assertThat(registry.get("kv.lock.wait").timer().count()).isOne();
 				context.getBean(Job.class).awaitLeadership();
 				assertThat(registry.get("kv.leadership").tag("role", "application").gauge().value()).isOne();

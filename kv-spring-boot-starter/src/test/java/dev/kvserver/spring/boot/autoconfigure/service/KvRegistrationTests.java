@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.service;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
@@ -19,6 +19,7 @@ import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
+import dev.kvserver.testing.Waiting;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -54,7 +55,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 /** Registration of an application with random ports. */
 class KvRegistrationTests {
 
-	private static final long CALL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+	private static final Duration CALL_PAUSE = Duration.ofMillis(1);
 
 	private final RemoteServer registry = new RemoteServer(null);
 
@@ -179,7 +180,7 @@ class KvRegistrationTests {
 				NumberService.call(channel);
 				count++;
 				// Leaves the processor to the instances, which start meanwhile.
-				LockSupport.parkNanos(CALL_PAUSE_NANOS);
+				Waiting.pause(CALL_PAUSE);
 			}
 			return count;
 		});

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientProperties;
 import org.springframework.mock.env.MockEnvironment;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** A service with three instances, one of which always fails. */
 class ServiceChannelsTests {
@@ -153,7 +153,7 @@ class ServiceChannelsTests {
 	@Test
 	void closedChannelIsReleased() throws IOException {
 		WeakReference<ClientInterceptor> closed = closedChannel();
-		await().atMost(Duration.ofSeconds(30)).until(() -> {
+		await().until(() -> {
 			System.gc();
 			return closed.refersTo(null);
 		});
@@ -172,7 +172,7 @@ class ServiceChannelsTests {
 	void callIsRetriedOnAnotherInstanceIfThatIsEnabled() throws IOException {
 		ManagedChannel channel = channel(Status.UNAVAILABLE, 3);
 		// At first, only the failing instance may be connected.
-		await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> NumberService.call(channel) != 1);
+		await().ignoreExceptions().until(() -> NumberService.call(channel) != 1);
 		for (int i = 0; i < 10; i++) {
 			assertThat(NumberService.call(channel)).isNotEqualTo(1);
 		}

@@ -5,7 +5,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,8 +19,8 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Adds an instance to a single one, which is not restarted. */
 class GrowingApplicationTests {
@@ -52,9 +51,7 @@ class GrowingApplicationTests {
 					"--kv.cluster.members=first=" + url + ",second=" + added)) {
 				// The new member fails calls until it has received the data.
 				KvClient joined = second.getBean(KvClient.class);
-				await().atMost(Duration.ofMinutes(1))
-					.ignoreExceptions()
-					.untilAsserted(() -> assertThat(joined.get("between")).isNotNull());
+				await().ignoreExceptions().untilAsserted(() -> assertThat(joined.get("between")).isNotNull());
 				client.put("after", "c");
 				assertThat(joined.get("after")).isNotNull();
 				assertThat(joined.get("before")).isNotNull();

@@ -6,7 +6,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,9 +22,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Three instances of an application that verify each other's certificates, while clients
@@ -67,9 +66,8 @@ class MutualTlsTests {
 			for (int i = 0; i < INSTANCES; i++) {
 				instances.add(start(i, members));
 			}
-			await().atMost(Duration.ofMinutes(1))
-				.until(() -> call(instances.get(0), "put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}")
-					.statusCode() == 200);
+			await().until(
+					() -> call(instances.get(0), "put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}").statusCode() == 200);
 			for (ConfigurableApplicationContext instance : instances) {
 				assertThat(call(instance, "range", "{\"key\":\"YQ==\"}").body()).contains("\"value\":\"Yg==\"");
 			}

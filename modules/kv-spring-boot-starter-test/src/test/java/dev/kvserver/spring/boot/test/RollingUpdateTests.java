@@ -5,7 +5,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,9 +23,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Import;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Three instances of an application with an embedded server each, which form a cluster.
@@ -84,7 +83,7 @@ class RollingUpdateTests {
 
 	private static void awaitClusterVersion(List<ConfigurableApplicationContext> instances, String version) {
 		for (ConfigurableApplicationContext instance : instances) {
-			await().atMost(Duration.ofMinutes(1)).until(() -> clusterVersion(instance).equals(version));
+			await().until(() -> clusterVersion(instance).equals(version));
 		}
 	}
 
@@ -101,7 +100,7 @@ class RollingUpdateTests {
 	private static void awaitCalls(ConfigurableApplicationContext instance) {
 		Calls calls = instance.getBean(Calls.class);
 		int before = calls.count.get();
-		await().atMost(Duration.ofMinutes(1)).until(() -> calls.end.isDone() || calls.count.get() > before + 10);
+		await().until(() -> calls.end.isDone() || calls.count.get() > before + 10);
 		// Throws the failure, if there is one.
 		calls.end.getNow(null);
 		assertThat(calls.end).isNotDone();
@@ -140,7 +139,7 @@ class RollingUpdateTests {
 
 		private void call() {
 			String key = this.server.options().name();
-			await().atMost(Duration.ofMinutes(1)).until(() -> !this.running || this.server.status().leaderId() != 0);
+			await().until(() -> !this.running || this.server.status().leaderId() != 0);
 			while (this.running) {
 				String value = String.valueOf(this.count.incrementAndGet());
 				this.client.put(key, value);

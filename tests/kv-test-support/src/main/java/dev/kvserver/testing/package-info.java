@@ -1,0 +1,7 @@
+/**
+ * What the tests of all modules share.
+ */
+@NullMarked
+package dev.kvserver.testing;
+
+import org.jspecify.annotations.NullMarked;
