@@ -79,4 +79,17 @@
 			</dependency>
 		</dependencies>
 	</dependencyManagement>
+
+	<build>
+		<pluginManagement>
+			<plugins>
+				<!-- "./mvnw spring-javaformat:apply" needs to find the plugin in every module. -->
+				<plugin>
+					<groupId>io.spring.javaformat</groupId>
+					<artifactId>spring-javaformat-maven-plugin</artifactId>
+					<version>0.0.48</version>
+				</plugin>
+			</plugins>
+		</pluginManagement>
+	</build>
 </project>
