@@ -272,8 +272,6 @@
 							<doclint>all,-missing</doclint>
 							<failOnWarnings>true</failOnWarnings>
 							<quiet>true</quiet>
-							<!-- It ends before the second JIT compiler saves any time. -->
-							<additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
 						</configuration>
 						<executions>
 							<execution>

@@ -14,8 +14,6 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- Scripts and tests run the only jar in the target directory. -->
 		<maven.source.skip>true</maven.source.skip>
-		<!-- The tests with clusters take longest, so they start first. -->
-		<surefire.runOrder>alphabetical</surefire.runOrder>
 	</properties>
 
 	<dependencies>
@@ -141,9 +139,6 @@
 								<goals>
 									<goal>process-aot</goal>
 								</goals>
-								<configuration>
-									<jvmArguments>-XX:TieredStopAtLevel=1</jvmArguments>
-								</configuration>
 							</execution>
 						</executions>
 					</plugin>
@@ -161,7 +156,7 @@
 									<target>
 										<property name="app" value="${project.build.directory}/app" />
 										<exec executable="java" failonerror="true">
-											<arg line="-XX:TieredStopAtLevel=1 -Djarmode=tools -jar ${project.build.directory}/${project.build.finalName}.jar" />
+											<arg line="-Djarmode=tools -jar ${project.build.directory}/${project.build.finalName}.jar" />
 											<arg line="extract --force --destination ${app}" />
 										</exec>
 										<echo file="${app}/start">-Xmx512m -XX:TieredStopAtLevel=1 -Dspring.aot.enabled=true

@@ -16,8 +16,6 @@
 		<!-- Tests that need installed programs or an idle machine are not part of the normal build. -->
 		<conformance.groups/>
 		<conformance.excluded-groups>real-etcd,check-perf</conformance.excluded-groups>
-		<!-- The attacks take longest, so they start first. -->
-		<surefire.runOrder>alphabetical</surefire.runOrder>
 	</properties>
 
 	<dependencies>
