@@ -36,6 +36,23 @@ class TidyTests {
 	}
 
 	@Test
+	void furtherModulesAreInModulesOrTests() throws IOException {
+		assertThat(SourceFile.ofRepository()).extracting(SourceFile::path)
+			.filteredOn((path) -> path.endsWith("/pom.xml") && !path.matches("(modules|tests)/.*"))
+			.containsOnly("proto/pom.xml", "kv-server-core/pom.xml", "kv-spring-boot-starter/pom.xml",
+					"sample-app/pom.xml");
+	}
+
+	@Test
+	void noTwoClassesOfTheProductHaveTheSameName() throws IOException {
+		assertThat(SourceFile.ofRepository()).extracting(SourceFile::path)
+			.filteredOn((path) -> path.contains("/src/main/java/") && !path.endsWith("/package-info.java"))
+			.extracting((path) -> path.substring(path.lastIndexOf('/') + 1))
+			.isNotEmpty()
+			.doesNotHaveDuplicates();
+	}
+
+	@Test
 	void methodLongerThanItsLimitIsFound() throws IOException {
 		int body = JavaRules.LINES_PER_METHOD_MAX - 1;
 		assertThat(complaintsAbout(method("\n".repeat(body)))).isEmpty();
