@@ -74,17 +74,17 @@ class SelfSignedTests {
 
 	@Test
 	void theFilesAreOnlyReadableByTheOwnerAndReused() throws Exception {
-		Path place = this.directory.resolve("fixtures").resolve("client");
-		X509Certificate certificate = certificateOf(new SelfSigned(place, HOSTS).load());
-		assertThat(Files.readString(place.resolve("cert.pem"))).startsWith("-----BEGIN CERTIFICATE-----\n");
-		assertThat(Files.readString(place.resolve("key.pem"))).startsWith("-----BEGIN PRIVATE KEY-----\n");
+		Path folder = this.directory.resolve("fixtures").resolve("client");
+		X509Certificate certificate = certificateOf(new SelfSigned(folder, HOSTS).load());
+		assertThat(Files.readString(folder.resolve("cert.pem"))).startsWith("-----BEGIN CERTIFICATE-----\n");
+		assertThat(Files.readString(folder.resolve("key.pem"))).startsWith("-----BEGIN PRIVATE KEY-----\n");
 		assertThat(CertificateFactory.getInstance("X.509")
-			.generateCertificate(new ByteArrayInputStream(Files.readAllBytes(place.resolve("cert.pem")))))
+			.generateCertificate(new ByteArrayInputStream(Files.readAllBytes(folder.resolve("cert.pem")))))
 			.isEqualTo(certificate);
-		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place.resolve("key.pem"))))
+		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("key.pem"))))
 			.isEqualTo("rw-------");
-		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place))).isEqualTo("rwx------");
-		assertThat(certificateOf(new SelfSigned(place, Set.of("other")).load())).isEqualTo(certificate);
+		assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))).isEqualTo("rwx------");
+		assertThat(certificateOf(new SelfSigned(folder, Set.of("other")).load())).isEqualTo(certificate);
 	}
 
 	@Test

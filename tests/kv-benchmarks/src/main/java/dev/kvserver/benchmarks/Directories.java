@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Places on the real disk for what a benchmark writes.
+ * Directories on the real disk for what a benchmark writes.
  */
 public final class Directories {
 

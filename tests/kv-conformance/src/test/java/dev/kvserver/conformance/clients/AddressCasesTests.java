@@ -49,12 +49,12 @@ class AddressCasesTests {
 
 	private static KvServer start(TlsFiles files) throws FlagException {
 		PemFiles pem = new PemFiles(files.server().certificate(), files.server().key(), files.authority());
-		List<PortAddress> places = new ArrayList<>(
+		List<PortAddress> addresses = new ArrayList<>(
 				PortAddress.of(List.of(EtcdUrl.parse("https://127.0.0.1:0")), Serves.ALL));
-		places.addAll(PortAddress.of(List.of(EtcdUrl.parse("http://127.0.0.1:0")), Serves.METRICS));
+		addresses.addAll(PortAddress.of(List.of(EtcdUrl.parse("http://127.0.0.1:0")), Serves.METRICS));
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.port(PortOptions.builder()
-				.listenAddresses(places)
+				.listenAddresses(addresses)
 				.tls(TlsOptions.builder(pem).clientAuth(ClientAuthentication.REQUIRE).build())
 				.build())
 			.build());

@@ -19,7 +19,7 @@ public final class FaultyDisk implements Disk {
 
 	private volatile boolean full;
 
-	private volatile long room = Long.MAX_VALUE;
+	private volatile long freeBytes = Long.MAX_VALUE;
 
 	private volatile boolean syncsFail;
 
@@ -46,7 +46,7 @@ public final class FaultyDisk implements Disk {
 	 * @param bytes the free space
 	 */
 	public void reportRoom(long bytes) {
-		this.room = bytes;
+		this.freeBytes = bytes;
 	}
 
 	/**
@@ -132,7 +132,7 @@ public final class FaultyDisk implements Disk {
 
 	@Override
 	public long usableBytes(Path directory) {
-		return Math.min(this.room, this.disk.usableBytes(directory));
+		return Math.min(this.freeBytes, this.disk.usableBytes(directory));
 	}
 
 	@Override

@@ -94,7 +94,7 @@ public class ApplyBenchmark {
 
 	/**
 	 * Fills the store.
-	 * @throws IOException if there is no place for it
+	 * @throws IOException if its directory cannot be created
 	 */
 	@Setup
 	public void fill() throws IOException {
