@@ -14,12 +14,16 @@ import java.util.concurrent.TimeUnit;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.v3electionpb.CampaignRequest;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
@@ -122,6 +126,26 @@ class ClientMemoryTests {
 		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
 	}
 
+	@Test
+	void callsThatWaitForTheirTurnDoNotBlockOtherRequests() {
+		Server server = new Server(4 << 20);
+		ByteString value = ByteString.copyFrom(new byte[1_000_000]);
+		for (int i = 1; i <= 12; i++) {
+			LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setID(i).setTTL(600).build();
+			LeaseGrpc.newBlockingStub(server.channel).leaseGrant(lease);
+			CampaignRequest campaign = CampaignRequest.newBuilder()
+				.setName(ByteString.copyFromUtf8("e"))
+				.setLease(i)
+				.setValue(value)
+				.build();
+			ListenableFuture<?> unused = ElectionGrpc.newFutureStub(server.connect()).campaign(campaign);
+			int candidates = i;
+			await("candidate " + i).until(() -> server.engine.store().view().keyCount() == candidates);
+		}
+		server.fill(1, 1_000_000);
+		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
+	}
+
 	private static void begin(Socket request, int bytes) throws IOException {
 		OutputStream out = request.getOutputStream();
 		String begun = "{\"create_request\":{\"key\":\"" + "A".repeat(bytes);
@@ -141,7 +165,7 @@ class ClientMemoryTests {
 
 		private final Engine engine;
 
-		private final ClientPort listener;
+		private final ClientPort clientPort;
 
 		private final ManagedChannel channel;
 
@@ -153,9 +177,9 @@ class ClientMemoryTests {
 			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 			});
 			ClientMemoryTests.this.open.add(this.engine);
-			this.listener = new ClientPort(options, options.port(), this.engine, KvServerExtensions.NONE);
-			ClientMemoryTests.this.open.add(this.listener);
-			this.listener.open();
+			this.clientPort = new ClientPort(options, options.port(), this.engine, KvServerExtensions.NONE);
+			ClientMemoryTests.this.open.add(this.clientPort);
+			this.clientPort.open();
 			this.channel = connect();
 		}
 
@@ -170,7 +194,7 @@ class ClientMemoryTests {
 		}
 
 		private int port() {
-			return this.listener.addresses(Serves.ALL).get(0).getPort();
+			return this.clientPort.addresses(Serves.ALL).get(0).getPort();
 		}
 
 		void fill(int keys, int valueBytes) {

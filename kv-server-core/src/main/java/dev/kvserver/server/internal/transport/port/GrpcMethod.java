@@ -22,4 +22,12 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 		return descriptor().getType() == MethodDescriptor.MethodType.UNARY;
 	}
 
+	/**
+	 * Whether the call ends without the help of another client. A lock or a campaign
+	 * waits for any time, and so may a method of the application.
+	 */
+	boolean endsByItself() {
+		return isUnary() && descriptor().getFullMethodName().startsWith("etcdserverpb.");
+	}
+
 }

@@ -331,7 +331,6 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			return false;
 		}
 		if (single && this.messageSeen) {
-
 			refuse(TOO_MANY_REQUESTS);
 			return true;
 		}
@@ -346,8 +345,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			refuse(this.reader.refusal());
 			return true;
 		}
-		if (this.method.isUnary()) {
-			// The request is in memory until the call ends.
+		if (this.method.endsByItself()) {
+			// The request is in memory until the call ends. Other clients wait for this
+			// memory, so calls that can wait for them must not hold it.
 			hold(this.reader.length());
 		}
 		Q message = parse();

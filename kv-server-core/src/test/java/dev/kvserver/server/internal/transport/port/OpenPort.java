@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -15,6 +17,8 @@ import java.util.logging.Logger;
 
 import javax.net.ssl.SSLException;
 
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.KVGrpc.KVImplBase;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc.WatchImplBase;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -59,6 +63,9 @@ final class OpenPort implements AutoCloseable {
 	/** The number of requests for {@code /later}. */
 	final AtomicInteger laterRequests = new AtomicInteger();
 
+	/** The calls of {@code DeleteRange}, which wait for the test to respond. */
+	final BlockingQueue<StreamObserver<DeleteRangeResponse>> deletes = new LinkedBlockingQueue<>();
+
 	/** Counts the memory that is used for clients. */
 	final MemoryBudget memory;
 
@@ -70,9 +77,10 @@ final class OpenPort implements AutoCloseable {
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
 		this.memory = KvPort.memory(built);
-		this.port = new KvPort(built, routes(),
-				List.of(this.health.bindService(), this.services.definition(), new KVImplBase() {
-				}.bindService(), new SilentWatch().bindService()), new CallMetrics(false), this.memory);
+		this.port = new KvPort(
+				built, routes(), List.of(this.health.bindService(), this.services.definition(),
+						new WaitingKv().bindService(), new SilentWatch().bindService()),
+				new CallMetrics(false), this.memory);
 		this.port.start();
 	}
 
@@ -140,6 +148,15 @@ final class OpenPort implements AutoCloseable {
 		@Override
 		public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
 			return TestServices.ignoring();
+		}
+
+	}
+
+	private final class WaitingKv extends KVImplBase {
+
+		@Override
+		public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> responses) {
+			OpenPort.this.deletes.add(responses);
 		}
 
 	}

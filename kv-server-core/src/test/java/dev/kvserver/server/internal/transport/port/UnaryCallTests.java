@@ -7,8 +7,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 import com.google.common.primitives.Bytes;
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
 import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,18 +44,19 @@ class UnaryCallTests {
 
 	@Test
 	void aRequestIsCountedUntilItsCallEnds() throws Exception {
-		byte[] request = RawHttp2.delimited(new byte[60_000]);
+		ByteString key = ByteString.copyFrom(new byte[60_000]);
+		byte[] request = RawHttp2.delimited(DeleteRangeRequest.newBuilder().setKey(key).build().toByteArray());
 		try (RawHttp2 client = connect()) {
-			client.call(1, LATER);
+			client.call(1, "/etcdserverpb.KV/DeleteRange");
 			for (int from = 0; from < request.length; from += 16_000) {
 				client.frame(RawHttp2.DATA, 0, 1,
 						Arrays.copyOfRange(request, from, Math.min(request.length, from + 16_000)));
 			}
-			WaitingCall call = waitingCall();
+			StreamObserver<DeleteRangeResponse> call = requireNonNull(this.server.deletes.poll(60, TimeUnit.SECONDS));
 			client.ping(1).await(RawHttp2.PING);
 			assertThat(this.server.memory.bytes()).isGreaterThan(40_000);
-			call.responses().onNext(EMPTY);
-			call.responses().onCompleted();
+			call.onNext(DeleteRangeResponse.getDefaultInstance());
+			call.onCompleted();
 			assertThat(client.outcome(1).status()).isEqualTo("0 ");
 			assertThat(this.server.memory.bytes()).isZero();
 		}
