@@ -52,6 +52,9 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	private final Exchange exchange;
 
+	/** Whether the response must not have a body. */
+	private final boolean headOnly;
+
 	/** Parts of the body that the handler has not requested yet. */
 	private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
 
@@ -62,11 +65,15 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** The part of the body that waits, and is counted as memory of the connection. */
 	private int unread;
 
+	/** Whether a streamed response is complete, although parts may wait to be sent. */
+	private volatile boolean streamEnded;
+
 	/** Bytes that were not sent yet. */
 	private final AtomicInteger unsent = new AtomicInteger();
 
 	EndpointStream(Http2Connection connection, int id, Http2Head head, HttpRoutes routes, HttpOptions options) {
 		super(connection, id);
+		this.headOnly = head.method().equals(HttpMethod.HEAD.name());
 		Channel channel = connection.channel();
 		this.exchange = new Exchange(channel, head(head), new RequestFilter(channel, routes, options.access()),
 				options.bodies(), this);
@@ -166,7 +173,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	@Override
 	public void send(FullHttpResponse response) {
 		sendHead(response);
-		if (response.content().isReadable()) {
+		if (response.content().isReadable() && !this.headOnly) {
 			send(new BytesPayload(ByteBufUtil.getBytes(response.content())));
 		}
 		finish();
@@ -203,7 +210,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	@Override
 	protected void onSent(int bytes) {
 		int before = this.unsent.getAndAdd(-bytes);
-		if (before >= WRITABLE_BYTES && before - bytes < WRITABLE_BYTES) {
+		if (before >= WRITABLE_BYTES && before - bytes < WRITABLE_BYTES && !this.streamEnded) {
 			this.exchange.ready();
 		}
 	}
@@ -226,6 +233,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 		@Override
 		public void end() {
+			EndpointStream.this.streamEnded = true;
 			onEventLoop(EndpointStream.this::finish);
 		}
 

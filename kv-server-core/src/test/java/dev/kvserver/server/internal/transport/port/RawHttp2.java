@@ -36,11 +36,11 @@ final class RawHttp2 implements AutoCloseable {
 
 	static final int GOAWAY = 7;
 
-	private static final int WINDOW_UPDATE = 8;
+	static final int WINDOW_UPDATE = 8;
 
 	static final int CONTINUATION = 9;
 
-	private static final byte INITIAL_WINDOW_SIZE = 4;
+	static final byte INITIAL_WINDOW_SIZE = 4;
 
 	static final int ACK = 1;
 

@@ -2,8 +2,11 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -14,6 +17,9 @@ import javax.net.ssl.SSLSocket;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.TestCertificates;
@@ -162,6 +168,52 @@ class TlsPortTests {
 			assertThat(http2.decode(http2.await(RawHttp2.HEADERS))).containsEntry(":status", "100");
 			http2.frame(RawHttp2.DATA, RawHttp2.END_STREAM, 1, new byte[6]);
 			assertThat(http2.await(RawHttp2.DATA).payload().toStringUtf8()).isEqualTo("6");
+		}
+	}
+
+	@Test
+	void aMalformedHeadRequestGetsNoBodyOverHttp2() throws IOException {
+		start(UnaryOperator.identity());
+		try (RawHttp2 http2 = new RawHttp2(new RawConnection(this.client.connect(this.server.port.port(), "h2")))) {
+			http2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, head("HEAD", "/%zz"));
+			assertThat(http2.decode(http2.await(RawHttp2.HEADERS))).containsEntry(":status", "400");
+			assertThat(http2.await(RawHttp2.DATA).payload().size()).isZero();
+		}
+	}
+
+	@Test
+	void aStreamThatHasEndedIsNotAskedForMoreOverHttp2() throws IOException {
+		start(UnaryOperator.identity());
+		List<String> events = new CopyOnWriteArrayList<>();
+		this.server.later.complete(new HttpReply(200, Map.of(), ByteString.EMPTY, new HttpStream() {
+
+			@Override
+			public void start(HttpSink sink) {
+				sink.write(ByteString.copyFrom(new byte[200_000]));
+				sink.end();
+			}
+
+			@Override
+			public void ready() {
+				events.add("ready");
+			}
+
+			@Override
+			public void abandon() {
+				events.add("abandon");
+			}
+
+		}));
+		byte[] smallWindow = ByteBuffer.allocate(6).putShort(RawHttp2.INITIAL_WINDOW_SIZE).putInt(1_000).array();
+		byte[] window = ByteBuffer.allocate(Integer.BYTES).putInt(200_000).array();
+		try (RawHttp2 http2 = new RawHttp2(new RawConnection(this.client.connect(this.server.port.port(), "h2")))) {
+			http2.frame(RawHttp2.SETTINGS, 0, 0, smallWindow)
+				.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, head("GET", "/later"))
+				.frame(RawHttp2.WINDOW_UPDATE, 0, 1, window);
+			assertThat(http2.outcome(1).headers()).containsEntry(":status", "200");
+			http2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 3, head("GET", "/version"));
+			assertThat(http2.outcome(3).headers()).containsEntry(":status", "200");
+			assertThat(events).isEmpty();
 		}
 	}
 
