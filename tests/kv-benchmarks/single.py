@@ -163,7 +163,7 @@ def measure(server, what, scale):
     before = cpu_seconds(server.process)
     done, rate, p99 = what.run(server, scale)
     cpu = cpu_seconds(server.process) - before
-    if server.failed_calls() - failed > done / 10:  # etcd reports some cancelled calls as unauthenticated
+    if server.failed_calls() - failed > done / 50:  # etcd reports some cancelled calls as unauthenticated
         sys.exit(f'{server.name} has refused calls')
     return rate, p99, cpu * 1e6 / done
 

@@ -28,7 +28,8 @@ class ExitOnFailureTests {
 		Path closed = directory.resolve("closed");
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp",
 				System.getProperty("java.class.path"), Application.class.getName(), closed.toString())
-			.inheritIO()
+			.redirectErrorStream(true)
+			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
 			.start();
 		try {
 			assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
