@@ -14,11 +14,11 @@ class DebugVarsRouteTests {
 
 	@Test
 	void variablesAreThoseOfEtcd() throws InvalidProtocolBufferException {
-		try (TestConnection connection = new TestConnection(DebugVarsRoute.of(() -> "{\"term\":7}"))) {
+		try (TestHttp1Connection connection = new TestHttp1Connection(DebugVarsRoute.of(() -> "{\"term\":7}"))) {
 			String response = connection.send("GET /debug/vars HTTP/1.1\r\nHost: kv\r\n\r\n");
 			assertThat(response).contains("Content-Type: application/json; charset=utf-8\r\n");
 			Struct.Builder json = Struct.newBuilder();
-			JsonFormat.parser().merge(TestConnection.bodyOf(response), json);
+			JsonFormat.parser().merge(TestHttp1Connection.bodyOf(response), json);
 			assertThat(json.getFieldsMap()).containsOnlyKeys("cmdline", "file_descriptor_limit", "memstats",
 					"raft.status");
 			assertThat(json.getFieldsOrThrow("cmdline").getListValue().getValuesList()).isNotEmpty();
@@ -33,9 +33,9 @@ class DebugVarsRouteTests {
 
 	@Test
 	void onlyGetIsAllowed() {
-		try (TestConnection connection = new TestConnection(DebugVarsRoute.of(() -> "{}"))) {
+		try (TestHttp1Connection connection = new TestHttp1Connection(DebugVarsRoute.of(() -> "{}"))) {
 			String response = connection.send("POST /debug/vars HTTP/1.1\r\nHost: kv\r\nContent-Length: 0\r\n\r\n");
-			assertThat(TestConnection.statusOf(response)).isEqualTo("HTTP/1.1 405 Method Not Allowed");
+			assertThat(TestHttp1Connection.statusOf(response)).isEqualTo("HTTP/1.1 405 Method Not Allowed");
 			assertThat(response).contains("Allow: GET\r\n");
 		}
 	}

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static dev.kvserver.server.internal.transport.http.TestConnection.bodyOf;
-import static dev.kvserver.server.internal.transport.http.TestConnection.statusOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.bodyOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -20,7 +20,8 @@ class HealthRouteTests {
 
 	private final TestHealth state = new TestHealth();
 
-	private final TestConnection connection = new TestConnection(HealthRoute.of(this.state, new HealthMetrics()),
+	private final TestHttp1Connection connection = new TestHttp1Connection(
+			HealthRoute.of(this.state, new HealthMetrics()),
 			VersionRoute.of(() -> new VersionRoute.Versions("3.7.0", "not_decided", "unknown")));
 
 	@AfterEach

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.http.TestConnection.bodyOf;
-import static dev.kvserver.server.internal.transport.http.TestConnection.statusOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.bodyOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class HttpAccessTests {
 
-	private final TestConnection connection = new TestConnection(
+	private final TestHttp1Connection connection = new TestHttp1Connection(
 			HttpAccess.of(List.of("http://a:1", "http://b:2"), List.of("foo.com", "bar", "::1")),
 			HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))));
 
@@ -107,7 +107,7 @@ class HttpAccessTests {
 			""")
 	void onlyWebPagesOfTheServerMaySendRequests(String host, @Nullable String said, int status) {
 		String headers = (said != null) ? said.replace("; ", "\r\n") + "\r\n" : "";
-		try (TestConnection usual = new TestConnection(HttpAccess.SAME_ORIGIN,
+		try (TestHttp1Connection usual = new TestHttp1Connection(HttpAccess.SAME_ORIGIN,
 				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))))) {
 			String response = usual.send("GET /x HTTP/1.1\r\nHost: " + host + "\r\n" + headers + "\r\n");
 			assertThat(statusOf(response)).startsWith("HTTP/1.1 " + status);
@@ -132,7 +132,7 @@ class HttpAccessTests {
 
 	@Test
 	void noRequestIsRefusedWithEtcdsDefaults() {
-		try (TestConnection open = new TestConnection(HttpAccess.of(List.of("*"), List.of("*")))) {
+		try (TestHttp1Connection open = new TestHttp1Connection(HttpAccess.of(List.of("*"), List.of("*")))) {
 			String response = open.send("GET /x HTTP/1.1\r\nHost: evil\r\nOrigin: http://c\r\n\r\n");
 			assertThat(response).contains("404 Not Found", "Access-Control-Allow-Origin: *\r\n");
 		}

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.http.TestConnection.bodyOf;
-import static dev.kvserver.server.internal.transport.http.TestConnection.statusOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.bodyOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -23,12 +23,12 @@ class HttpConnectionTests {
 
 	private static final String HOST = "Host: x\r\n";
 
-	private static final Duration IDLE = TestConnection.IDLE_TIMEOUT;
+	private static final Duration IDLE = TestHttp1Connection.IDLE_TIMEOUT;
 
 	/** The responses for /wait, which tests complete in any order. */
 	private final List<CompletableFuture<HttpReply>> waiting = new ArrayList<>();
 
-	private final TestConnection connection = new TestConnection(
+	private final TestHttp1Connection connection = new TestHttp1Connection(
 			HttpRoute.get("/path", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, query.path()))),
 			HttpRoute.get("/wait", (query) -> waiting()), HttpRoute.get("/throw", (query) -> {
 				throw new IllegalStateException("thrown by the test");

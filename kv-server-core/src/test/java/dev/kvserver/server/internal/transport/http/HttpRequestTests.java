@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.http.TestConnection.bodyOf;
-import static dev.kvserver.server.internal.transport.http.TestConnection.statusOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.bodyOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -21,7 +21,7 @@ class HttpRequestTests {
 
 	private static final String GET = "GET /path HTTP/1.1\r\nHost: x\r\n\r\n";
 
-	private final TestConnection connection = new TestConnection(
+	private final TestHttp1Connection connection = new TestHttp1Connection(
 			HttpRoute.get("/path",
 					(query) -> CompletableFuture
 						.completedFuture(HttpReply.text(200, query.path() + query.parameters()))),

@@ -16,7 +16,7 @@ class LogLevelRouteTests {
 
 	private final List<String> levels = new ArrayList<>();
 
-	private final TestConnection connection = new TestConnection(LogLevelRoute.of(this.levels::add));
+	private final TestHttp1Connection connection = new TestHttp1Connection(LogLevelRoute.of(this.levels::add));
 
 	@AfterEach
 	void close() {
@@ -27,7 +27,7 @@ class LogLevelRouteTests {
 	@CsvSource({ "DEBUG, DEBUG", "debug, DEBUG", "D, DEBUG", "INFO, INFO", "NOTICE, INFO", "WARNING, WARN", "W, WARN",
 			"ERROR, ERROR", "CRITICAL, ERROR", "TRACE, TRACE" })
 	void aLevelIsSet(String requested, String set) {
-		assertThat(TestConnection.statusOf(put("{\"Level\":\"" + requested + "\"}")))
+		assertThat(TestHttp1Connection.statusOf(put("{\"Level\":\"" + requested + "\"}")))
 			.isEqualTo("HTTP/1.1 204 No Content");
 		assertThat(this.levels).containsExactly(set);
 	}
@@ -36,14 +36,15 @@ class LogLevelRouteTests {
 	@ValueSource(strings = { "", "x", "[]", "{\"Level\":" })
 	void invalidJsonIsRefused(String body) {
 		String response = put(body);
-		assertThat(TestConnection.statusOf(response)).isEqualTo("HTTP/1.1 400 Bad Request");
-		assertThat(TestConnection.bodyOf(response)).isEqualTo("{\"message\":\"Invalid json body\"}");
+		assertThat(TestHttp1Connection.statusOf(response)).isEqualTo("HTTP/1.1 400 Bad Request");
+		assertThat(TestHttp1Connection.bodyOf(response)).isEqualTo("{\"message\":\"Invalid json body\"}");
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "'{}', ''", "'{\"Level\":\"LOUD\"}', LOUD", "'{\"Level\":7}', ''" })
 	void anUnknownLevelIsRefused(String body, String level) {
-		assertThat(TestConnection.bodyOf(put(body))).isEqualTo("{\"message\":\"Invalid log level " + level + "\"}");
+		assertThat(TestHttp1Connection.bodyOf(put(body)))
+			.isEqualTo("{\"message\":\"Invalid log level " + level + "\"}");
 		assertThat(this.levels).isEmpty();
 	}
 

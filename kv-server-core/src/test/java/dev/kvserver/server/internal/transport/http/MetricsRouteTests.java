@@ -35,12 +35,12 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "GET", "POST", "PUT", "DELETE" })
 	void allMethodsReturnText(String method) {
-		try (TestConnection connection = new TestConnection(route(false))) {
+		try (TestHttp1Connection connection = new TestHttp1Connection(route(false))) {
 			String response = connection.send(method + " /metrics HTTP/1.1\r\nHost: kv\r\n\r\n");
-			assertThat(TestConnection.statusOf(response)).isEqualTo("HTTP/1.1 200 OK");
+			assertThat(TestHttp1Connection.statusOf(response)).isEqualTo("HTTP/1.1 200 OK");
 			assertThat(response)
 				.contains("Content-Type: text/plain; version=0.0.4; charset=utf-8; escaping=underscores\r\n");
-			assertThat(TestConnection.bodyOf(response)).isEqualTo(TEXT);
+			assertThat(TestHttp1Connection.bodyOf(response)).isEqualTo(TEXT);
 		}
 		assertThat(this.scrapes.answered().value()).isEqualTo(1);
 		assertThat(this.scrapes.inFlight().value()).isZero();
@@ -79,8 +79,8 @@ class MetricsRouteTests {
 		HttpRoute route = MetricsRoute.of(this.registry, this.scrapes, false, (task) -> {
 			throw new RejectedExecutionException();
 		});
-		try (TestConnection connection = new TestConnection(route)) {
-			assertThat(TestConnection.statusOf(connection.send("GET /metrics HTTP/1.1\r\nHost: kv\r\n\r\n")))
+		try (TestHttp1Connection connection = new TestHttp1Connection(route)) {
+			assertThat(TestHttp1Connection.statusOf(connection.send("GET /metrics HTTP/1.1\r\nHost: kv\r\n\r\n")))
 				.isEqualTo("HTTP/1.1 503 Service Unavailable");
 		}
 		assertThat(this.scrapes.refused().value()).isEqualTo(1);

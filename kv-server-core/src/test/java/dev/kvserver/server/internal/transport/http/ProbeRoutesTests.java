@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.kvserver.server.internal.transport.http.TestConnection.bodyOf;
-import static dev.kvserver.server.internal.transport.http.TestConnection.statusOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.bodyOf;
+import static dev.kvserver.server.internal.transport.http.TestHttp1Connection.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -20,7 +20,7 @@ class ProbeRoutesTests {
 
 	private final TestHealth state = new TestHealth();
 
-	private final TestConnection connection = new TestConnection(
+	private final TestHttp1Connection connection = new TestHttp1Connection(
 			ProbeRoutes.of(this.state, new HealthMetrics()).toArray(HttpRoute[]::new));
 
 	@AfterEach

@@ -48,7 +48,7 @@ class WebSocketConnectionTests {
 
 	}));
 
-	private final TestConnection connection = new TestConnection(HttpAccess.ANY, this.routes);
+	private final TestHttp1Connection connection = new TestHttp1Connection(HttpAccess.ANY, this.routes);
 
 	private void read(HttpBody body) {
 		body.read((piece, last) -> {
@@ -116,7 +116,7 @@ class WebSocketConnectionTests {
 
 	@Test
 	void onlyAnIncompleteMessageHasATimeout() {
-		Duration idle = TestConnection.IDLE_TIMEOUT;
+		Duration idle = TestHttp1Connection.IDLE_TIMEOUT;
 		this.connection.send(head(TEXT, 1) + "a");
 		this.connection.advance(idle.multipliedBy(3));
 		assertThat(this.connection.isOpen()).isTrue();
@@ -131,7 +131,7 @@ class WebSocketConnectionTests {
 	/** Otherwise the next request on the connection would be upgraded instead. */
 	@Test
 	void anUpgradeWithABodyIsRefusedForGood() {
-		try (TestConnection other = new TestConnection(HttpAccess.ANY, this.routes)) {
+		try (TestHttp1Connection other = new TestHttp1Connection(HttpAccess.ANY, this.routes)) {
 			assertThat(other.send(upgrade("Content-Length: 1") + "a")).startsWith("HTTP/1.1 400 ");
 			assertThat(other.send("GET /nothing HTTP/1.1\r\nHost: x\r\n\r\n")).startsWith("HTTP/1.1 404 ");
 		}

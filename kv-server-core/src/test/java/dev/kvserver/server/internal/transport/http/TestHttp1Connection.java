@@ -14,7 +14,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 /**
  * An HTTP/1 connection without a network, with a clock that the test controls.
  */
-final class TestConnection implements AutoCloseable {
+final class TestHttp1Connection implements AutoCloseable {
 
 	static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -23,15 +23,15 @@ final class TestConnection implements AutoCloseable {
 
 	private final EmbeddedChannel channel = new EmbeddedChannel();
 
-	TestConnection(HttpRoute... routes) {
+	TestHttp1Connection(HttpRoute... routes) {
 		this(HttpAccess.ANY, routes);
 	}
 
-	TestConnection(HttpAccess access, HttpRoute... routes) {
+	TestHttp1Connection(HttpAccess access, HttpRoute... routes) {
 		this(access, new HttpRoutes(List.of(routes)));
 	}
 
-	TestConnection(HttpAccess access, HttpRoutes routes) {
+	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {
 		this.channel.freezeTime();
 		HttpConnection.addTo(this.channel.pipeline(), routes,
 				new HttpOptions(8192, IDLE_TIMEOUT, access, this.bodies, new MemoryBudget(1 << 30)));
