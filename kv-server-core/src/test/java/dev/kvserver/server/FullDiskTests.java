@@ -70,7 +70,7 @@ class FullDiskTests {
 			server.listen();
 			KvStore store = server.store();
 			store.put("a", VALUE, TIMEOUT);
-			this.disk.reportRoom(SEGMENT_BYTES - 1);
+			this.disk.reportFreeSpace(SEGMENT_BYTES - 1);
 			await("the alarm is raised").until(() -> server.controls().hasAlarm(AlarmType.NOSPACE));
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> store.put(put("b")).join())
 				.withMessageContaining("etcdserver: mvcc: database space exceeded");
@@ -79,7 +79,7 @@ class FullDiskTests {
 			assertThat(get(server, "/health")).startsWith("503 {\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
 			assertThat(get(server, "/metrics")).contains("etcd_debugging_server_alarms{alarm_type=\"NOSPACE\"");
 			assertAlarmIsReported(server);
-			this.disk.reportRoom(Long.MAX_VALUE);
+			this.disk.reportFreeSpace(Long.MAX_VALUE);
 			await("the alarm has ended").until(() -> !server.controls().hasAlarm(AlarmType.NOSPACE));
 			store.put("b", VALUE, TIMEOUT);
 			assertThat(get(server, "/health")).startsWith("200");
@@ -119,10 +119,10 @@ class FullDiskTests {
 		this.policy = new FailurePolicy(FailurePolicy.Action.REOPEN, Duration.ofMillis(1));
 		try (KvServer server = open()) {
 			server.listen();
-			this.disk.reportRoom(2 * SEGMENT_BYTES - 1);
+			this.disk.reportFreeSpace(2 * SEGMENT_BYTES - 1);
 			putUntilRefused(server, true);
 			assertThat(get(server, "/livez")).startsWith("200");
-			this.disk.reportRoom(Long.MAX_VALUE);
+			this.disk.reportFreeSpace(Long.MAX_VALUE);
 			await("the server is not live").until(() -> !server.health().live());
 			await("the port reports it").until(() -> answers(server, "/livez", "503"));
 			this.disk.makeSpace();

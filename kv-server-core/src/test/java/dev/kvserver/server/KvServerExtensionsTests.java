@@ -88,9 +88,9 @@ class KvServerExtensionsTests {
 			GET|/app/x/%2E|400|Bad Request
 			""")
 	void handlersAreCalledForTheirPaths(String method, String path, int status, String body) throws Exception {
-		this.server.listen(handlers(new Page("/app", Set.of("GET", "POST"), ""),
-				new Page("/app/", Set.of("GET"), "tree "), new Page("/app/deep/", Set.of("GET"), "deep "),
-				new Page("/app/one", Set.of("GET"), ""), new Page("/v3/app", Set.of("GET"), "")));
+		this.server.listen(handlers(new Endpoint("/app", Set.of("GET", "POST"), ""),
+				new Endpoint("/app/", Set.of("GET"), "tree "), new Endpoint("/app/deep/", Set.of("GET"), "deep "),
+				new Endpoint("/app/one", Set.of("GET"), ""), new Endpoint("/v3/app", Set.of("GET"), "")));
 		HttpResponse<String> response = send(method, path);
 		assertThat(response.body().strip()).isEqualTo(body);
 		assertThat(response.statusCode()).isEqualTo(status);
@@ -98,7 +98,7 @@ class KvServerExtensionsTests {
 
 	@Test
 	void pathsOfTheServerTakePrecedenceOverHandlers() throws Exception {
-		this.server.listen(handlers(new Page("/", Set.of("GET", "POST"), "")));
+		this.server.listen(handlers(new Endpoint("/", Set.of("GET", "POST"), "")));
 		assertThat(send("GET", "/version").body()).contains("etcdserver");
 		assertThat(send("POST", "/v3/kv/range").body()).contains("\"code\":");
 		assertThat(send("GET", "/anything").body()).isEqualTo("/anything");
@@ -107,7 +107,7 @@ class KvServerExtensionsTests {
 	@ParameterizedTest
 	@CsvSource({ "GET", "POST" })
 	void handlersAreNotCalledForOtherOrigins(String method) throws Exception {
-		this.server.listen(handlers(new Page("/app", Set.of("GET", "POST"), "")));
+		this.server.listen(handlers(new Endpoint("/app", Set.of("GET", "POST"), "")));
 		HttpResponse<String> response = send(method, "/app", "hello", "Origin", "http://evil.example");
 		assertThat(response.statusCode()).isEqualTo(403);
 		assertThat(response.body()).doesNotContain("/app");
@@ -115,11 +115,11 @@ class KvServerExtensionsTests {
 
 	@Test
 	void duplicatesAreRejected() {
-		Page page = new Page("/app", Set.of("GET"), "");
-		Page tree = new Page("/app/", Set.of("GET"), "");
-		for (KvServerExtensions wrong : List.of(handlers(page, page), handlers(tree, tree),
-				handlers(new Page("/version", Set.of("GET"), "")), handlers(new Page("app", Set.of("GET"), "")),
-				handlers(new Page("/app", Set.of(), "")), services(new KVGrpc.KVImplBase() {
+		Endpoint endpoint = new Endpoint("/app", Set.of("GET"), "");
+		Endpoint tree = new Endpoint("/app/", Set.of("GET"), "");
+		for (KvServerExtensions wrong : List.of(handlers(endpoint, endpoint), handlers(tree, tree),
+				handlers(new Endpoint("/version", Set.of("GET"), "")), handlers(new Endpoint("app", Set.of("GET"), "")),
+				handlers(new Endpoint("/app", Set.of(), "")), services(new KVGrpc.KVImplBase() {
 				}.bindService()))) {
 			assertThatIllegalArgumentException().isThrownBy(() -> this.server.listen(wrong));
 		}
@@ -150,7 +150,7 @@ class KvServerExtensionsTests {
 					.withMessage("UNAVAILABLE: the application is starting");
 			}
 			assertThat(send("GET", "/app").statusCode()).isEqualTo(503);
-			KvServerExtensions all = new KvServerExtensions(List.of(new Page("/app", Set.of("GET"), "")),
+			KvServerExtensions all = new KvServerExtensions(List.of(new Endpoint("/app", Set.of("GET"), "")),
 					List.of(KvServerExtensionsTests::echo), List.of());
 			this.server.listen(all);
 			for (Channel each : List.of(channel, inProcess)) {
@@ -224,7 +224,7 @@ class KvServerExtensionsTests {
 	}
 
 	/** Responds with the path and the body of the request. */
-	private record Page(String path, Set<String> methods, String prefix) implements KvHttpHandler {
+	private record Endpoint(String path, Set<String> methods, String prefix) implements KvHttpHandler {
 
 		@Override
 		public int maxBodyBytes() {

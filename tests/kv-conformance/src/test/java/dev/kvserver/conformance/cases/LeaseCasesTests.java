@@ -45,7 +45,7 @@ class LeaseCasesTests {
 	}
 
 	@Test
-	void tooShortALifeIsRaised() {
+	void ttlBelowTheMinimumIsRaised() {
 		play((server) -> {
 			for (long ttl = -1; ttl <= TTL_MIN_SECONDS; ttl++) {
 				LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(100 + ttl).setTTL(ttl).build();

@@ -61,7 +61,7 @@ class QuotaCasesTests {
 	private Path directory;
 
 	@Test
-	void fullStoreRefusesWritesUntilThereIsRoomAndTheAlarmIsDisarmed() {
+	void fullStoreRefusesWritesUntilSpaceIsFreedAndTheAlarmIsDisarmed() {
 		List<String> left;
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference(), "--quota-backend-bytes=" + QUOTA_BYTES)) {
 			left = play(etcd.port());

@@ -29,7 +29,7 @@ public final class Leadership {
 	 * @param term the last known term
 	 */
 	public Leadership(long memberId, long term) {
-		this(memberId, false, new State(term, NO_LEADER, false));
+		this(memberId, false, State.following(term, NO_LEADER));
 	}
 
 	private Leadership(long memberId, boolean alone, State state) {
@@ -45,7 +45,7 @@ public final class Leadership {
 	 * @return the leadership, which never changes
 	 */
 	static Leadership ofOnlyMember(long memberId, long term) {
-		Leadership leadership = new Leadership(memberId, true, new State(term, memberId, true));
+		Leadership leadership = new Leadership(memberId, true, State.leading(term, memberId));
 		leadership.changesSeen = 1;
 		return leadership;
 	}
@@ -120,7 +120,7 @@ public final class Leadership {
 	 * @param term the term, not below the current one
 	 */
 	public void lead(long term) {
-		change(new State(term, this.memberId, true));
+		change(State.leading(term, this.memberId));
 	}
 
 	/**
@@ -130,7 +130,7 @@ public final class Leadership {
 	 * member if it was elected but has not applied all earlier entries yet
 	 */
 	public void follow(long term, long leaderId) {
-		change(new State(term, leaderId, false));
+		change(State.following(term, leaderId));
 	}
 
 	private synchronized void change(State next) {
@@ -149,6 +149,15 @@ public final class Leadership {
 	}
 
 	private record State(long term, long leaderId, boolean leading) {
+
+		static State leading(long term, long memberId) {
+			return new State(term, memberId, true);
+		}
+
+		static State following(long term, long leaderId) {
+			return new State(term, leaderId, false);
+		}
+
 	}
 
 }

@@ -76,9 +76,15 @@ public final class HttpRoutes {
 	 * @return the table, to be {@linkplain #complete completed}
 	 */
 	public static HttpRoutes withoutBrowsers() {
-		HttpRoutes routes = new HttpRoutes(List.of(), List.of(), () -> false, false);
+		HttpRoutes routes = withoutBrowsers(List.of());
 		routes.expectMore();
 		return routes;
+	}
+
+	/** Such a table has no gateway, for which alone authentication matters here. */
+	private static HttpRoutes withoutBrowsers(List<HttpRoute> routes) {
+		BooleanSupplier authEnabled = () -> false;
+		return new HttpRoutes(routes, List.of(), authEnabled, false);
 	}
 
 	private HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled, boolean forBrowsers) {
@@ -122,7 +128,7 @@ public final class HttpRoutes {
 			.flatMap((byMethod) -> byMethod.values().stream())
 			.filter((route) -> METRICS.matcher(route.path()).matches())
 			.toList();
-		return new HttpRoutes(kept, List.of(), () -> false, false);
+		return withoutBrowsers(kept);
 	}
 
 	/** Whether web pages may send requests, as far as {@link HttpAccess} allows it. */

@@ -66,7 +66,8 @@ class FrameTests {
 	}
 
 	@Property(tries = 200)
-	void lengthIsWholeSectorsWithRoomForHeadAndEnd(@ForAll @IntRange(min = 0, max = Integer.MAX_VALUE) int bodyLength) {
+	void lengthIsWholeSectorsWithSpaceForHeadAndEnd(
+			@ForAll @IntRange(min = 0, max = Integer.MAX_VALUE) int bodyLength) {
 		long length = Frame.lengthWith(bodyLength);
 		assertThat(length % Frame.SECTOR).isZero();
 		assertThat(length - bodyLength).isBetween((long) Frame.HEAD + Integer.BYTES,

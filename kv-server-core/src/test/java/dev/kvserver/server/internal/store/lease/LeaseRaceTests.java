@@ -82,7 +82,7 @@ class LeaseRaceTests {
 		while (harness.lessor.count() > 0 && renewals < RENEWALS_MAX) {
 			int lease = random.nextInt(LEASES);
 			long now = harness.clock.nanoTime();
-			// Late in its life, so that renewal and expiry meet.
+			// Shortly before it expires, so that renewal and expiry meet.
 			Lease found = harness.lessor.find(1L + lease);
 			if (found == null || found.remainingNanos(now) > Duration.ofMillis(30).toNanos()) {
 				continue;

@@ -195,7 +195,7 @@ class MvccStoreTests {
 	}
 
 	@Test
-	void aFullValueCacheMakesRoomForWhatIsRead() {
+	void aFullValueCacheFreesMemoryForWhatIsRead() {
 		this.store = open(64 * 24);
 		for (int i = 0; i < 1_000; i++) {
 			put("k" + i, "value");

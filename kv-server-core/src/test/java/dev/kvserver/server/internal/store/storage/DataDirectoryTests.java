@@ -187,7 +187,7 @@ class DataDirectoryTests {
 	}
 
 	@Test
-	void fileInItsPlaceIsRefused(@TempDir Path parent) throws Exception {
+	void fileInsteadOfTheDirectoryIsRefused(@TempDir Path parent) throws Exception {
 		Path file = Files.createFile(parent.resolve("file"));
 		assertThatThrownBy(() -> DataDirectory.open(new FileDisk(), file, null, IDENTITY))
 			.isInstanceOf(StorageException.class)

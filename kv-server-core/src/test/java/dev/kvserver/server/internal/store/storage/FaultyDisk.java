@@ -45,7 +45,7 @@ public final class FaultyDisk implements Disk {
 	 * Limits the reported free space. Writes are not affected.
 	 * @param bytes the free space
 	 */
-	public void reportRoom(long bytes) {
+	public void reportFreeSpace(long bytes) {
 		this.freeBytes = bytes;
 	}
 

@@ -74,7 +74,7 @@ public class ApplyBenchmark {
 	@Param({ "memory", "rocks" })
 	public String storage = "memory";
 
-	/** Room for cached values: all of them, or none. */
+	/** Memory for cached values: all of them, or none. */
 	@Param({ "1000000000", "0" })
 	public long valueCacheBytes;
 

@@ -16,9 +16,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be measured only once in the life of a JVM: how long a store takes to open in
- * a cold one, and what it keeps in memory. A million keys of 64 bytes with values of 256.
- * <pre>
+ * What can be measured only once per JVM: how long a store takes to open in a cold one,
+ * and what it keeps in memory. A million keys of 64 bytes with values of 256. <pre>
  * fill DIR      makes the store, with a checkpoint of the index
  * open DIR      opens it with the checkpoint
  * scan DIR      opens it by reading the whole history
