@@ -149,6 +149,8 @@
 					<!-- Also if the tests of the other modules are skipped. -->
 					<skipTests>false</skipTests>
 					<testClassesDirectory>../../kv-spring-boot-starter/target/test-classes</testClassesDirectory>
+					<!-- Some of them read the documentation by a relative path. -->
+					<workingDirectory>${project.basedir}/../../kv-spring-boot-starter</workingDirectory>
 					<forkCount>2</forkCount>
 					<excludes>
 						<!-- They check sources and documentation, which are the same. -->
