@@ -17,8 +17,6 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
@@ -28,11 +26,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The performance checks of etcdctl on the sample application, with its data on disk,
- * shortly after its start. Each load takes a minute. They can run at the same time, but
- * no other programs should.
+ * shortly after its start. Each load takes a minute. No other programs should run
+ * meanwhile.
  */
 @Tag("check-perf")
-@Execution(ExecutionMode.CONCURRENT)
 class EtcdctlCheckTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(EtcdctlCheckTests.class);
