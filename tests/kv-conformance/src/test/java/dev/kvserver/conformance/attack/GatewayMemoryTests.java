@@ -167,6 +167,14 @@ class GatewayMemoryTests {
 			}
 		}
 
+		/** The server may also reset a stream before its first response. */
+		@Override
+		public void channelInactive(ChannelHandlerContext context) {
+			if (!this.sent) {
+				GatewayMemoryTests.this.unsent.decrementAndGet();
+			}
+		}
+
 		@Override
 		public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
 			// The server may reset streams.
