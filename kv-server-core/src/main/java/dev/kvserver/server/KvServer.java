@@ -27,6 +27,7 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
 import dev.kvserver.server.internal.engine.supervision.CurrentKvStore;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -435,16 +436,27 @@ public final class KvServer implements AutoCloseable {
 	 * @return the snapshot
 	 * @throws IOException if the file cannot be written
 	 * @throws dev.kvserver.server.failure.RestoreException if the verification fails
-	 * @throws IllegalStateException if the server is closed or being reopened
+	 * @throws IllegalStateException if the server is closed or being reopened, or is a
+	 * member that has not caught up with a leader since its start, and does not within
+	 * the timeout of a request
 	 * @throws java.util.concurrent.CancellationException if the server is closed
 	 * meanwhile
 	 */
 	public KvSnapshot saveSnapshot(Path target) throws IOException {
 		Engine current = this.engine.require();
+		awaitCatchUp(current);
 		SnapshotMember member = current.snapshotMember(this.options, clientUrls());
 		long revision = current.store().view().revision();
 		SnapshotSave.save(current.data().storage(), member, target, () -> this.engine.get() != current);
 		return new KvSnapshot(target, Files.size(target), revision);
+	}
+
+	private static void awaitCatchUp(Engine engine) {
+		CompletableFuture<Boolean> open = new CompletableFuture<>();
+		engine.gate().await(ReadBarrier.Reader.of(() -> open.complete(true), (failure) -> open.complete(false)));
+		if (!open.join()) {
+			throw new IllegalStateException("This member has not caught up with a leader since its start");
+		}
 	}
 
 	/**

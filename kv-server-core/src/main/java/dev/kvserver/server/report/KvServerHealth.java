@@ -12,7 +12,7 @@ import dev.kvserver.server.options.FailurePolicy;
  * @param live {@code false} if the server has been down for longer than its
  * {@link FailurePolicy} allows, so that the application should be restarted
  * @param reason the failure. If the server is up, but its cluster has no leader, the
- * members that it waits for; otherwise empty
+ * members that it waits for. Also not empty while a member catches up after its start
  */
 public record KvServerHealth(boolean up, boolean readable, boolean live, String reason) {
 

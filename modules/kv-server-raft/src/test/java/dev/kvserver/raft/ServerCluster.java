@@ -168,6 +168,18 @@ final class ServerCluster implements AutoCloseable {
 		server.close();
 	}
 
+	/**
+	 * Ends all members, which must be idle, with the files that a kill would leave. Their
+	 * stores are not flushed.
+	 */
+	void killAll() {
+		List<Integer> killed = running();
+		killed.forEach((member) -> FileTrees.copy(directory(member), this.directory.resolve("killed" + member)));
+		killed.forEach((member) -> get(member).controls().isolate(true));
+		killed.forEach(this::stop);
+		killed.forEach((member) -> FileTrees.copy(this.directory.resolve("killed" + member), directory(member)));
+	}
+
 	/** Deletes the data of a member that does not run. */
 	void lose(int member) throws IOException {
 		try (Stream<Path> files = Files.walk(this.directory.resolve(name(member)))) {

@@ -7,6 +7,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
+import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
@@ -14,6 +15,7 @@ import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.Access;
@@ -134,6 +136,7 @@ public final class Engine implements AutoCloseable {
 	/** Rejects proposals after a failure, and notifies the listeners. */
 	public void shutDown() {
 		consensus().stop();
+		gate().close();
 		failure().notifyDown();
 	}
 
@@ -167,7 +170,7 @@ public final class Engine implements AutoCloseable {
 	}
 
 	public MaintenanceParts maintenanceParts() {
-		return new MaintenanceParts(store(), this.data.storage(), consensus(), alarms(), membership(), quota());
+		return new MaintenanceParts(store(), this.data.storage(), consensus(), alarms(), membership(), quota(), gate());
 	}
 
 	/** Returns the description of this member for a snapshot. */
@@ -227,6 +230,10 @@ public final class Engine implements AutoCloseable {
 		return this.replication.barrier();
 	}
 
+	public StartGate gate() {
+		return this.replication.gate();
+	}
+
 	public ResponseHeaders headers() {
 		return this.headers;
 	}
@@ -257,12 +264,13 @@ public final class Engine implements AutoCloseable {
 	}
 
 	public KvStore embedded() {
-		return this.embedded;
+		return gate().isOpen() ? this.embedded : new GatedKvStore(this.embedded, gate());
 	}
 
 	@Override
 	public void close() {
 		barrier().close();
+		gate().close();
 		this.resources.close();
 	}
 

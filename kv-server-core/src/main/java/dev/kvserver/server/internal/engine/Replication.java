@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.HashComparison;
@@ -49,6 +50,8 @@ final class Replication {
 
 	private final ReadBarrier barrier;
 
+	private final StartGate gate;
+
 	private final LeaderCalls leaderCalls;
 
 	private final LeaderInterceptor leaderInterceptor;
@@ -75,6 +78,7 @@ final class Replication {
 			.add(this.opener.open(source, this::handle, resources,
 					(cause) -> resources.failure().report("kv-consensus", cause)));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
+		this.gate = new StartGate(this.consensus.leadership(), this.consensus::readIndex);
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
 				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
 						this.consensus.proposer(), resources.workers().maintenance()),
@@ -139,6 +143,10 @@ final class Replication {
 
 	ReadBarrier barrier() {
 		return this.barrier;
+	}
+
+	StartGate gate() {
+		return this.gate;
 	}
 
 	LeaderInterceptor leaderInterceptor() {

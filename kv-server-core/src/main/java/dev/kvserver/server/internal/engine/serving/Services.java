@@ -13,11 +13,11 @@ import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallAudit;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
+import dev.kvserver.server.internal.service.rpc.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.rpc.ClusterService;
 import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
 import dev.kvserver.server.internal.service.rpc.MaintenanceService;
-import dev.kvserver.server.internal.service.rpc.NewTokens;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
 import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.service.rpc.Snapshots;
@@ -96,8 +96,8 @@ public final class Services {
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
 		if (!engine.consensus().leadership().isAlone()) {
 			interceptors.add(engine.leaderInterceptor());
-			interceptors.add(
-					new NewTokens(engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
+			interceptors.add(new CatchUpInterceptor(engine.gate(), engine.auth().store(), engine.barrier(),
+					() -> engine.store().view().appliedIndex()));
 		}
 		interceptors.add(auth);
 		return interceptors;

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +50,14 @@ final class MissingLeader implements Agent {
 	}
 
 	/**
-	 * Returns why there is no leader. Any thread.
+	 * Returns why a member that is up does not serve. Any thread.
 	 * @return the members that are not connected, with the reasons; empty if there is a
-	 * leader
+	 * leader, and this member has caught up with it
 	 */
 	String reason(Engine engine) {
 		Consensus consensus = engine.consensus();
 		if (consensus.leadership().hasLeader()) {
-			return "";
+			return engine.gate().isOpen() ? "" : StartGate.CATCHING_UP;
 		}
 		String unconnected = engine.membership()
 			.members()

@@ -72,6 +72,23 @@ public final class ReadBarrier {
 		 */
 		void failed(Throwable failure);
 
+		/** Creates a reader from its two methods. */
+		static Reader of(Runnable ready, Consumer<Throwable> failed) {
+			return new Reader() {
+
+				@Override
+				public void ready() {
+					ready.run();
+				}
+
+				@Override
+				public void failed(Throwable failure) {
+					failed.accept(failure);
+				}
+
+			};
+		}
+
 	}
 
 }

@@ -4,6 +4,7 @@ import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Storage;
 
@@ -16,7 +17,8 @@ import dev.kvserver.server.internal.store.storage.Storage;
  * @param alarms the alarms
  * @param membership the members
  * @param quota the limit for the size of the store
+ * @param gate whether this member has caught up after its start
  */
 public record MaintenanceParts(MvccStore store, Storage storage, Consensus consensus, AlarmStore alarms,
-		Membership membership, SpaceQuota quota) {
+		Membership membership, SpaceQuota quota, StartGate gate) {
 }

@@ -28,6 +28,7 @@ import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.KvHash;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
@@ -91,6 +92,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 			.setIsLearner(this.state.membership().isLearner());
 		if (!this.state.consensus().leadership().hasLeader()) {
 			response.addErrors(EtcdError.NO_LEADER.text());
+		}
+		else if (!this.state.gate().isOpen()) {
+			response.addErrors(StartGate.CATCHING_UP);
 		}
 		for (AlarmMember alarm : this.state.alarms().active(AlarmType.NONE)) {
 			response.addErrors(text(alarm));

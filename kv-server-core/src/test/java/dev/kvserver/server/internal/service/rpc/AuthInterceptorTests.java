@@ -18,6 +18,8 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
@@ -117,7 +119,9 @@ class AuthInterceptorTests {
 	private String call(MethodDescriptor<RangeRequest, RangeResponse> method, String key, String... headers)
 			throws Exception {
 		AuthInterceptor interceptor = new AuthInterceptor(this.auth, (call) -> null);
-		NewTokens tokens = new NewTokens(this.auth, new ReadBarrier(this.readIndex), () -> APPLIED);
+		StartGate gate = new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready);
+		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, this.auth, new ReadBarrier(this.readIndex),
+				() -> APPLIED);
 		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor, tokens);
 		Metadata metadata = new Metadata();
 		for (int i = 0; i < headers.length; i += 2) {

@@ -25,7 +25,7 @@ final class KvServerHealthIndicator extends AbstractHealthIndicator {
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
 		KvServerHealth health = this.server.health();
-		builder.status(health.up() ? Status.UP : Status.DOWN);
+		builder.status((health.up() && health.reason().isEmpty()) ? Status.UP : Status.DOWN);
 		if (!health.reason().isEmpty()) {
 			builder.withDetail("reason", health.reason());
 		}

@@ -145,7 +145,8 @@ public final class KvTestCluster implements AutoCloseable {
 	}
 
 	/**
-	 * Waits until all running members that are not isolated agree on a leader.
+	 * Waits until all running members that are not isolated agree on a leader, and have
+	 * caught up with it.
 	 * @return the number of the leader
 	 * @throws IllegalStateException if there is none within a minute, for example without
 	 * a majority
@@ -178,11 +179,11 @@ public final class KvTestCluster implements AutoCloseable {
 
 	/**
 	 * Returns {@code null} while the server is being reopened with the data of another
-	 * member.
+	 * member, and while it has not caught up with a leader.
 	 */
 	private static @Nullable KvServerStatus status(KvServer server) {
 		try {
-			return server.status();
+			return server.health().reason().isEmpty() ? server.status() : null;
 		}
 		catch (IllegalStateException ex) {
 			return null;

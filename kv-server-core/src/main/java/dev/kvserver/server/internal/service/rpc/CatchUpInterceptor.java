@@ -2,24 +2,38 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays calls with a token that another member has just issued, until it is known here,
- * too. Corresponds to etcd's {@code isValidSimpleToken}.
+ * Delays calls until a member of a cluster has the state that they need: after its start,
+ * and if another member has just issued their token. The latter corresponds to etcd's
+ * {@code isValidSimpleToken}.
  */
-public final class NewTokens implements ServerInterceptor {
+public final class CatchUpInterceptor implements ServerInterceptor {
+
+	/** The calls that are also needed to find out why a member does not catch up. */
+	private static final Set<String> DIAGNOSTICS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
+			ClusterGrpc.getMemberListMethod().getFullMethodName());
+
+	private final StartGate gate;
 
 	private final AuthStore auth;
 
@@ -30,11 +44,13 @@ public final class NewTokens implements ServerInterceptor {
 	/**
 	 * Creates the interceptor, which must be called before the one that identifies
 	 * callers.
+	 * @param gate opens when the member has caught up after its start
 	 * @param auth whether auth is enabled
 	 * @param barrier runs a call when all committed entries have been applied
 	 * @param appliedIndex the index of the last applied entry; called on any thread
 	 */
-	public NewTokens(AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
+	public CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
+		this.gate = gate;
 		this.auth = auth;
 		this.barrier = barrier;
 		this.appliedIndex = appliedIndex;
@@ -43,34 +59,47 @@ public final class NewTokens implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
+		if (!this.gate.isOpen() && needsState(call.getMethodDescriptor())) {
+			Delayed<Q> delayed = new Delayed<>();
+			this.gate.await(Reader.of(beginning(delayed, call, () -> withToken(call, headers, next)),
+					(failure) -> close(call, failure)));
+			return delayed;
+		}
+		return withToken(call, headers, next);
+	}
+
+	/** Health checks and reflection are services of gRPC itself. */
+	private static boolean needsState(MethodDescriptor<?, ?> method) {
+		return !method.getFullMethodName().startsWith("grpc.") && !DIAGNOSTICS.contains(method.getFullMethodName());
+	}
+
+	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
 		String token = this.auth.state().enabled() ? AuthInterceptor.token(headers) : null;
 		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {
 			return next.startCall(call, headers);
 		}
 		Delayed<Q> delayed = new Delayed<>();
-		Runnable begin = Context.current().wrap(() -> {
+		Runnable begin = beginning(delayed, call, () -> next.startCall(call, headers));
+		// After a failure, the next interceptor decides about the token.
+		this.barrier.await(Reader.of(begin, (failure) -> begin.run()));
+		return delayed;
+	}
+
+	private static <Q> Runnable beginning(Delayed<Q> delayed, ServerCall<Q, ?> call,
+			Supplier<ServerCall.Listener<Q>> start) {
+		return Context.current().wrap(() -> {
 			try {
-				delayed.begin(next.startCall(call, headers));
+				delayed.begin(start.get());
 			}
 			catch (Throwable ex) {
-				call.close(Statuses.of(ex).getStatus(), new Metadata());
+				close(call, ex);
 			}
 		});
-		this.barrier.await(new ReadBarrier.Reader() {
+	}
 
-			@Override
-			public void ready() {
-				begin.run();
-			}
-
-			/** The next interceptor decides about the token. */
-			@Override
-			public void failed(Throwable failure) {
-				begin.run();
-			}
-
-		});
-		return delayed;
+	private static void close(ServerCall<?, ?> call, Throwable failure) {
+		call.close(Statuses.of(failure).getStatus(), new Metadata());
 	}
 
 	/** Keeps the events of a call until it starts. */

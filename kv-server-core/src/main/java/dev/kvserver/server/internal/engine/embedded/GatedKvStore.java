@@ -1,0 +1,100 @@
+package dev.kvserver.server.internal.engine.embedded;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The embedded store of a member that has not caught up after its start. Calls wait at
+ * the gate. Writes do so as well, so that they do not overtake a watch that was opened
+ * before them.
+ */
+public final class GatedKvStore extends ForwardingKvStore {
+
+	private final KvStore store;
+
+	private final StartGate gate;
+
+	public GatedKvStore(KvStore store, StartGate gate) {
+		this.store = store;
+		this.gate = gate;
+	}
+
+	@Override
+	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
+		CompletableFuture<T> result = new CompletableFuture<>();
+		this.gate.await(Reader.of(() -> forward(method, result), result::completeExceptionally));
+		return result;
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
+	private <T> void forward(Function<KvStore, CompletableFuture<T>> method, CompletableFuture<T> result) {
+		method.apply(this.store).whenComplete((response, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(failure);
+			}
+			else {
+				result.complete(response);
+			}
+		});
+	}
+
+	/** A watch has no timeout, since the other members can start at any later time. */
+	@Override
+	public Watch watch(WatchCreateRequest request, WatchListener listener) {
+		WaitingWatch watch = new WaitingWatch(request, listener);
+		this.gate.awaitWithoutTimeout(watch.call);
+		return watch;
+	}
+
+	private final class WaitingWatch implements Watch {
+
+		private final Reader call;
+
+		private volatile @Nullable Watch opened;
+
+		private volatile boolean closed;
+
+		WaitingWatch(WatchCreateRequest request, WatchListener listener) {
+			this.call = Reader.of(() -> opened(GatedKvStore.this.store.watch(request, listener)),
+					(failure) -> listener.onEnded(EtcdError.STOPPED.exception()));
+		}
+
+		private void opened(Watch watch) {
+			this.opened = watch;
+			if (this.closed) {
+				watch.close();
+			}
+			else {
+				// The listener may have become ready before the field was set.
+				watch.ready();
+			}
+		}
+
+		@Override
+		public void ready() {
+			Watch watch = this.opened;
+			if (watch != null) {
+				watch.ready();
+			}
+		}
+
+		@Override
+		public void close() {
+			this.closed = true;
+			GatedKvStore.this.gate.remove(this.call);
+			Watch watch = this.opened;
+			if (watch != null) {
+				watch.close();
+			}
+		}
+
+	}
+
+}
