@@ -1,6 +1,5 @@
 package dev.kvserver.server;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
@@ -44,7 +43,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	private boolean isOfMember() {
-		return Files.isDirectory(DirectoryOpener.ofCluster(this.dataDirectory, this.walDirectory));
+		return DirectoryOpener.isOfMember(this.dataDirectory, this.walDirectory);
 	}
 
 	/**
@@ -54,6 +53,17 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 */
 	public static int votersOfEtcd(Path database) {
 		return DatabaseImport.voters(database);
+	}
+
+	/**
+	 * Whether {@code etcdutl snapshot restore} has prepared a directory for one of
+	 * several members, and no etcd has served clients with it. A member that restores its
+	 * database takes its ids and the other members from there.
+	 * @param database the file {@code member/snap/db} in the directory
+	 * @return {@code false} also if the file cannot be read
+	 */
+	public static boolean isOfRestoredCluster(Path database) {
+		return DatabaseImport.isOfRestoredCluster(database);
 	}
 
 }

@@ -52,6 +52,20 @@ public final class MembershipException extends RuntimeException {
 	}
 
 	/**
+	 * Creates the exception for a member whose data the leader would overwrite. It may be
+	 * the last copy.
+	 * @param problem how the data differs, without a period at the end
+	 * @return the exception
+	 */
+	public static MembershipException ofOtherHistory(String problem) {
+		return new MembershipException(problem,
+				"The data of this member is kept. To continue with it, stop the others, start this member with "
+						+ "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster), and add the others with "
+						+ "empty data directories. To discard it, run 'etcdctl member remove' for this member. "
+						+ JOIN);
+	}
+
+	/**
 	 * Creates the exception for a member that another process already runs.
 	 * @param name the name of the member
 	 * @param peerUrls the URLs at which the other process responds

@@ -174,6 +174,15 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		}
 	}
 
+	/**
+	 * Whether {@code etcdutl snapshot restore} has prepared it for one of several
+	 * members.
+	 */
+	boolean isOfRestoredCluster() {
+		return KvDataDirectory.isOfRestoredCluster(member().resolve(DATABASE))
+				&& !Files.exists(member().resolve(COMPLETE));
+	}
+
 	/** Whether the data belongs to a member of a cluster that has formed. */
 	boolean isOfCluster() {
 		return new KvDataDirectory(member(), this.log).isOfCluster();

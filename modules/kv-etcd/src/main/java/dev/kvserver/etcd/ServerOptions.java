@@ -9,6 +9,7 @@ import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FeatureGates;
 import dev.kvserver.etcd.flags.FlagEffect;
 import dev.kvserver.etcd.flags.FlagValues;
+import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.GoDuration;
@@ -26,6 +27,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.MetricsLevel;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
@@ -130,10 +132,18 @@ final class ServerOptions {
 
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(),
-				(restore == null) ? ClusterFlags.peers(this.values, this.directories.isOfCluster()) : null)
+				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers(restore))
 			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
 			.withGrowth(ClusterFlags.growth(this.values));
+	}
+
+	/** Imported data has no other members, unless etcdutl has restored it for them. */
+	private @Nullable PeerOptions peers(@Nullable RestoreOptions restore) throws FlagException {
+		if (restore == null) {
+			return ClusterFlags.peers(this.values, this.directories.isOfCluster());
+		}
+		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER) && KvDataDirectory.isOfRestoredCluster(restore.from()))
+				? ClusterFlags.peers(this.values, true) : null;
 	}
 
 	private HttpEndpoints endpoints() {

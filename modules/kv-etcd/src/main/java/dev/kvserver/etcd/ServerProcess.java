@@ -96,19 +96,18 @@ final class ServerProcess {
 
 	private KvServer open(EtcdDirectories directories, boolean initialized) throws FatalException {
 		try {
+			boolean forced = this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER);
 			if (!initialized || directories.isWaiting()) {
 				ClusterFlags.discover(this.values);
 				ClusterFlags.check(this.values);
 			}
-			else if (directories.isOfEtcd()) {
+			else if (directories.isOfEtcd() && (forced || !directories.isOfRestoredCluster())) {
 				ClusterFlags.requireAlone(this.values);
-				directories.requireAlone(this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER));
+				directories.requireAlone(forced);
 			}
 			Path database = directories.databaseOfEtcd();
 			if (database != null) {
 				this.etcdImport = EtcdImport.begin(directories);
-				// The result of an import has no other members.
-				this.values.set(EtcdFlag.FORCE_NEW_CLUSTER, "false");
 			}
 			KvServerOptions options = ServerOptions.of(this.values, directories, database);
 			logger.atInfo()

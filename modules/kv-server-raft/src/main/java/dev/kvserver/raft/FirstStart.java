@@ -7,13 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -27,13 +28,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>No other initial member has a log either, so the cluster is new. All of them have
- * to respond, since one of them may have been a single server with data. With
- * {@link PeerOptions#startWithMajority()}, a minority may be missing, unless one of them
- * is known to have a log or to belong to another cluster.
+ * to respond, since one of them may have been a single server with data. A minority may
+ * respond that it has other options. With {@link PeerOptions#startWithMajority()}, a
+ * minority may be missing, unless one of them is known to have data.
  * <li>The leader confirms that this member has never run.
  * </ul>
+ *
+ * A single other member cannot confirm that: this one may have formed a majority with a
+ * third one while that member was away. Restored data does not count as a log, except for
+ * a member without it.
  */
 final class FirstStart implements Agent {
+
+	/** The name in the requests of a member with restored data. */
+	static final String RESTORED = "restored";
 
 	private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -56,7 +64,7 @@ final class FirstStart implements Agent {
 
 	private final BiConsumer<Long, Completion> requests;
 
-	private final LongPredicate foreign;
+	private final LongFunction<String> failures;
 
 	private final Consumer<Boolean> outcome;
 
@@ -81,17 +89,17 @@ final class FirstStart implements Agent {
 	 * @param options the options of the cluster
 	 * @param nanos returns the current time
 	 * @param requests sends {@link LeaderCall#MAY_START} to a member
-	 * @param foreign whether a member is running, and belongs to another cluster
+	 * @param failures returns why a member is not connected
 	 * @param outcome receives whether this member may start, {@code false} if it has lost
 	 * its log. Called once, by any thread; must not block
 	 */
 	FirstStart(List<Long> others, PeerOptions options, LongSupplier nanos, BiConsumer<Long, Completion> requests,
-			LongPredicate foreign, Consumer<Boolean> outcome) {
+			LongFunction<String> failures, Consumer<Boolean> outcome) {
 		this.others = others;
 		this.options = options;
 		this.nanos = nanos;
 		this.requests = requests;
-		this.foreign = foreign;
+		this.failures = failures;
 		this.outcome = outcome;
 		this.beginNanos = nanos.getAsLong();
 		this.requestedNanos = this.beginNanos - REQUEST_NANOS;
@@ -137,8 +145,14 @@ final class FirstStart implements Agent {
 		int found = this.withoutLog.size();
 		int missing = this.others.size() - found;
 		boolean waited = now - this.foundNanos >= ELECTIONS * this.options.electionTimeout().toNanos();
-		return missing == 0 || (this.options.startWithMajority() && 1 + found > missing && waited
-				&& this.withLog.isEmpty() && this.others.stream().noneMatch(this.foreign::test));
+		List<String> foreign = this.others.stream()
+			.filter((id) -> !this.withoutLog.contains(id))
+			.map(this.failures::apply)
+			.filter((failure) -> failure.startsWith(PeerService.OTHER_CLUSTER))
+			.toList();
+		return 1 + found > missing && this.withLog.isEmpty()
+				&& foreign.stream().allMatch((failure) -> failure.endsWith(PeerService.WITHOUT_DATA))
+				&& (missing == foreign.size() || (this.options.startWithMajority() && waited));
 	}
 
 	private synchronized void decide(boolean mayStart) {

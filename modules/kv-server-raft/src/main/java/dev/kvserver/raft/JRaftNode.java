@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -24,6 +25,7 @@ import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
+import dev.kvserver.raft.peer.PeerNodeOptions;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,8 @@ final class JRaftNode {
 
 	private final NodeImpl node;
 
+	private final HistoryGuard guard;
+
 	private final JRaftFields fields;
 
 	private final PeerId name;
@@ -67,7 +71,8 @@ final class JRaftNode {
 	/** Guarded by this. */
 	private boolean closed;
 
-	JRaftNode(MemberIdentity identity, NodeOptions options, MemberFiles files, VoteFile vote) {
+	JRaftNode(MemberIdentity identity, PeerNodeOptions options, MemberFiles files,
+			Function<RaftServerService, HistoryGuard> guard) {
 		String group = MemberNames.group(identity.clusterId());
 		JRaftThreads.register(group);
 		this.name = MemberNames.of(identity.memberId());
@@ -76,7 +81,9 @@ final class JRaftNode {
 		this.heartbeatMillis = options.getElectionTimeoutMs() / options.getRaftOptions().getElectionHeartbeatFactor();
 		this.node = new NodeImpl(group, this.name);
 		this.fields = new JRaftFields(this.node);
-		options.setServiceFactory(new JRaftStorage(files, vote));
+		options.setServiceFactory(new JRaftStorage(files, files.votes()));
+		this.guard = guard.apply(this.node);
+		options.setOutgoing(this.guard::outgoing);
 	}
 
 	/** The node, which must be running when it is used. */
@@ -84,9 +91,12 @@ final class JRaftNode {
 		return this.node;
 	}
 
-	/** The node, or {@code null} if it is not running. */
+	/**
+	 * What receives the requests of other members; {@code null} if the node is not
+	 * running.
+	 */
 	@Nullable RaftServerService running() {
-		return this.running ? this.node : null;
+		return this.running ? this.guard : null;
 	}
 
 	/** Has no effect after {@link #close()}. Blocks on the disk. */

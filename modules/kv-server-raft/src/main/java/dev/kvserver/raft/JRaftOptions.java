@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import dev.kvserver.raft.peer.PeerNodeOptions;
@@ -58,9 +57,9 @@ final class JRaftOptions {
 		}
 	}
 
-	static NodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {
+	static PeerNodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {
 		int electionMillis = (int) options.electionTimeout().toMillis();
-		NodeOptions node = new PeerNodeOptions(peers);
+		PeerNodeOptions node = new PeerNodeOptions(peers);
 		node.setElectionTimeoutMs(electionMillis);
 		node.setInitialConf(new Configuration(voters));
 		node.setFsm(state);

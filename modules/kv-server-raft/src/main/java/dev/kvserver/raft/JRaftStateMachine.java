@@ -49,6 +49,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final Peers peers;
 
+	private final ProgressKeeper progress;
+
 	private final int batchBytesMax;
 
 	private final Executor executor;
@@ -64,16 +66,18 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	 * @param incarnation the number with which the entries of this member start
 	 * @param leadership notified of changes of the leader
 	 * @param peers the connections to other members
+	 * @param progress records what is committed
 	 * @param batchBytesMax the maximum size of entries that are applied at once
 	 * @param executor runs blocking work
 	 */
 	JRaftStateMachine(StateMachine state, PendingProposals proposals, long incarnation, Leadership leadership,
-			Peers peers, int batchBytesMax, Executor executor) {
+			Peers peers, ProgressKeeper progress, int batchBytesMax, Executor executor) {
 		this.state = state;
 		this.proposals = proposals;
 		this.incarnation = incarnation;
 		this.leadership = leadership;
 		this.peers = peers;
+		this.progress = progress;
 		this.batchBytesMax = batchBytesMax;
 		this.executor = executor;
 	}
@@ -108,9 +112,12 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 			this.peers.committed(batch);
 		}
 		try {
+			this.progress.confirm();
 			this.state.committed(batch);
+			this.progress.applied(last.index(), last.term());
 		}
 		catch (Throwable ex) {
+			fail(ex);
 			// SOFAJRaft considers the entries applied nevertheless.
 			this.broken = true;
 			throw ex;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.log.RaftLog;
@@ -16,8 +17,13 @@ import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.raft.snapshot.SnapshotUpload;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.MemberProgress.History;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The open files of a member apart from the store:
@@ -32,8 +38,13 @@ import dev.kvserver.server.internal.store.storage.FileDisk;
  * @param log the log
  * @param snapshots the marks of snapshots
  * @param upload sends the store to other members
+ * @param votes the term and the vote
+ * @param progress what this member has promised to the others
  */
-record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload) {
+record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, VoteFile votes,
+		ProgressKeeper progress) {
+
+	private static final Logger logger = LoggerFactory.getLogger(MemberFiles.class);
 
 	static Path log(Path directory) {
 		return directory.resolve("log");
@@ -46,12 +57,16 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload) 
 	/**
 	 * Creates the directories of a new member, and cleans up those of an existing one. If
 	 * a standalone server becomes a member, the log of the cluster starts after its
-	 * existing data. Other members that it has listed join later. But if the data is that
-	 * of a cluster, and only the log was lost, this member must not lead alone.
+	 * existing data. Other members that it has listed join later. Restored members all
+	 * vote from the start. Lost files are only created again for a forced cluster.
 	 */
 	static void prepare(ClusterMember member, StateMachine state) {
 		Path directory = member.directory();
 		Path snapshots = member.snapshots();
+		if (!member.peers().forceNewCluster()) {
+			member.progress().requireComplete(vote(directory));
+		}
+		MemberProgress progress = member.progress().read();
 		boolean fresh = !Files.exists(vote(directory));
 		Disk disk = new FileDisk();
 		disk.createDirectories(log(directory));
@@ -61,15 +76,18 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload) 
 			return;
 		}
 		long term = state.appliedTerm();
+		boolean restored = progress != null && progress.history().isRestored();
 		if (state.appliedIndex() > 0) {
 			long memberId = member.identity().memberId();
 			List<PeerId> voters = voters(
-					state.members().stream().filter((known) -> known.getID() == memberId || hasRun(known)));
+					state.members().stream().filter((known) -> restored || known.getID() == memberId || hasRun(known)));
 			SnapshotStore.begin(snapshots, voters, state.appliedIndex(), term);
 		}
 		RaftLog.create(disk, log(directory));
 		// Last, since its existence shows that everything else is complete.
-		VoteFile.create(vote(directory), term);
+		// A lost vote can only be given again in a later term.
+		VoteFile.create(vote(directory), (progress != null && progress.votedFor() != 0) ? progress.term() + 1
+				: Math.max(term, (progress != null) ? progress.term() : 0));
 	}
 
 	/** The other members according to the state. */
@@ -109,16 +127,55 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload) 
 						state.appliedTerm());
 			}
 			SnapshotStore snapshots = new SnapshotStore(directory, member.disk(), memberId, peers, blocking);
+			if (snapshots.index() < log.getFirstLogIndex() - 1) {
+				throw Damage.ofMember("the log starts at entry %d, but %s only reaches to entry %d"
+					.formatted(log.getFirstLogIndex(), directory, snapshots.index()));
+			}
 			snapshots.moveTo(state.appliedIndex(), state.appliedTerm(), log);
-			return new MemberFiles(log, snapshots, new SnapshotUpload(snapshots, directory, state, member.clock()));
+			if (snapshots.index() > state.appliedIndex()) {
+				throw Damage.ofMember("the store ends at entry %d, but according to %s it has had entry %d"
+					.formatted(state.appliedIndex(), directory, snapshots.index()));
+			}
+			VoteFile votes = VoteFile.open(vote(member.directory()));
+			return new MemberFiles(log, snapshots, new SnapshotUpload(snapshots, directory, state, member.clock()),
+					votes, keeper(member, log, votes, snapshots));
 		}
 		catch (Throwable ex) {
 			if (log != null) {
 				log.shutdown();
 			}
+			member.progress().close();
 			peers.close();
 			throw ex;
 		}
+	}
+
+	/** Checks the log and the vote against the progress, and connects them with it. */
+	private static ProgressKeeper keeper(ClusterMember member, RaftLog log, VoteFile votes, SnapshotStore snapshots) {
+		LogId last = new LogId(log.getLastLogIndex(), log.termOf(log.getLastLogIndex()));
+		MemberProgress progress = member.progress().read();
+		if (progress == null) {
+			progress = (last.getIndex() > 0) ? MemberProgress.ofNewMember().withHistory(History.UNNAMED)
+					: MemberProgress.ofNewMember();
+			// Before the log gets the number of the directory.
+			member.progress().create(progress);
+		}
+		boolean forced = member.peers().forceNewCluster();
+		if (!log.claim(progress.owner())) {
+			throw Damage.ofMember(log(member.directory()) + " belongs to another data directory");
+		}
+		progress = votes.verify(forced ? progress.withLast(0, 0).withCommitted(0) : progress, last.getTerm());
+		ProgressKeeper keeper = new ProgressKeeper(member.identity().memberId(), member.progress(), progress, log,
+				(last.compareTo(snapshots.id()) > 0) ? last : snapshots.id());
+		if (keeper.isLogBehind()) {
+			logger.warn(
+					"The log ends at entry {}, but this member has acknowledged entry {}. It only votes for members "
+							+ "that have it, and receives it again from the leader",
+					last.getIndex(), progress.lastIndex());
+		}
+		log.onChange(keeper);
+		votes.reportTo(keeper);
+		return keeper;
 	}
 
 }

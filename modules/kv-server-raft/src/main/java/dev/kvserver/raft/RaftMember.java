@@ -21,7 +21,6 @@ import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
-import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.server.failure.MembershipException;
@@ -34,6 +33,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.PendingProposals;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
@@ -98,6 +98,8 @@ final class RaftMember implements Consensus {
 
 	private final RaftLog log;
 
+	private final ProgressKeeper progress;
+
 	private final FirstStart firstStart;
 
 	private final Executor blocking;
@@ -123,22 +125,24 @@ final class RaftMember implements Consensus {
 		this.options = member.peers();
 		long electionNanos = this.options.electionTimeout().toNanos();
 		long timeoutNanos = REQUEST_NANOS + ELECTIONS * electionNanos;
-		VoteFile vote = VoteFile.open(MemberFiles.vote(member.directory()));
-		this.leadership = new Leadership(this.memberId, vote.getTerm());
 		this.metrics = metrics;
 		this.peers = new Peers(member, blocking, this::urls, this::notTaken, this::refused, this.metrics);
+		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
+		this.progress = files.progress();
+		this.leadership = new Leadership(this.memberId, files.votes().getTerm());
 		TimeoutErrors timeouts = new TimeoutErrors(this.leadership, this.peers, this.memberId, member.clock(),
 				electionNanos);
 		this.proposals = new PendingProposals(this.memberId, Instant.now().toEpochMilli(), this::send,
 				() -> this.committedIndex, state::appliedIndex, member.limits(), member.clock(), timeoutNanos,
 				timeouts);
-		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
 		this.log = files.log();
 		this.snapshots = files.snapshots();
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
-				this.peers, member.limits().batchBytesMax(), blocking);
-		this.node = new JRaftNode(member.identity(), JRaftOptions.of(this.options, this.peers, machine,
-				this.options.existing() ? List.of() : MemberFiles.voters(state)), files, vote);
+				this.peers, this.progress, member.limits().batchBytesMax(), blocking);
+		this.node = new JRaftNode(member.identity(),
+				JRaftOptions.of(this.options, this.peers, machine,
+						this.options.existing() ? List.of() : MemberFiles.voters(state)),
+				files, (raft) -> new HistoryGuard(raft, files, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();
 		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);
@@ -146,7 +150,7 @@ final class RaftMember implements Consensus {
 				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
 		this.transfers = new Transfers(jraft, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
-				new PeerRequests(this.node::running, vote::storedTerm, new RequestsToLeader(), blocking),
+				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.metrics);
 		this.receivers = receivers;
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
@@ -168,11 +172,10 @@ final class RaftMember implements Consensus {
 	}
 
 	private FirstStart newFirstStart() {
-		Member self = Member.newBuilder().setID(this.memberId).build();
+		Member self = Member.newBuilder().setID(this.memberId).setName(isRestored() ? FirstStart.RESTORED : "").build();
 		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
 				this.options, System::nanoTime,
-				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response),
-				(id) -> this.peers.failure(id).startsWith(PeerService.OTHER_CLUSTER),
+				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this.peers::failure,
 				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
 	}
 
@@ -214,7 +217,7 @@ final class RaftMember implements Consensus {
 	public void start() {
 		// Whether a member that joins has run before was checked when it got its id. One
 		// with a vote was allowed to start before.
-		if (hasLog() || this.leadership.term() > 0 || this.options.existing()
+		if (hasLog() || this.leadership.term() > firstIndex() || (this.options.existing() && !isRestored())
 				|| MemberFiles.others(this.state, this.memberId).isEmpty()) {
 			this.firstStart.skip();
 			startNode();
@@ -224,7 +227,16 @@ final class RaftMember implements Consensus {
 	}
 
 	private boolean hasLog() {
-		return this.log.getLastLogIndex() > 0 || this.state.appliedIndex() > 0;
+		return this.log.getLastLogIndex() > firstIndex() || this.state.appliedIndex() > firstIndex();
+	}
+
+	/** The index, and the term, with which a member starts. */
+	private long firstIndex() {
+		return isRestored() ? MemberProgress.RESTORED : 0;
+	}
+
+	private boolean isRestored() {
+		return this.progress.history().isRestored();
 	}
 
 	private void firstStart(boolean mayStart) {
@@ -422,6 +434,7 @@ final class RaftMember implements Consensus {
 		this.receivers.accept(null);
 		this.node.close();
 		this.log.shutdown();
+		this.progress.close();
 		this.loop.close();
 		this.peers.close();
 	}
@@ -457,6 +470,11 @@ final class RaftMember implements Consensus {
 		}
 
 		@Override
+		public boolean hasData() {
+			return hasLog() || isRestored();
+		}
+
+		@Override
 		public boolean mayLead(RequestVoteRequest candidate) {
 			return RaftMember.this.node.mayLead(candidate);
 		}
@@ -469,7 +487,7 @@ final class RaftMember implements Consensus {
 			else if (call != LeaderCall.MAY_START) {
 				response.failed(EtcdError.NO_LEADER.exception());
 			}
-			else if (hasLog()) {
+			else if (hasLog() || (isRestored() && !((Member) request).getName().equals(FirstStart.RESTORED))) {
 				// The caller only knows the initial members, and the leader may be
 				// another one.
 				callLeader(call, request, FirstStart.forwarded(response));

@@ -15,9 +15,11 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,8 @@ final class VoteFile implements RaftMetaStorage {
 
 	private @Nullable NodeImpl node;
 
+	private @Nullable ProgressKeeper keeper;
+
 	private VoteFile(Path file, long term, long votedFor) {
 		this.file = file;
 		this.term = term;
@@ -68,10 +72,28 @@ final class VoteFile implements RaftMetaStorage {
 			throw new StorageException("reading " + file + " failed: " + ex.getMessage(), ex);
 		}
 		if (content.limit() != BYTES || content.getInt(2 * Long.BYTES) != checksum(content)) {
-			throw new StorageException(file + " is damaged, so the vote of this member is unknown. Remove "
-					+ "this member from the cluster and add it again with an empty data directory", null);
+			throw Damage.ofMember(file + " is damaged, so the vote of this member is unknown");
 		}
 		return new VoteFile(file, content.getLong(0), content.getLong(Long.BYTES));
+	}
+
+	/**
+	 * Checks that this is not an older vote or that of another member.
+	 * @param progress what this member has promised
+	 * @param lastTerm the term of the last entry of its log
+	 * @return the progress with this vote, which may be later
+	 */
+	MemberProgress verify(MemberProgress progress, long lastTerm) {
+		if (this.term < Math.max(progress.term(), lastTerm)
+				|| (this.term == progress.term() && progress.votedFor() != 0 && this.votedFor != progress.votedFor())) {
+			throw Damage.ofMember(this.file + " does not have the last vote of this member");
+		}
+		return progress.withVote(this.term, this.votedFor);
+	}
+
+	/** Reports all later votes. Called before the node starts. */
+	void reportTo(ProgressKeeper value) {
+		this.keeper = value;
 	}
 
 	private static int checksum(ByteBuffer content) {
@@ -142,6 +164,9 @@ final class VoteFile implements RaftMetaStorage {
 		this.votedFor = member;
 		try {
 			write();
+			if (this.keeper != null) {
+				this.keeper.voted(value, member);
+			}
 			this.storedTerm = value;
 			return true;
 		}

@@ -147,16 +147,16 @@ class ClusterSafetyTests {
 
 	/** It is started first, so the others must also start beside it. */
 	@Test
-	void newClusterFormsWhenAMemberWithWrongOptionsIsCorrected() {
+	void newClusterFormsBesideAMemberWithWrongOptions() {
 		customize("wrong");
 		this.cluster.start(2);
 		customize("test");
 		this.cluster.start(0);
 		awaitLog(IdentityCheck.class.getName(), "'kv.cluster.token' (etcd: --initial-cluster-token)",
 				() -> this.cluster.start(1));
+		put(0);
 		this.cluster.stop(2);
 		this.cluster.start(2);
-		put(0);
 		assertThat(count(2)).isEqualTo(1);
 	}
 
@@ -241,7 +241,7 @@ class ClusterSafetyTests {
 			this.cluster.stop(i);
 		}
 		Files.move(files(0), this.directory.resolve("lost"));
-		assertThatThrownBy(() -> this.cluster.start(0)).hasMessageContaining("the log has no segment");
+		assertThatThrownBy(() -> this.cluster.start(0)).hasMessageContaining("vote is missing");
 	}
 
 	@Test

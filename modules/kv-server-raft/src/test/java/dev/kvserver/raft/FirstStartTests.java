@@ -3,15 +3,14 @@ package dev.kvserver.raft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.BoolValue;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.PeerOptions;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class FirstStartTests {
 	/** The responses of the other members by their ids, which start at 1. */
 	private final Map<Long, Consumer<Completion>> others = new HashMap<>();
 
-	private final Set<Long> foreign = new HashSet<>();
+	private final Map<Long, String> failures = new HashMap<>();
 
 	private final List<Boolean> outcomes = new ArrayList<>();
 
@@ -52,7 +51,7 @@ class FirstStartTests {
 		return new FirstStart(LongStream.range(1, size).boxed().toList(),
 				PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).startWithMajority(withMajority).build(),
 				() -> this.nanos, (id, response) -> this.others.getOrDefault(id, DOWN).accept(response),
-				this.foreign::contains, this.outcomes::add);
+				(id) -> this.failures.getOrDefault(id, ""), this.outcomes::add);
 	}
 
 	private void askAfter(Duration time, FirstStart start) {
@@ -124,14 +123,24 @@ class FirstStartTests {
 	@Test
 	void majorityWaitsWhileAMemberRunsInAnotherCluster() {
 		this.others.put(1L, NO_LOG);
-		this.foreign.add(2L);
+		this.failures.put(2L, PeerService.OTHER_CLUSTER);
 		FirstStart start = create(3, true);
 		askAfter(LONG, start);
 		askAfter(LONG, start);
 		assertThat(this.outcomes).isEmpty();
-		this.foreign.clear();
+		this.failures.clear();
 		askAfter(LONG, start);
 		assertThat(this.outcomes).containsExactly(true);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "1, true", "2, false" })
+	void newMembersWithOtherOptionsDoNotHoldUpAMajority(int wrong, boolean starts) {
+		LongStream.range(1, 4 - wrong).forEach((id) -> this.others.put(id, NO_LOG));
+		LongStream.range(4 - wrong, 4)
+			.forEach((id) -> this.failures.put(id, PeerService.OTHER_CLUSTER + PeerService.WITHOUT_DATA));
+		askAfter(Duration.ZERO, create(4, false));
+		assertThat(this.outcomes).isEqualTo(starts ? List.of(true) : List.of());
 	}
 
 	@Test

@@ -65,6 +65,26 @@ class MajorityStartTests {
 		assertThat(this.cluster.get(2).store().get("key", TIMEOUT)).isEqualTo(VALUE);
 	}
 
+	/**
+	 * The remaining member cannot know whether the last one has already formed a majority
+	 * with the missing one, and has lost that data.
+	 */
+	@Test
+	void lastMemberDoesNotVoteBeforeALeaderHasConfirmedThatItIsNew() {
+		start(0);
+		start(1);
+		this.cluster.leader();
+		this.cluster.get(0).store().put("key", VALUE, TIMEOUT);
+		this.cluster.stop(1);
+		try (LogMessages messages = new LogMessages("dev.kvserver.server.internal.engine.supervision.MissingLeader")) {
+			start(2);
+			await("the reason").until(() -> messages.contain("its first start needs a leader"));
+		}
+		assertThat(this.cluster.get(2).status().term()).isZero();
+		start(1);
+		await("the name of the last member").until(this.cluster.get(2)::hasJoined);
+	}
+
 	@Test
 	void lastMemberJoinsWhileTheLeaderIsNotAnInitialMember() {
 		start(0);

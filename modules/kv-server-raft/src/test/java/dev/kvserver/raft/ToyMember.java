@@ -21,6 +21,7 @@ import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snap
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PeerOptions;
@@ -149,7 +150,8 @@ final class ToyMember implements AutoCloseable {
 		ToyState opened = new ToyState(this.directory, this::members);
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
-				new FileDisk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
+				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
+				}), new FileDisk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
 		this.consensus = next;
 		next.start();
 	}

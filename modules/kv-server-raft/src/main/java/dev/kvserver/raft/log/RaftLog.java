@@ -20,6 +20,7 @@ import com.google.protobuf.Any;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.RecordReader;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,13 @@ public final class RaftLog implements LogStorage {
 	 */
 	private long firstKeptRecord;
 
+	/** The number of the data directory, and the last record with it; 0 for none. */
+	private long owner;
+
+	private long ownerRecord;
+
+	private LogListener listener = LogListener.NONE;
+
 	private boolean closed;
 
 	private RaftLog(SegmentLog records, Executor executor) {
@@ -79,7 +87,7 @@ public final class RaftLog implements LogStorage {
 	 * @throws StorageException if there is a log with entries
 	 */
 	public static void create(Disk disk, Path directory) {
-		SegmentLog.open(disk, directory, SegmentLog.SEGMENT_BYTES_DEFAULT, true).close();
+		open(disk, directory, true).close();
 	}
 
 	/**
@@ -92,7 +100,7 @@ public final class RaftLog implements LogStorage {
 	 * offset
 	 */
 	public static RaftLog open(Disk disk, Path directory, Executor executor) {
-		SegmentLog records = SegmentLog.open(disk, directory, SegmentLog.SEGMENT_BYTES_DEFAULT, false);
+		SegmentLog records = open(disk, directory, false);
 		boolean opened = false;
 		try {
 			RaftLog log = new RaftLog(records, executor);
@@ -106,6 +114,42 @@ public final class RaftLog implements LogStorage {
 		}
 	}
 
+	private static SegmentLog open(Disk disk, Path directory, boolean fresh) {
+		try {
+			return SegmentLog.open(disk, directory, SegmentLog.SEGMENT_BYTES_DEFAULT, fresh);
+		}
+		catch (StorageException ex) {
+			throw Damage.inMember(ex);
+		}
+	}
+
+	/**
+	 * Makes this the log of a data directory. Called before SOFAJRaft opens the log.
+	 * Blocks on the disk.
+	 * @param directory the number of the data directory
+	 * @return {@code false} if it belongs to another one
+	 */
+	public boolean claim(long directory) {
+		if (this.ownerRecord == 0) {
+			this.owner = directory;
+			appendOwner();
+		}
+		return this.owner == directory;
+	}
+
+	private void appendOwner() {
+		this.records.appendRecords(mark(RaftRecord.OWNER, this.owner));
+		this.ownerRecord = this.records.lastIndex();
+	}
+
+	/**
+	 * Sets the listener. Called before SOFAJRaft opens the log.
+	 * @param changes the listener
+	 */
+	public void onChange(LogListener changes) {
+		this.listener = changes;
+	}
+
 	private void found(long record, Any content) {
 		switch (content.getTypeUrl()) {
 			case RaftRecord.CUT -> {
@@ -116,6 +160,10 @@ public final class RaftLog implements LogStorage {
 			case RaftRecord.RESET -> {
 				this.positions.reset(RaftRecord.marked(content));
 				this.voters.clear();
+			}
+			case RaftRecord.OWNER -> {
+				this.owner = RaftRecord.marked(content);
+				this.ownerRecord = record;
 			}
 			default -> {
 				boolean known = !this.positions.isEmpty() || this.positions.lastIndex() > 0;
@@ -214,6 +262,15 @@ public final class RaftLog implements LogStorage {
 	@Override
 	@SuppressWarnings("deprecation") // required by the interface
 	public long getTerm(long index) {
+		return termOf(index);
+	}
+
+	/**
+	 * The term of an entry. Blocks on the disk unless the entry is a recent one.
+	 * @param index the index of the entry
+	 * @return the term, 0 if the log does not have the entry
+	 */
+	public long termOf(long index) {
 		LogEntry entry = getEntry(index);
 		return (entry != null) ? entry.getId().getTerm() : 0;
 	}
@@ -231,7 +288,7 @@ public final class RaftLog implements LogStorage {
 			batch.add(new RaftRecord(first + batch.size(), this.records.term(),
 					RaftRecord.entry(entry, CODEC.encoder().encode(entry))));
 		}
-		if (!append(batch)) {
+		if (!write(this.listener::appending) || !append(batch)) {
 			return 0;
 		}
 		synchronized (this) {
@@ -240,15 +297,22 @@ public final class RaftLog implements LogStorage {
 				this.recent.add(entries.get(i));
 			}
 		}
-		return entries.size();
+		return write(() -> this.listener.appended(entries.get(entries.size() - 1).getId())) ? entries.size() : 0;
 	}
 
-	private boolean append(List<RaftRecord> batch) {
+	private static boolean write(Runnable step) {
 		try {
-			this.records.appendRecords(batch);
+			step.run();
+			return true;
 		}
 		catch (StorageException ex) {
 			logger.error("The log of the cluster cannot be written", ex);
+			return false;
+		}
+	}
+
+	private boolean append(List<RaftRecord> batch) {
+		if (!write(() -> this.records.appendRecords(batch))) {
 			return false;
 		}
 		if (this.records.isUnprepared() && this.preparing.compareAndSet(false, true)) {
@@ -270,9 +334,13 @@ public final class RaftLog implements LogStorage {
 		}
 	}
 
-	private boolean append(String kind, long index) {
-		return append(List
-			.of(new RaftRecord(this.records.lastIndex() + 1, this.records.term(), RaftRecord.mark(kind, index))));
+	private boolean cut(String kind, long index) {
+		return write(this.listener::cutting) && append(mark(kind, index));
+	}
+
+	private List<RaftRecord> mark(String kind, long number) {
+		return List
+			.of(new RaftRecord(this.records.lastIndex() + 1, this.records.term(), RaftRecord.mark(kind, number)));
 	}
 
 	/**
@@ -296,6 +364,9 @@ public final class RaftLog implements LogStorage {
 
 	private boolean deleteBefore(long firstRecordKept) {
 		try {
+			if (this.ownerRecord > 0 && this.ownerRecord < firstRecordKept && fileCount() > 1) {
+				appendOwner();
+			}
 			this.reader.truncateBefore(firstRecordKept);
 			this.records.truncateBefore(firstRecordKept);
 			return true;
@@ -308,7 +379,7 @@ public final class RaftLog implements LogStorage {
 
 	@Override
 	public boolean truncateSuffix(long lastIndexKept) {
-		if (!append(RaftRecord.CUT, lastIndexKept)) {
+		if (!cut(RaftRecord.CUT, lastIndexKept)) {
 			return false;
 		}
 		synchronized (this) {
@@ -320,7 +391,7 @@ public final class RaftLog implements LogStorage {
 
 	@Override
 	public boolean reset(long nextLogIndex) {
-		if (!append(RaftRecord.RESET, nextLogIndex)) {
+		if (!cut(RaftRecord.RESET, nextLogIndex)) {
 			return false;
 		}
 		synchronized (this) {

@@ -31,6 +31,9 @@ record RaftRecord(long index, long term, Any content) implements LogRecord {
 	/** All entries are removed, and the next one has this index. */
 	static final String RESET = "reset";
 
+	/** The log belongs to the data directory with this number. */
+	static final String OWNER = "owner";
+
 	static Any entry(LogEntry entry, byte[] encoded) {
 		ByteString value = UnsafeByteOperations.unsafeWrap(encoded);
 		return (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION)

@@ -1,6 +1,10 @@
 package dev.kvserver.raft.peer;
 
+import java.util.function.Function;
+
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of SOFAJRaft, extended by the connections to other members, which its
@@ -10,12 +14,27 @@ public final class PeerNodeOptions extends NodeOptions {
 
 	private final Peers peers;
 
+	private Function<Message, @Nullable Message> outgoing = (request) -> request;
+
 	/**
 	 * Creates options with SOFAJRaft's defaults.
 	 * @param peers the connections to other members
 	 */
 	public PeerNodeOptions(Peers peers) {
 		this.peers = peers;
+	}
+
+	/**
+	 * Sets what prepares each request before it is sent.
+	 * @param value returns the request to send, or {@code null} to drop it; must not
+	 * block
+	 */
+	public void setOutgoing(Function<Message, @Nullable Message> value) {
+		this.outgoing = value;
+	}
+
+	@Nullable Message outgoing(Message request) {
+		return this.outgoing.apply(request);
 	}
 
 	Peers peers() {

@@ -61,6 +61,10 @@ public final class PeerRequests {
 		this.executor = executor;
 	}
 
+	boolean hasData() {
+		return this.leading.hasData();
+	}
+
 	/**
 	 * Processes a message. The response may be sent later. Called by one thread for each
 	 * stream.
@@ -185,6 +189,11 @@ public final class PeerRequests {
 		 * @param notTaken run if the entry was certainly not appended
 		 */
 		void log(ByteBuffer entry, Runnable notTaken);
+
+		/** Whether this member has data, or has taken part in a cluster. */
+		default boolean hasData() {
+			return true;
+		}
 
 		/** Whether SOFAJRaft may tell other members the index for their reads. */
 		default boolean mayConfirmReads() {

@@ -26,11 +26,11 @@ import static java.util.Objects.requireNonNull;
  */
 final class PeerRpcClient implements RpcClient {
 
-	private @Nullable Peers peers;
+	private @Nullable PeerNodeOptions options;
 
 	@Override
 	public boolean init(RpcOptions options) {
-		this.peers = ((PeerNodeOptions) options).peers();
+		this.options = (PeerNodeOptions) options;
 		return true;
 	}
 
@@ -67,7 +67,11 @@ final class PeerRpcClient implements RpcClient {
 	@Override
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) {
-		Peers all = requireNonNull(this.peers);
+		Message prepared = requireNonNull(this.options).outgoing((Message) request);
+		if (prepared == null) {
+			return;
+		}
+		Peers all = this.options.peers();
 		PeerLink link = all.link(MemberNames.id(endpoint));
 		Lane lane = lane(request);
 		if (request instanceof AppendEntriesRequest append) {
@@ -76,7 +80,7 @@ final class PeerRpcClient implements RpcClient {
 				all.heartbeat(link, append.getTerm());
 			}
 		}
-		link.call(lane, MessageKind.of(request), (Message) request, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
+		link.call(lane, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
 				new JRaftCallback(all, link, request, callback));
 	}
 

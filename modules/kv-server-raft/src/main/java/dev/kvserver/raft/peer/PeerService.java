@@ -29,6 +29,9 @@ public final class PeerService {
 	/** The start of the reason for rejecting a member of another cluster. */
 	public static final String OTHER_CLUSTER = "cluster ID mismatch";
 
+	/** The end of that reason if the rejecting member is new. */
+	public static final String WITHOUT_DATA = "; it has no data yet";
+
 	private static final Logger logger = LoggerFactory.getLogger(PeerService.class);
 
 	/** Members that are rejected connect again twice a second. */
@@ -110,7 +113,7 @@ public final class PeerService {
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"
 							: "'kv.cluster.token' (etcd: --initial-cluster-token) and peer URLs")
-					+ " for all members of a new cluster";
+					+ " for all members of a new cluster" + (receiver.requests().hasData() ? "" : WITHOUT_DATA);
 		}
 		if (!Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))) {
 			return "member ID mismatch: this is member " + Long.toHexString(self.memberId());

@@ -9,6 +9,7 @@ import java.util.zip.CRC32C;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Damage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,7 @@ final class SnapshotMark {
 			byte[] bytes = Files.readAllBytes(file);
 			byte[] content = Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length);
 			if (bytes.length <= Integer.BYTES || ByteBuffer.wrap(bytes).getInt() != checksum(content)) {
-				throw new StorageException(file + " is damaged: its checksum is wrong. Remove this member from the "
-						+ "cluster and add it again with an empty data directory", null);
+				throw Damage.ofMember(file + " is damaged: its checksum is wrong");
 			}
 			return SnapshotMeta.parseFrom(content);
 		}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
@@ -121,6 +122,15 @@ public final class SnapshotStore implements SnapshotStorage {
 	public long index() {
 		SnapshotMeta current = this.mark;
 		return (current != null) ? current.getLastIncludedIndex() : 0;
+	}
+
+	/**
+	 * The same entry with its term.
+	 * @return its id, with 0 for both if there is none
+	 */
+	public LogId id() {
+		SnapshotMeta current = this.mark;
+		return new LogId(index(), (current != null) ? current.getLastIncludedTerm() : 0);
 	}
 
 	@Nullable SnapshotMeta mark() {

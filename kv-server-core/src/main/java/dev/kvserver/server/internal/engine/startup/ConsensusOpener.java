@@ -109,9 +109,10 @@ public final class ConsensusOpener {
 		this.apply.onCompacting(this.remover::wakeUp);
 		ClusterOptions cluster = this.options.cluster();
 		PeerOptions peers = requireNonNull(cluster.peers()).withForceNewCluster(this.state.membership().isForced());
-		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), peers,
-				cluster.port().tls(), requireNonNull(this.data.consensusDirectory()),
-				requireNonNull(this.data.snapshotDirectory()), disk, this.limits, this.options.clock()), replicated);
+		return provider
+			.open(new ClusterMember(this.data.identity(), this.options.version(), peers, cluster.port().tls(),
+					requireNonNull(this.data.consensusDirectory()), requireNonNull(this.data.snapshotDirectory()),
+					requireNonNull(this.data.progress()), disk, this.limits, this.options.clock()), replicated);
 	}
 
 }

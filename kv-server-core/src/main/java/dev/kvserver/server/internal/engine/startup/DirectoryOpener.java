@@ -12,6 +12,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ClusterBootstrap;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.apply.RestoredMembers;
 import dev.kvserver.server.internal.replication.apply.TermStart;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.Log;
@@ -20,9 +21,13 @@ import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
+import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.SavedDatabase;
@@ -72,12 +77,17 @@ public final class DirectoryOpener {
 		return DataDirectory.logDirectory(dataDirectory, walDirectory).resolve(CONSENSUS);
 	}
 
+	/** Whether a directory is of a member of a cluster, even if a part of it was lost. */
+	public static boolean isOfMember(Path dataDirectory, @Nullable Path walDirectory) {
+		return Files.isDirectory(ofCluster(dataDirectory, walDirectory)) || DataDirectory.isOfMember(dataDirectory);
+	}
+
 	/**
 	 * Whether a directory is of a member that still waits for the other initial members.
 	 */
 	public static boolean isWaiting(Path dataDirectory, @Nullable Path walDirectory) {
 		Path directory = ofCluster(dataDirectory, walDirectory);
-		return Files.isDirectory(directory)
+		return Files.isDirectory(directory) && !DataDirectory.hasTerm(dataDirectory)
 				&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
 	}
 
@@ -87,22 +97,45 @@ public final class DirectoryOpener {
 		if (restoring) {
 			return restore(requireNonNull(this.options.store().restore()), path);
 		}
+		try {
+			return openExisting(path);
+		}
+		catch (StorageException ex) {
+			throw isOfMember(path, this.options.store().walDirectory()) ? Damage.inMember(ex) : ex;
+		}
+	}
+
+	private OpenedData openExisting(Path path) {
 		MemberIdentity computed = identity(path);
 		DataDirectory directory = this.closer
 			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed));
+		boolean ofMember = belongsToCluster(directory.logDirectory().resolve(CONSENSUS))
+				|| DataDirectory.isOfMember(path);
+		if (directory.isFresh() && ofMember) {
+			throw lostMeta(path);
+		}
 		if (this.consensus != null) {
 			if (isWaiting(path)) {
 				directory.identify(computed);
 			}
 			installNewer(this.consensus.snapshot(directory.snapshotDirectory()), directory);
 		}
-		else if (belongsToCluster(directory.logDirectory().resolve(CONSENSUS))) {
+		else if (ofMember) {
 			throw new StorageException(
 					"The data directory %s belongs to a member of a cluster. Start the server as a member, or force a "
 						.formatted(path) + "new cluster that only consists of this member",
 					null);
 		}
-		return open(directory, this.closer.add(openStorage(directory)));
+		Storage storage = this.closer.add(openStorage(directory));
+		if (directory.isFresh() && AppliedIndex.read(storage) > 0) {
+			throw lostMeta(path);
+		}
+		return open(directory, storage, directory.isFresh());
+	}
+
+	private static StorageException lostMeta(Path path) {
+		return Damage.ofServer("The data directory %s has no file 'meta', although its store or its log was used before"
+			.formatted(path));
 	}
 
 	/**
@@ -129,8 +162,7 @@ public final class DirectoryOpener {
 		if (peers != null && (DataDirectory.isNew(path) || isWaiting(path))) {
 			return ClusterBootstrap.identify(this.options, peers);
 		}
-		if (peers != null && !peers.forceNewCluster()
-				&& !Files.isDirectory(ofCluster(path, this.options.store().walDirectory()))) {
+		if (peers != null && !peers.forceNewCluster() && !isOfMember(path, this.options.store().walDirectory())) {
 			ClusterBootstrap.requireNoCluster(this.options, peers);
 		}
 		return ConfiguredCluster.identity(cluster);
@@ -157,11 +189,6 @@ public final class DirectoryOpener {
 	 * Changes nothing unless the file is valid and the directory is empty.
 	 */
 	private OpenedData restore(RestoreOptions source, Path path) {
-		if (this.consensus != null) {
-			// The other members only receive what is in the log.
-			throw new RestoreException("Cannot restore a snapshot into a member of a cluster. Restore it into a single "
-					+ "server first, and then start it as the first member of the cluster", null);
-		}
 		Path wal = this.options.store().walDirectory();
 		if (Files.isDirectory(path)) {
 			DataDirectory.requireRestorable(this.disk, path, (wal != null && Files.isDirectory(wal)) ? wal : null);
@@ -174,15 +201,35 @@ public final class DirectoryOpener {
 								+ "database. Start once without increasing it, or stop etcd with SIGTERM first",
 						null);
 			}
+			RestoredCluster cluster = (this.consensus != null) ? cluster(restored) : null;
 			DataDirectory directory = this.closer.add(DataDirectory.openToRestore(this.disk, path, wal,
-					ConfiguredCluster.identity(this.options.cluster())));
+					(cluster != null) ? cluster.identity() : ConfiguredCluster.identity(this.options.cluster())));
 			Storage storage = this.closer.add(openStorage(directory));
-			restored.into(storage);
+			long origin = restored.into(storage);
+			if (cluster != null) {
+				RestoredMembers.store(storage, cluster, this.options.version());
+				directory.progress(false).create(MemberProgress.ofRestored(origin));
+			}
 			if (!unsaved.isEmpty()) {
 				writeLog(unsaved, directory, storage);
 			}
 			return open(directory, storage, unsaved.isEmpty());
 		}
+	}
+
+	/** Returns the cluster that etcdutl has prepared, or else that of the options. */
+	private RestoredCluster cluster(DatabaseImport restored) {
+		if (!restored.unsaved().isEmpty()) {
+			throw new RestoreException(
+					"Cannot restore into a member of a cluster: etcd's log has writes that are missing in its "
+							+ "database. Restore a snapshot of etcd, or restore into a single server and add the "
+							+ "other members",
+					null);
+		}
+		ClusterOptions configured = this.options.cluster();
+		RestoredCluster prepared = restored.cluster();
+		return (prepared != null) ? prepared
+				: new RestoredCluster(ConfiguredCluster.identity(configured), ConfiguredCluster.members(configured));
 	}
 
 	/**
@@ -220,14 +267,12 @@ public final class DirectoryOpener {
 		return RocksStorage.open(directory.databaseDirectory(), rocksOptions);
 	}
 
-	private OpenedData open(DataDirectory directory, Storage storage) {
-		return open(directory, storage, directory.isFresh());
-	}
-
 	/** A new directory has no log, unless the restore has written one. */
 	private OpenedData open(DataDirectory directory, Storage storage, boolean withoutLog) {
 		Path ofCluster = directory.logDirectory().resolve(CONSENSUS);
-		boolean alone = this.consensus == null || (!directory.isFresh() && !Files.isDirectory(ofCluster));
+		boolean alone = this.consensus == null
+				|| (!directory.isFresh() && !isOfMember(requireNonNull(this.options.store().dataDirectory()),
+						this.options.store().walDirectory()));
 		Log log = alone ? this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes,
 				withoutLog, this.options.log().sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)))
 				: null;
@@ -236,9 +281,12 @@ public final class DirectoryOpener {
 			this.disk.createDirectories(ofCluster);
 		}
 		directory.complete();
+		ProgressFiles progress = (this.consensus != null)
+				? this.closer.add(directory.progress(this.consensus.snapshot(directory.snapshotDirectory()) != null))
+				: null;
 		return new OpenedData(storage, log, directory.identity(),
 				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
-				directory.freeSpace(), ofCluster, directory.snapshotDirectory());
+				directory.freeSpace(), ofCluster, directory.snapshotDirectory(), progress);
 	}
 
 }

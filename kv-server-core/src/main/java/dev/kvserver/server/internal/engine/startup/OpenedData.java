@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
@@ -36,10 +37,12 @@ import static java.util.Objects.requireNonNull;
  * {@code null} for data in memory
  * @param snapshotDirectory the directory for the snapshots of a member of a cluster,
  * {@code null} for data in memory
+ * @param progress what a member of a cluster has promised, {@code null} for a single
+ * server
  */
 public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity,
 		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable Path consensusDirectory,
-		@Nullable Path snapshotDirectory) {
+		@Nullable Path snapshotDirectory, @Nullable ProgressFiles progress) {
 
 	private static final Logger logger = LoggerFactory.getLogger(OpenedData.class);
 
@@ -48,7 +51,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				ConfiguredCluster.identity(options.cluster()), null, null, null, null);
+				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null);
 	}
 
 	/**

@@ -6,6 +6,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * it
  * @param snapshots the directory for snapshots, on the file system of the store; absent
  * or empty at the first start
+ * @param progress what the member has promised to the others; not opened yet
  * @param disk reports the free space, as it does for the alarm of the server
  * @param limits the limits for proposals
  * @param clock the source of time
  */
 public record ClusterMember(MemberIdentity identity, String version, PeerOptions peers, @Nullable TlsOptions tls,
-		Path directory, Path snapshots, Disk disk, LogLimits limits, Clock clock) {
+		Path directory, Path snapshots, ProgressFiles progress, Disk disk, LogLimits limits, Clock clock) {
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,8 +37,6 @@ import static java.util.Objects.requireNonNull;
  * had already made durable. It then continues after the last index of the store.
  */
 final class LogRecovery {
-
-	static final String ADVICE = "Restore the data directory from a backup, or empty it to start afresh";
 
 	private static final Logger logger = LoggerFactory.getLogger(LogRecovery.class);
 
@@ -171,7 +170,7 @@ final class LogRecovery {
 	}
 
 	static StorageException damaged(Path path, long offset, String what) {
-		return new StorageException("%s is damaged at offset %d: %s. %s".formatted(path, offset, what, ADVICE), null);
+		return Damage.ofServer("%s is damaged at offset %d: %s".formatted(path, offset, what));
 	}
 
 	/** A segment that no longer grows. */

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Damage;
 
 /**
  * The first sector of a segment file, which is durable before the file gets its name.
@@ -67,22 +67,19 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 	 */
 	static Segment of(ByteBuffer sector, Path path) {
 		if (sector.limit() < Frame.SECTOR) {
-			throw new StorageException("%s is damaged at offset %d: it ends within its header. %s".formatted(path,
-					sector.limit(), LogRecovery.ADVICE), null);
+			throw Damage
+				.ofServer("%s is damaged at offset %d: it ends within its header".formatted(path, sector.limit()));
 		}
 		Segment segment = new Segment(sector.getLong(8), sector.getLong(16), sector.getLong(24), sector.getLong(32),
 				sector.getInt(40));
 		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == check(sector)
 				&& FrameWriter.isBlank(sector, HEAD, Frame.SECTOR - HEAD);
 		if (!intact) {
-			throw new StorageException(
-					"%s is damaged at offset 0: its header is not valid. %s".formatted(path, LogRecovery.ADVICE), null);
+			throw Damage.ofServer("%s is damaged at offset 0: its header is not valid".formatted(path));
 		}
 		if (!path.equals(segment.path(path.resolveSibling(".").normalize()))) {
-			throw new StorageException(
-					"%s is damaged at offset 8: it is segment %d from index %d, not what its name says. %s"
-						.formatted(path, segment.number, segment.firstIndex, LogRecovery.ADVICE),
-					null);
+			throw Damage.ofServer("%s is damaged at offset 8: it is segment %d from index %d, not what its name says"
+				.formatted(path, segment.number, segment.firstIndex));
 		}
 		return segment;
 	}

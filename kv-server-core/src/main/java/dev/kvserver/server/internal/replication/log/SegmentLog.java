@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogRecovery.RecoveredLog;
 import dev.kvserver.server.internal.replication.log.LogRecovery.SealedSegment;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.support.metrics.Histogram;
@@ -166,12 +167,11 @@ public final class SegmentLog implements Log {
 		}
 		RecoveredLog recovered = new LogRecovery(disk, directory).recover();
 		if (recovered == null && !fresh) {
-			throw new StorageException(
-					"%s is damaged: the log has no segment. %s".formatted(directory, LogRecovery.ADVICE), null);
+			throw Damage.ofServer("%s is damaged: the log has no segment".formatted(directory));
 		}
 		if (recovered != null && fresh && recovered.lastIndex() >= FIRST_INDEX) {
-			throw new StorageException("%s contains a log up to index %d that does not belong to the data directory. %s"
-				.formatted(directory, recovered.lastIndex(), LogRecovery.ADVICE), null);
+			throw Damage.ofServer("%s contains a log up to index %d that does not belong to the data directory"
+				.formatted(directory, recovered.lastIndex()));
 		}
 		SpareSegment spare = new SpareSegment(disk, directory);
 		spare.remove();
@@ -369,12 +369,12 @@ public final class SegmentLog implements Log {
 	@Override
 	public void replay(long afterIndex, CommitSink sink) {
 		if (afterIndex > this.lastIndex) {
-			throw new StorageException("the log in %s ends at index %d, but the store has applied index %d. %s"
-				.formatted(this.directory, this.lastIndex, afterIndex, LogRecovery.ADVICE), null);
+			throw Damage.ofServer("the log in %s ends at index %d, but the store has applied index %d"
+				.formatted(this.directory, this.lastIndex, afterIndex));
 		}
 		if (this.firstIndex > afterIndex + 1) {
-			throw new StorageException("the log in %s begins at index %d, but the store has applied index %d. %s"
-				.formatted(this.directory, this.firstIndex, afterIndex, LogRecovery.ADVICE), null);
+			throw Damage.ofServer("the log in %s begins at index %d, but the store has applied index %d"
+				.formatted(this.directory, this.firstIndex, afterIndex));
 		}
 		Replay replay = new Replay(this.disk, afterIndex, sink);
 		this.sealed.after(afterIndex).forEach(replay::segment);

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.replication.log;
 import java.nio.file.Path;
 
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Damage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,8 +209,8 @@ final class SegmentWalk {
 	private StorageException missing(long number) {
 		Path path = this.reader.path();
 		Path missing = Segment.path(path.resolveSibling(".").normalize(), number, this.nextIndex);
-		return new StorageException("%s is missing: it must follow %s, which ends at offset %d. %s".formatted(missing,
-				path, this.end, LogRecovery.ADVICE), null);
+		return Damage
+			.ofServer("%s is missing: it must follow %s, which ends at offset %d".formatted(missing, path, this.end));
 	}
 
 	private StorageException damaged(long offset, String what) {

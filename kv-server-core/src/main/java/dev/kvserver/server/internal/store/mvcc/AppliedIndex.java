@@ -34,7 +34,7 @@ public final class AppliedIndex {
 	 * Adds index and term to a batch, so that they are written together with the changes
 	 * of the entries.
 	 */
-	static void put(WriteBatch batch, long index, long term) {
+	public static void put(WriteBatch batch, long index, long term) {
 		batch.put(Bucket.META, MetaKeys.CONSISTENT_INDEX, bytes(index));
 		batch.put(Bucket.META, MetaKeys.TERM, bytes(term));
 	}

@@ -3,13 +3,19 @@ package dev.kvserver.server.internal.store.snapshot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.Struct;
+import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.leasepb.Lease;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.failure.RestoreException;
@@ -38,6 +44,9 @@ final class DatabaseCheck {
 
 	private int voters;
 
+	/** The members as JSON, by their ids in hexadecimal. */
+	private final Map<String, String> members = new TreeMap<>();
+
 	DatabaseCheck(String file) {
 		this.file = file;
 	}
@@ -60,6 +69,36 @@ final class DatabaseCheck {
 	/** The number of members with a vote. */
 	int voters() {
 		return this.voters;
+	}
+
+	/**
+	 * Whether the log of etcd has only added several members, as after
+	 * {@code etcdutl snapshot restore}. A member that runs adds its client URLs.
+	 */
+	boolean isOfRestoredCluster() {
+		return this.voters > 1 && this.consistentIndex == this.members.size()
+				&& this.members.values().stream().noneMatch((member) -> member.contains("\"clientURLs\""));
+	}
+
+	/** The members with their ids and peer URLs. */
+	List<Member> members() {
+		return this.members.entrySet().stream().map((member) -> member(member.getKey(), member.getValue())).toList();
+	}
+
+	private Member member(String id, String json) {
+		try {
+			Struct.Builder fields = Struct.newBuilder();
+			JsonFormat.parser().merge(json, fields);
+			Member.Builder member = Member.newBuilder().setID(Long.parseUnsignedLong(id, 16));
+			fields.getFieldsOrThrow("peerURLs")
+				.getListValue()
+				.getValuesList()
+				.forEach((url) -> member.addPeerURLs(url.getStringValue()));
+			return member.build();
+		}
+		catch (InvalidProtocolBufferException | IllegalArgumentException ex) {
+			throw new RestoreException("%s cannot be restored: its member %s is invalid".formatted(this.file, id), ex);
+		}
 	}
 
 	/** Describes the content for the log. */
@@ -85,6 +124,9 @@ final class DatabaseCheck {
 		}
 		this.leases += (bucket == DatabaseBucket.LEASE) ? 1 : 0;
 		this.users += (bucket == DatabaseBucket.AUTH_USERS) ? 1 : 0;
+		if (bucket == DatabaseBucket.MEMBERS) {
+			this.members.put(text(key), text(value));
+		}
 		this.voters += (bucket == DatabaseBucket.MEMBERS && !text(value).contains("\"isLearner\":true")) ? 1 : 0;
 	}
 

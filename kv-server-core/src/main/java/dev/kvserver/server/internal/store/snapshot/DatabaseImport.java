@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
@@ -23,6 +24,7 @@ import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,11 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private List<InternalRaftRequest> unsaved = List.of();
 
+	private @Nullable RestoredCluster cluster;
+
+	/** The hash of all imported entries. */
+	private final Hasher content = Hashing.murmur3_128().newHasher();
+
 	private long written;
 
 	private long batchBytes;
@@ -124,15 +131,29 @@ public final class DatabaseImport implements AutoCloseable {
 	 * @return the number, at least 1; also 1 if the file cannot be read
 	 */
 	public static int voters(Path path) {
+		return Math.max(1, members(path).voters());
+	}
+
+	/**
+	 * Whether {@link #cluster()} would return a cluster. Blocks.
+	 * @param path the database of an etcd
+	 * @return {@code false} also if the file cannot be read
+	 */
+	public static boolean isOfRestoredCluster(Path path) {
+		return members(path).isOfRestoredCluster();
+	}
+
+	private static DatabaseCheck members(Path path) {
 		DatabaseCheck members = new DatabaseCheck(path.toString());
 		try (BoltReader reader = BoltReader.open(path, Files.size(path) / SECTOR_BYTES * SECTOR_BYTES)) {
-			reader.read(DatabaseBucket.MEMBERS.bytes(),
-					(key, value) -> members.entry(DatabaseBucket.MEMBERS, key, value));
+			for (DatabaseBucket bucket : List.of(DatabaseBucket.MEMBERS, DatabaseBucket.META)) {
+				reader.read(bucket.bytes(), (key, value) -> members.entry(bucket, key, value));
+			}
 		}
-		catch (IOException | UncheckedIOException | BoltFormatException ex) {
+		catch (IOException | UncheckedIOException | BoltFormatException | RestoreException ex) {
 			logger.debug("The members in {} cannot be read", path, ex);
 		}
-		return Math.max(1, members.voters());
+		return members;
 	}
 
 	private static DatabaseImport openChecked(Path path, long bumpRevision) throws IOException {
@@ -169,7 +190,12 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private void readLog(Path log) throws IOException {
 		List<InternalRaftRequest> requests = new ArrayList<>();
-		for (ByteString entry : EtcdLog.read(log, this.check.consistentIndex(), this.check.voters() <= 1)) {
+		EtcdLog read = EtcdLog.read(log, this.check.consistentIndex());
+		MemberIdentity identity = read.identity();
+		if (identity != null && this.check.isOfRestoredCluster()) {
+			this.cluster = new RestoredCluster(identity, this.check.members());
+		}
+		for (ByteString entry : read.requests(this.check.voters() <= 1)) {
 			InternalRaftRequest request = request(entry, log);
 			if (request != null) {
 				requests.add(request);
@@ -212,6 +238,15 @@ public final class DatabaseImport implements AutoCloseable {
 		return this.unsaved;
 	}
 
+	/**
+	 * The cluster for which {@code etcdutl snapshot restore} has prepared the database
+	 * and its log.
+	 * @return the cluster, {@code null} for a single member and for all other databases
+	 */
+	public @Nullable RestoredCluster cluster() {
+		return this.cluster;
+	}
+
 	private static void checkDigest(Path path, long length) throws IOException {
 		try (InputStream in = Files.newInputStream(path)) {
 			HashingInputStream content = new HashingInputStream(Hashing.sha256(), ByteStreams.limit(in, length));
@@ -249,9 +284,10 @@ public final class DatabaseImport implements AutoCloseable {
 	 * Writes all entries to a store and makes them durable. Blocks, and logs the
 	 * progress. After a failure, the store must not be used.
 	 * @param storage the store, which must be empty
+	 * @return a hash of the imported data, never 0
 	 * @throws RestoreException if the file has changed since it was checked
 	 */
-	public void into(Storage storage) {
+	public long into(Storage storage) {
 		logger.info("Restoring {}: {} entries, {}", this.path, this.check.entries(), this.check.summary());
 		try (WriteBatch batch = storage.newBatch()) {
 			for (DatabaseBucket bucket : DatabaseBucket.values()) {
@@ -270,6 +306,7 @@ public final class DatabaseImport implements AutoCloseable {
 					"Cannot restore: " + ex.getMessage() + ". The file has changed since it was checked", ex);
 		}
 		storage.flush();
+		return this.content.putLong(this.bumpRevision).hash().asLong() | 1;
 	}
 
 	/**
@@ -284,12 +321,10 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void add(WriteBatch batch, DatabaseBucket bucket, byte[] key, byte[] value) {
-		Bucket stored = bucket.copyOf();
+		Bucket stored = (bucket == DatabaseBucket.META && isCompaction(key)) ? Bucket.META : bucket.copyOf();
 		if (stored != null) {
 			batch.put(stored, key, value);
-		}
-		else if (bucket == DatabaseBucket.META && isCompaction(key)) {
-			batch.put(Bucket.META, key, value);
+			this.content.putInt(key.length).putBytes(key).putInt(value.length).putBytes(value);
 		}
 		this.batchBytes += key.length + (long) value.length;
 		this.written++;

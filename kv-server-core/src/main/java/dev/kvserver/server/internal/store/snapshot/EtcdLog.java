@@ -15,6 +15,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the entries of etcd's write-ahead log that its database lacks. etcd acknowledges
@@ -31,6 +33,8 @@ import dev.kvserver.server.failure.RestoreException;
 final class EtcdLog {
 
 	private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.wal");
+
+	private static final int METADATA = 1;
 
 	private static final int ENTRY = 2;
 
@@ -58,6 +62,8 @@ final class EtcdLog {
 
 	private long committedIndex;
 
+	private @Nullable MemberIdentity identity;
+
 	private int checksum;
 
 	private EtcdLog(long afterIndex) {
@@ -65,24 +71,35 @@ final class EtcdLog {
 	}
 
 	/**
-	 * Reads the requests after an index. Blocks.
+	 * Reads the entries after an index. Blocks.
 	 * @param directory the directory of the log
 	 * @param afterIndex the index of the last entry to skip
-	 * @param alone whether the member was the only one with a vote. If so, all of its
-	 * entries are committed, otherwise only those up to the stored commit index
-	 * @return the requests in order
 	 * @throws RestoreException if the log is damaged, or lacks the first entry to read
 	 * @throws IOException if it cannot be read
 	 */
-	static List<ByteString> read(Path directory, long afterIndex, boolean alone) throws IOException {
+	static EtcdLog read(Path directory, long afterIndex) throws IOException {
 		EtcdLog log = new EtcdLog(afterIndex);
 		List<Path> files = files(directory, afterIndex);
 		for (int i = 0; i < files.size(); i++) {
 			log.readFile(files.get(i), i == files.size() - 1);
 		}
-		long committed = alone ? Long.MAX_VALUE : log.committedIndex;
+		return log;
+	}
+
+	/** The ids of the etcd; {@code null} if the log has no files. */
+	@Nullable MemberIdentity identity() {
+		return this.identity;
+	}
+
+	/**
+	 * The committed requests, in order.
+	 * @param alone whether the member was the only one with a vote. If so, all of its
+	 * entries are committed, otherwise only those up to the stored commit index
+	 */
+	List<ByteString> requests(boolean alone) {
+		long committed = alone ? Long.MAX_VALUE : this.committedIndex;
 		// Entries of other types change the members, which are not imported.
-		return log.entries.stream()
+		return this.entries.stream()
 			.filter((entry) -> number(entry, 3) <= committed && number(entry, 1) == 0)
 			.map((entry) -> data(entry, 4))
 			.toList();
@@ -179,6 +196,10 @@ final class EtcdLog {
 			}
 			if (number(record, 1) == ENTRY) {
 				addEntry(UnknownFieldSet.parseFrom(data), file);
+			}
+			else if (number(record, 1) == METADATA) {
+				UnknownFieldSet ids = UnknownFieldSet.parseFrom(data);
+				this.identity = new MemberIdentity(number(ids, 2), number(ids, 1));
 			}
 			else if (number(record, 1) == STATE) {
 				this.committedIndex = number(UnknownFieldSet.parseFrom(data), 3);

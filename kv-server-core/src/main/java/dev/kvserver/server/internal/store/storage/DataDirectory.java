@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   log/     the log, unless another directory is configured
  *   db/      the store
  *   index    checkpoint of the index, for a faster start; may be deleted
+ *   progress of a member of a cluster, with a copy in db/: see {@link ProgressFiles}
  *   restore  exists while data is being restored, and if that was interrupted
  * </pre>
  *
@@ -39,6 +40,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static final String RESTORE = "restore";
 
+	private static final String PROGRESS = "progress";
+
 	/** Created by some file systems in their root directory. */
 	private static final String LOST_AND_FOUND = "lost+found";
 
@@ -57,8 +60,8 @@ public final class DataDirectory implements AutoCloseable {
 
 	private final boolean fresh;
 
-	/** Whether the meta file exists and has the current format. */
-	private final boolean complete;
+	/** The format in the meta file, 0 if that does not exist. */
+	private int format;
 
 	private DataDirectory(Disk disk, Path directory, Path logDirectory, Disk.Lock lock, MemberIdentity computed,
 			boolean restoring) {
@@ -77,7 +80,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		MetaFile.Content content = this.fresh ? new MetaFile.Content(0, computed) : MetaFile.read(disk, meta);
 		this.identity = content.identity();
-		this.complete = content.format() == MetaFile.FORMAT;
+		this.format = content.format();
 		disk.createDirectories(logDirectory);
 		disk.createDirectories(databaseDirectory());
 	}
@@ -234,6 +237,7 @@ public final class DataDirectory implements AutoCloseable {
 		if (disk.list(directory).contains(mark)) {
 			deleteFiles(disk, directory.resolve(DATABASE));
 			deleteFiles(disk, logDirectory);
+			disk.delete(directory.resolve(PROGRESS));
 		}
 		else {
 			disk.create(mark).close();
@@ -300,7 +304,7 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public void identify(MemberIdentity next) {
 		if (!next.equals(this.identity)) {
-			MetaFile.write(this.disk, this.directory.resolve(META), next);
+			MetaFile.write(this.disk, this.directory.resolve(META), next, Math.max(this.format, MetaFile.FORMAT));
 			this.identity = next;
 		}
 	}
@@ -360,8 +364,8 @@ public final class DataDirectory implements AutoCloseable {
 	 * writes. Must be called after that and before anything is written or acknowledged.
 	 */
 	public void complete() {
-		if (!this.complete) {
-			MetaFile.write(this.disk, this.directory.resolve(META), this.identity);
+		if (this.format < MetaFile.FORMAT) {
+			setFormat(MetaFile.FORMAT);
 			this.disk.delete(this.directory.resolve(RESTORE));
 			this.disk.syncDirectory(this.directory);
 			Path parent = this.directory.getParent();
@@ -369,6 +373,48 @@ public final class DataDirectory implements AutoCloseable {
 				this.disk.syncDirectory(parent);
 			}
 		}
+	}
+
+	private void setFormat(int next) {
+		if (this.format != next) {
+			MetaFile.write(this.disk, this.directory.resolve(META), this.identity, next);
+			this.format = next;
+		}
+	}
+
+	/**
+	 * Returns the progress of a member of a cluster.
+	 * @param replacing whether the store is being replaced, which removes the copy in it
+	 * @return the files, to be closed
+	 */
+	public ProgressFiles progress(boolean replacing) {
+		List<Path> paths = progressPaths(this.directory);
+		int expected = (this.format != MetaFile.MEMBER_FORMAT) ? 0 : replacing ? 1 : paths.size();
+		return new ProgressFiles(paths, this.identity, paths.subList(0, expected),
+				() -> setFormat(MetaFile.MEMBER_FORMAT));
+	}
+
+	private static List<Path> progressPaths(Path directory) {
+		return List.of(directory.resolve(PROGRESS), directory.resolve(DATABASE).resolve(PROGRESS));
+	}
+
+	/**
+	 * Whether anything apart from the log shows that a directory belongs to a member of a
+	 * cluster. Blocks on the disk.
+	 * @param directory the directory, which may not exist
+	 */
+	public static boolean isOfMember(Path directory) {
+		return progressPaths(directory).stream().anyMatch(Files::exists)
+				|| MetaFile.isOfMember(new FileDisk(), directory.resolve(META));
+	}
+
+	/**
+	 * Whether the progress of a member shows an election or restored data. Blocks on the
+	 * disk.
+	 * @param directory the directory, which may not exist
+	 */
+	public static boolean hasTerm(Path directory) {
+		return ProgressFiles.hasTerm(progressPaths(directory));
 	}
 
 	/**

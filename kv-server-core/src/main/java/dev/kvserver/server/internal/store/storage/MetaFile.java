@@ -21,13 +21,18 @@ import dev.kvserver.server.failure.StorageException;
  * </pre>
  *
  * The log of format 2 has entries that are unknown in format 1; otherwise they are equal.
- * In every format, the last line is the checksum of all lines before it, so that a newer
- * format can be distinguished from a damaged file.
+ * Format 3 is only used by members of a cluster, and says that their log, their vote and
+ * their {@link ProgressFiles} have been created. In every format, the last line is the
+ * checksum of all lines before it, so that a newer format can be distinguished from a
+ * damaged file.
  */
 final class MetaFile {
 
-	/** The format of all files in the directory. Increased with each change. */
+	/** The format of the files of a single server. */
 	static final int FORMAT = 2;
+
+	/** The format of the files of a member of a cluster, and the newest one. */
+	static final int MEMBER_FORMAT = 3;
 
 	private static final String FIRST_LINE = "kv-server data directory\n";
 
@@ -35,7 +40,7 @@ final class MetaFile {
 		.compile(FIRST_LINE + "format (\\d{1,9})\n(?:.*\n)*?crc32c [0-9a-f]{8}\n");
 
 	private static final Pattern KNOWN = Pattern
-		.compile(FIRST_LINE + "format ([12])\ncluster ([0-9a-f]{16})\nmember ([0-9a-f]{16})\ncrc32c [0-9a-f]{8}\n");
+		.compile(FIRST_LINE + "format ([123])\ncluster ([0-9a-f]{16})\nmember ([0-9a-f]{16})\ncrc32c [0-9a-f]{8}\n");
 
 	private static final int CHECK_LINE = "crc32c 00000000\n".length();
 
@@ -45,8 +50,8 @@ final class MetaFile {
 	}
 
 	/** Writes the file atomically and durably. */
-	static void write(Disk disk, Path file, MemberIdentity identity) {
-		String lines = FIRST_LINE + "format " + FORMAT + "\ncluster " + hex(identity.clusterId()) + "\nmember "
+	static void write(Disk disk, Path file, MemberIdentity identity, int format) {
+		String lines = FIRST_LINE + "format " + format + "\ncluster " + hex(identity.clusterId()) + "\nmember "
 				+ hex(identity.memberId()) + "\n";
 		String content = lines + checkLine(lines);
 		disk.replace(file, ByteBuffer.wrap(content.getBytes(StandardCharsets.ISO_8859_1)));
@@ -72,8 +77,17 @@ final class MetaFile {
 
 	/** Whether a file exists and has the first line of a meta file. */
 	static boolean isOne(Disk disk, Path file) {
+		return startsWith(disk, file, FIRST_LINE);
+	}
+
+	/** Whether a file exists and has the format of a member of a cluster. */
+	static boolean isOfMember(Disk disk, Path file) {
+		return startsWith(disk, file, FIRST_LINE + "format " + MEMBER_FORMAT + "\n");
+	}
+
+	private static boolean startsWith(Disk disk, Path file, String lines) {
 		try {
-			return content(disk, file).startsWith(FIRST_LINE);
+			return content(disk, file).startsWith(lines);
 		}
 		catch (StorageException ex) {
 			return false;
@@ -90,10 +104,10 @@ final class MetaFile {
 
 	private static Content parse(Path file, String content) {
 		Matcher any = CONTENT.matcher(content);
-		if (any.matches() && Integer.parseInt(any.group(1)) > FORMAT) {
+		if (any.matches() && Integer.parseInt(any.group(1)) > MEMBER_FORMAT) {
 			throw new StorageException(
 					"The data directory %s has format %s, but this version of the server knows formats up to %d only. "
-						.formatted(file.getParent(), any.group(1), FORMAT)
+						.formatted(file.getParent(), any.group(1), MEMBER_FORMAT)
 							+ "Start the newer version that wrote it, or choose another data directory",
 					null);
 		}
@@ -120,10 +134,7 @@ final class MetaFile {
 	}
 
 	private static StorageException damaged(Path file, int offset, String what) {
-		return new StorageException(
-				"%s is damaged at offset %d: %s. Restore the data directory from a backup, or empty ".formatted(file,
-						offset, what) + "it to start afresh",
-				null);
+		return Damage.ofServer("%s is damaged at offset %d: %s".formatted(file, offset, what));
 	}
 
 }

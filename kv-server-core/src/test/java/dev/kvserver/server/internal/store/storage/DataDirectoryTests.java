@@ -210,10 +210,10 @@ class DataDirectoryTests {
 	@Test
 	void newerFormatIsRefused() {
 		SimulatedDisk disk = complete();
-		disk.damage(META, withChecksum("kv-server data directory\nformat 3\nsomething new\n"));
+		disk.damage(META, withChecksum("kv-server data directory\nformat 4\nsomething new\n"));
 		assertThatThrownBy(() -> open(disk, IDENTITY)).isInstanceOf(StorageException.class)
 			.hasMessageContaining(
-					DIRECTORY + " has format 3, but this version of the server knows formats up to 2 only")
+					DIRECTORY + " has format 4, but this version of the server knows formats up to 3 only")
 			.hasMessageContaining("Start the newer version that wrote it");
 	}
 

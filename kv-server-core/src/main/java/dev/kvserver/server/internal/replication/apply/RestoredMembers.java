@@ -1,0 +1,46 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+
+/**
+ * Completes restored data to the first state of a cluster. That state counts as the first
+ * entry of the log, so a member that lacks it receives it as a snapshot.
+ */
+public final class RestoredMembers {
+
+	private RestoredMembers() {
+	}
+
+	/**
+	 * Stores the members and the version of the cluster. Blocks on the disk.
+	 * @param storage the restored data
+	 * @param cluster the new cluster
+	 * @param version the version of this member, as {@code major.minor.patch}
+	 */
+	public static void store(Storage storage, RestoredCluster cluster, String version) {
+		Membership membership = Membership.loadOfCluster(storage, cluster.identity().memberId(), List.of(), version);
+		try (WriteBatch batch = storage.newBatch()) {
+			for (Member member : cluster.members()) {
+				// Each member adds its name itself, which shows that it has run.
+				membership.apply(InternalRaftRequest.newBuilder().setMemberAdd(member.toBuilder().clearName()).build(),
+						batch);
+			}
+			membership.version()
+				.apply(ClusterVersionSetRequest.newBuilder().setVer(membership.version().now().toString()).build(),
+						batch);
+			AppliedIndex.put(batch, MemberProgress.RESTORED, MemberProgress.RESTORED);
+			storage.write(batch);
+		}
+		storage.flush();
+	}
+
+}

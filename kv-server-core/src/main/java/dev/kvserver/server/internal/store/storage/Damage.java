@@ -1,0 +1,45 @@
+package dev.kvserver.server.internal.store.storage;
+
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.failure.StorageException;
+
+/** The errors for files that are damaged or missing, with the remedy. */
+public final class Damage {
+
+	private static final String OF_SERVER = "Restore the data directory from a backup, or empty it to start afresh";
+
+	/** A member with a backup or without data would vote against its own promises. */
+	private static final String OF_MEMBER = "Replace this member: run 'etcdctl member remove' for it. "
+			+ MembershipException.JOIN + ". If too few members are left for that, force a new cluster on the one "
+			+ "with the highest revision ('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
+
+	private Damage() {
+	}
+
+	/**
+	 * Creates the error for a single server.
+	 * @param problem the file and what is wrong with it, without a period at the end
+	 */
+	public static StorageException ofServer(String problem) {
+		return new StorageException(problem + ". " + OF_SERVER, null);
+	}
+
+	/**
+	 * Creates the error for a member of a cluster.
+	 * @param problem the file and what is wrong with it, without a period at the end
+	 */
+	public static StorageException ofMember(String problem) {
+		return new StorageException(problem + ". " + OF_MEMBER, null);
+	}
+
+	/**
+	 * Converts an error of code that does not know that its files belong to a member.
+	 * @return the error with the remedy for a member; other errors are not changed
+	 */
+	public static StorageException inMember(StorageException failure) {
+		String message = String.valueOf(failure.getMessage());
+		return message.endsWith(OF_SERVER) ? new StorageException(message.replace(OF_SERVER, OF_MEMBER), null)
+				: failure;
+	}
+
+}

@@ -1,0 +1,276 @@
+package dev.kvserver.raft;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.protobuf.Message;
+import dev.kvserver.raft.log.RaftLog;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.store.storage.MemberProgress.History;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the requests of Raft against what this member has promised. Raft relies on disks
+ * that never forget. If they do, it silently overwrites committed entries. So this
+ * member:
+ * <ul>
+ * <li>rejects the requests of another {@link History}, which they contain in place of
+ * SOFAJRaft's group. If they come from a leader, it stops;
+ * <li>stops if a leader would replace an entry that is known to be committed;
+ * <li>votes for no member whose log lacks an entry that this one has acknowledged,
+ * including itself.
+ * </ul>
+ */
+final class HistoryGuard implements RaftServerService {
+
+	private static final Logger logger = LoggerFactory.getLogger(HistoryGuard.class);
+
+	private static final String PREFIX = "history ";
+
+	private final RaftServerService node;
+
+	private final ProgressKeeper keeper;
+
+	private final RaftLog log;
+
+	private final Leadership leadership;
+
+	private final Consumer<MembershipException> leave;
+
+	/** The last history that was rejected and logged, by the name of its member. */
+	private final Map<String, History> rejected = new ConcurrentHashMap<>();
+
+	private volatile Named own;
+
+	/** The term of the leader whose history was taken; guarded by this. */
+	private long adoptedTerm;
+
+	/**
+	 * Creates it.
+	 * @param node receives the requests that pass
+	 * @param files the files of this member
+	 * @param leadership the current leader
+	 * @param leave called if this member must stop, possibly repeatedly; must not block
+	 */
+	HistoryGuard(RaftServerService node, MemberFiles files, Leadership leadership,
+			Consumer<MembershipException> leave) {
+		this.node = node;
+		this.keeper = files.progress();
+		this.log = files.log();
+		this.leadership = leadership;
+		this.leave = leave;
+		this.own = Named.of(this.keeper.history());
+	}
+
+	private String ownName() {
+		Named named = this.own;
+		History current = this.keeper.history();
+		if (!named.history.equals(current)) {
+			named = Named.of(current);
+			this.own = named;
+		}
+		return named.name;
+	}
+
+	/**
+	 * Prepares a request of this member. Does not block.
+	 * @return the request to send, {@code null} if it must not be sent
+	 */
+	@Nullable Message outgoing(Message request) {
+		if (request instanceof AppendEntriesRequest append) {
+			return append.toBuilder().setGroupId(ownName()).build();
+		}
+		if (request instanceof InstallSnapshotRequest install) {
+			return install.toBuilder().setGroupId(ownName()).build();
+		}
+		if (request instanceof RequestVoteRequest vote) {
+			return isComplete(vote) ? vote.toBuilder().setGroupId(ownName()).build() : null;
+		}
+		return request;
+	}
+
+	private boolean isComplete(RequestVoteRequest candidate) {
+		return !this.keeper.progress().isAfter(candidate.getLastLogIndex(), candidate.getLastLogTerm());
+	}
+
+	@Override
+	public Message handlePreVoteRequest(RequestVoteRequest request) {
+		Message refusal = refusal(request);
+		return (refusal != null) ? refusal : restricted(request, this.node.handlePreVoteRequest(request));
+	}
+
+	@Override
+	public Message handleRequestVoteRequest(RequestVoteRequest request) {
+		Message refusal = refusal(request);
+		return (refusal != null) ? refusal : restricted(request, this.node.handleRequestVoteRequest(request));
+	}
+
+	private @Nullable Message refusal(RequestVoteRequest request) {
+		History other = Named.parse(request.getGroupId());
+		return (other == null || isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
+	}
+
+	/** SOFAJRaft receives the request nevertheless, since it needs its term. */
+	private Message restricted(RequestVoteRequest request, Message response) {
+		return (response instanceof RequestVoteResponse vote && !isComplete(request))
+				? vote.toBuilder().setGranted(false).build() : response;
+	}
+
+	@Override
+	public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+		// Notices of the committed index have no history. They only follow acknowledged
+		// entries.
+		boolean notice = request.getEntriesCount() == 0 && !request.getGroupId().startsWith(PREFIX);
+		Message refusal = notice ? null : refusal(request.getGroupId(), request.getServerId(), request.getTerm());
+		if (refusal != null) {
+			return refusal;
+		}
+		long replaced = firstReplaced(request);
+		if (replaced > 0) {
+			this.leave.accept(MembershipException.ofOtherHistory(("the leader %s lacks the committed entry %d of this "
+					+ "member, so the others have lost data, or were started with older copies of it")
+				.formatted(id(request.getServerId()), replaced)));
+			return error("committed entries are never replaced");
+		}
+		return this.node.handleAppendEntriesRequest(request, done);
+	}
+
+	/** Returns the first committed entry that a request would replace, 0 for none. */
+	private long firstReplaced(AppendEntriesRequest request) {
+		if (request.getTerm() < this.keeper.progress().term()) {
+			return 0;
+		}
+		long known = Math.min(request.getEntriesCount(),
+				this.keeper.progress().committedIndex() - request.getPrevLogIndex());
+		for (int i = 0; i < known; i++) {
+			long index = request.getPrevLogIndex() + 1 + i;
+			long term = this.log.termOf(index);
+			if (term != 0 && term != request.getEntries(i).getTerm()) {
+				return index;
+			}
+		}
+		return 0;
+	}
+
+	/** Blocks on the disk. */
+	@Override
+	public @Nullable Message handleInstallSnapshot(InstallSnapshotRequest request, RpcRequestClosure done) {
+		Message refusal = refusal(request.getGroupId(), request.getServerId(), request.getTerm());
+		if (refusal != null) {
+			return refusal;
+		}
+		this.keeper.storeHistory();
+		return this.node.handleInstallSnapshot(request, done);
+	}
+
+	/** Returns the response to a leader that this member must not follow. */
+	private @Nullable Message refusal(String group, String leader, long term) {
+		if (group.equals(ownName())) {
+			return null;
+		}
+		History other = Named.parse(group);
+		if (other == null) {
+			// The leader does not name its history, so it cannot be compared.
+			adopt(History.UNNAMED, term);
+			return null;
+		}
+		if (isSame(other) || adopt(other, term)) {
+			return null;
+		}
+		// A leader that has committed nothing, or is one of two, may have been replaced.
+		if (other.confirmed() && !this.leadership.hasLeader()) {
+			this.leave.accept(MembershipException
+				.ofOtherHistory("the data of the leader %s has another history than that of this member: %s"
+					.formatted(id(leader), difference(other))));
+		}
+		return reject(leader, other);
+	}
+
+	private boolean isSame(History other) {
+		History current = this.keeper.history();
+		return other.origin() == current.origin() && other.id() == current.id();
+	}
+
+	private boolean mayAdopt(History other) {
+		History current = this.keeper.history();
+		return !current.confirmed() && (!current.isRestored() || current.origin() == other.origin());
+	}
+
+	private synchronized boolean adopt(History other, long term) {
+		if (!mayAdopt(other) || term < Math.max(this.adoptedTerm, this.keeper.progress().term())) {
+			return false;
+		}
+		this.adoptedTerm = term;
+		return this.keeper.adopt(other);
+	}
+
+	private Message reject(String member, History other) {
+		// A member without data has a history of its own until it follows a leader.
+		if ((other.confirmed() || other.isRestored()) && !other.equals(this.rejected.put(member, other))) {
+			logger.warn("The requests of member {} are rejected, since its data has another history: {}", id(member),
+					difference(other));
+		}
+		return error("the data of the members has different histories");
+	}
+
+	private String difference(History other) {
+		return (other.origin() != this.keeper.history().origin()) ? "they were not restored from the same snapshot"
+				: "the cluster was formed twice with the same options";
+	}
+
+	private static String id(String name) {
+		return PeerId.parsePeer(name).getIp();
+	}
+
+	private static Message error(String text) {
+		return ErrorResponse.newBuilder().setErrorCode(RaftError.EPERM.getNumber()).setErrorMsg(text).build();
+	}
+
+	/** Only sent to a member that has the whole log of the leader. */
+	@Override
+	public @Nullable Message handleTimeoutNowRequest(TimeoutNowRequest request, RpcRequestClosure done) {
+		return this.node.handleTimeoutNowRequest(request, done);
+	}
+
+	/** Only sent by a member that follows this one. */
+	@Override
+	public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+		this.node.handleReadIndexRequest(request, done);
+	}
+
+	/** A history and its name in requests. */
+	private record Named(History history, String name) {
+
+		static Named of(History history) {
+			return new Named(history, PREFIX + history.origin() + " " + history.id() + " " + history.confirmed());
+		}
+
+		/** Returns {@code null} for the name of a group. */
+		static @Nullable History parse(String name) {
+			if (!name.startsWith(PREFIX)) {
+				return null;
+			}
+			String[] parts = name.split(" ", -1);
+			return new History(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Boolean.parseBoolean(parts[3]));
+		}
+
+	}
+
+}
