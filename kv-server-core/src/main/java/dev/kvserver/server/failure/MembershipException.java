@@ -66,6 +66,18 @@ public final class MembershipException extends RuntimeException {
 	}
 
 	/**
+	 * Creates the exception for a member that has found its store damaged.
+	 * @param memberId the id of the member
+	 * @param problem what is damaged, without a period at the end
+	 * @return the exception
+	 */
+	public static MembershipException ofDamage(long memberId, String problem) {
+		return new MembershipException(problem,
+				"Run 'etcdctl member remove %x'. %s. If no other member has the data, restore a backup"
+					.formatted(memberId, JOIN));
+	}
+
+	/**
 	 * Creates the exception for a member that another process already runs.
 	 * @param name the name of the member
 	 * @param peerUrls the URLs at which the other process responds

@@ -126,7 +126,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 				SnapshotStore.begin(directory, List.of(MemberNames.of(memberId)), state.appliedIndex(),
 						state.appliedTerm());
 			}
-			SnapshotStore snapshots = new SnapshotStore(directory, member.disk(), memberId, peers, blocking);
+			SnapshotStore snapshots = new SnapshotStore(directory, member.disk(), memberId, peers, state, blocking);
 			if (snapshots.index() < log.getFirstLogIndex() - 1) {
 				throw Damage.ofMember("the log starts at entry %d, but %s only reaches to entry %d"
 					.formatted(log.getFirstLogIndex(), directory, snapshots.index()));

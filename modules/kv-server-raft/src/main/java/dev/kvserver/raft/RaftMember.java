@@ -215,6 +215,7 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public void start() {
+		this.state.onDamage((damage) -> leave(MembershipException.ofDamage(this.memberId, damage)));
 		// Whether a member that joins has run before was checked when it got its id. One
 		// with a vote was allowed to start before.
 		if (hasLog() || this.leadership.term() > firstIndex() || (this.options.existing() && !isRestored())

@@ -242,6 +242,24 @@ class RaftMemberTests {
 		assertThat(behind.applied().count()).isEqualTo(4 * (ToyMember.SNAPSHOT_ENTRIES + 10) + 20);
 	}
 
+	@Test
+	void memberRefusesADamagedStateAndReceivesThatOfTheNextLeader() {
+		ToyMember behind = this.cluster.follower();
+		fallBehind(behind);
+		ToyMember damaged = this.cluster.leader();
+		damaged.state().damage();
+		try (LogMessages messages = new LogMessages("dev.kvserver.raft.snapshot")) {
+			behind.start(false);
+			await("a refusal").until(() -> messages.contain("keeps its own data") || behind.state().failure() != null);
+		}
+		assertThat(behind.state().failure()).isNull();
+		damaged.stop();
+		awaitSnapshot(behind);
+		behind.reopenIfFailed();
+		this.cluster.proposeAll(behind, 10);
+		this.cluster.awaitSameState();
+	}
+
 	/** The new URL is only in the state that the member has to fetch from there. */
 	@Test
 	void memberReceivesTheStateOfALeaderWhoseUrlHasChanged() {

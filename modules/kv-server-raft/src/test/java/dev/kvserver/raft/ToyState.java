@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,7 @@ import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -36,6 +38,8 @@ final class ToyState implements StateMachine {
 	private volatile Applied applied;
 
 	private volatile @Nullable Throwable failure;
+
+	private volatile boolean damaged;
 
 	ToyState(Path directory, Supplier<Collection<Member>> members) {
 		this.directory = directory;
@@ -108,11 +112,30 @@ final class ToyState implements StateMachine {
 	public void save(Path target) {
 		try {
 			Files.createDirectory(target);
-			write(target.resolve(FILE));
+			if (!this.damaged) {
+				write(target.resolve(FILE));
+			}
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/** From now on, saved states lack their file. */
+	void damage() {
+		this.damaged = true;
+	}
+
+	@Override
+	public void verify(Path saved, long index) {
+		if (read(saved.resolve(FILE)).index < index) {
+			throw new StorageException("the state ends before entry " + index, null);
+		}
+	}
+
+	@Override
+	public void onDamage(Consumer<String> listener) {
+		// The state is read from memory.
 	}
 
 	private void write(Path file) throws IOException {

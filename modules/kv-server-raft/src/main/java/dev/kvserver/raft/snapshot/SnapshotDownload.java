@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.raft.peer.SnapshotParts;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
@@ -41,7 +42,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	 */
 	private static final long FREE_BYTES = 2L * SegmentLog.SEGMENT_BYTES_DEFAULT + CHECKED_BYTES;
 
-	/** The time until the next attempt if there was not enough space. */
+	/** The time until the next attempt if it would probably fail, too. */
 	private static final long PAUSE_SECONDS = 10;
 
 	private final Path directory;
@@ -52,13 +53,16 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 
 	private final Peers peers;
 
+	private final StateMachine state;
+
 	private final CountDownLatch ended = new CountDownLatch(1);
 
 	private volatile @Nullable SnapshotParts parts;
 
 	private final CountDownLatch cancelled = new CountDownLatch(1);
 
-	private boolean full;
+	/** Whether there was not enough space, or the state was damaged. */
+	private boolean pausing;
 
 	/** Received since the last check of the free space. */
 	private int unchecked = CHECKED_BYTES;
@@ -75,11 +79,12 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 
 	private boolean complete;
 
-	SnapshotDownload(Path directory, Disk disk, long memberId, Peers peers) {
+	SnapshotDownload(Path directory, Disk disk, long memberId, Peers peers, StateMachine state) {
 		this.directory = directory;
 		this.disk = disk;
 		this.memberId = memberId;
 		this.peers = peers;
+		this.state = state;
 	}
 
 	@Override
@@ -100,7 +105,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 			received.end(begin, this.reader != null);
 			if (this.reader == null) {
 				ReceivedSnapshot.abort(this.directory);
-				awaitSpace();
+				pause();
 			}
 			this.ended.countDown();
 		}
@@ -111,9 +116,9 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	}
 
 	/** The leader sends its state again at once. */
-	private void awaitSpace() {
+	private void pause() {
 		try {
-			boolean unused = this.full && this.cancelled.await(PAUSE_SECONDS, TimeUnit.SECONDS);
+			boolean unused = this.pausing && this.cancelled.await(PAUSE_SECONDS, TimeUnit.SECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -124,8 +129,8 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		this.unchecked += bytes;
 		if (this.unchecked >= CHECKED_BYTES) {
 			this.unchecked = 0;
-			this.full = this.disk.usableBytes(this.directory) < FREE_BYTES;
-			if (this.full) {
+			if (this.disk.usableBytes(this.directory) < FREE_BYTES) {
+				this.pausing = true;
 				logger.warn("The disk has not enough free space for a second copy of the data, which this member needs "
 						+ "to receive the state of the leader");
 				throw new IOException("there is not enough space for the snapshot");
@@ -153,9 +158,23 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		if (received == null || !this.complete) {
 			throw new IOException("the snapshot is not complete");
 		}
+		verify(target, received);
 		ReceivedSnapshot.complete(this.directory, received);
 		this.peers.metrics().downloads().end(begin);
 		this.reader = new MarkReader(received, this.memberId, List.of());
+	}
+
+	/** The checksums of the transfer do not show what was damaged before it. */
+	private void verify(Path target, SnapshotMeta received) throws IOException {
+		try {
+			this.state.verify(target, received.getLastIncludedIndex());
+		}
+		catch (StorageException ex) {
+			this.pausing = true;
+			logger.warn("The state of member {} cannot be used. This member keeps its own data and tries again: {}",
+					Long.toHexString(this.memberId), ex.getMessage());
+			throw new IOException("the snapshot is damaged", ex);
+		}
 	}
 
 	private void take(byte[] part, Path target) throws IOException {

@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.Peers;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
@@ -45,6 +46,8 @@ public final class SnapshotStore implements SnapshotStorage {
 
 	private final Peers peers;
 
+	private final StateMachine state;
+
 	private final Executor executor;
 
 	private volatile @Nullable SnapshotMeta mark;
@@ -55,13 +58,15 @@ public final class SnapshotStore implements SnapshotStorage {
 	 * @param disk reports the free space in the directory
 	 * @param memberId the id of this member
 	 * @param peers the connections to other members
+	 * @param state verifies received states
 	 * @param executor runs downloads, which block
 	 */
-	public SnapshotStore(Path directory, Disk disk, long memberId, Peers peers, Executor executor) {
+	public SnapshotStore(Path directory, Disk disk, long memberId, Peers peers, StateMachine state, Executor executor) {
 		this.directory = directory;
 		this.disk = disk;
 		this.memberId = memberId;
 		this.peers = peers;
+		this.state = state;
 		this.executor = executor;
 		this.mark = SnapshotMark.read(SnapshotMark.path(directory));
 	}
@@ -173,7 +178,7 @@ public final class SnapshotStore implements SnapshotStorage {
 	public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
 		long leaderId = MarkReader.memberId(uri);
 		this.peers.announce(leaderId, MarkReader.urls(uri));
-		SnapshotDownload download = new SnapshotDownload(this.directory, this.disk, leaderId, this.peers);
+		SnapshotDownload download = new SnapshotDownload(this.directory, this.disk, leaderId, this.peers, this.state);
 		this.executor.execute(download);
 		return download;
 	}

@@ -105,6 +105,7 @@ public final class ConsensusOpener {
 		}
 		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.apply, leaderCalls,
 				onFailure);
+		replicated.verifyAfterDamage();
 		this.remover = threads.make("kv-apply", replicated);
 		this.apply.onCompacting(this.remover::wakeUp);
 		ClusterOptions cluster = this.options.cluster();

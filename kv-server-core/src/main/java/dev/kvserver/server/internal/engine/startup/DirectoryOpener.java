@@ -179,7 +179,8 @@ public final class DirectoryOpener {
 		try (Storage present = openStorage(directory)) {
 			applied = AppliedIndex.read(present);
 		}
-		if (applied < snapshot.index()) {
+		if (applied < snapshot.index()
+				&& new ReceivedState(snapshot.files(), snapshot.index()).verifyOrDelete(this.disk)) {
 			this.disk.delete(directory.indexFile());
 			new SavedDatabase(this.disk, directory.databaseDirectory()).install(snapshot.files());
 		}

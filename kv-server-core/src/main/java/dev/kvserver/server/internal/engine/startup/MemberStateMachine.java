@@ -106,6 +106,31 @@ final class MemberStateMachine implements StateMachine, Agent {
 	}
 
 	@Override
+	public void verify(Path directory, long index) {
+		new ReceivedState(directory, index).verify();
+	}
+
+	@Override
+	public void onDamage(Consumer<String> listener) {
+		this.storage.onDamage((damage) -> {
+			if (hasOthers()) {
+				listener.accept(damage);
+			}
+		});
+	}
+
+	/** Keeps a member from returning with the damage for which it has left. */
+	void verifyAfterDamage() {
+		if (hasOthers()) {
+			this.storage.verifyAfterDamage();
+		}
+	}
+
+	private boolean hasOthers() {
+		return !this.state.membership().others().isEmpty();
+	}
+
+	@Override
 	public void flush() {
 		this.storage.flush();
 	}

@@ -3,8 +3,10 @@ package dev.kvserver.server.internal.replication.consensus;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 
@@ -44,6 +46,23 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	 * since files are linked. It will contain only files of the state and no directories
 	 */
 	void save(Path directory);
+
+	/**
+	 * Verifies a state that another member has saved. Any thread; blocks on the disk.
+	 * @param directory the directory with its files, which is not changed
+	 * @param index an entry that the state must contain
+	 * @throws StorageException if it is damaged, incomplete or older
+	 */
+	void verify(Path directory, long index);
+
+	/**
+	 * Sets what is notified when the stored state turns out to be damaged, so that this
+	 * member has to leave the work to the others. A member without others continues with
+	 * what it can still read, like a single server.
+	 * @param listener receives a description on any thread, possibly repeatedly; must not
+	 * block
+	 */
+	void onDamage(Consumer<String> listener);
 
 	/**
 	 * Makes all applied entries durable. Any thread; blocks on the disk.

@@ -41,7 +41,7 @@ final class RocksFiles implements AutoCloseable {
 
 	private final RocksDB db;
 
-	private RocksFiles(Path directory, RocksOptions options) throws RocksDBException {
+	private RocksFiles(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
 		try {
 			Cache cache = own(new LRUCache(options.blockCacheBytes()));
 			DBOptions dbOptions = own(dbOptions(options));
@@ -50,7 +50,8 @@ final class RocksFiles implements AutoCloseable {
 			List<ColumnFamilyDescriptor> descriptors = List.of(
 					new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, keyOptions),
 					new ColumnFamilyDescriptor(META_FAMILY, metaOptions));
-			this.db = own(RocksDB.open(dbOptions, directory.toString(), descriptors, this.families));
+			this.db = own(readOnly ? RocksDB.openReadOnly(dbOptions, directory.toString(), descriptors, this.families)
+					: RocksDB.open(dbOptions, directory.toString(), descriptors, this.families));
 			this.closeables.addAll(this.families);
 		}
 		catch (Throwable ex) {
@@ -60,7 +61,22 @@ final class RocksFiles implements AutoCloseable {
 	}
 
 	static RocksFiles open(Path directory, RocksOptions options) throws RocksDBException {
-		return new RocksFiles(directory, options);
+		return new RocksFiles(directory, options, false);
+	}
+
+	/**
+	 * Opens an existing database without changing its files, and verifies all of them.
+	 */
+	static RocksFiles openVerified(Path directory) throws RocksDBException {
+		RocksFiles files = new RocksFiles(directory, RocksOptions.DEFAULTS.withBlockCacheBytes(0), true);
+		try {
+			files.db.verifyChecksum();
+			return files;
+		}
+		catch (Throwable ex) {
+			files.close();
+			throw ex;
+		}
 	}
 
 	private static DBOptions dbOptions(RocksOptions options) {

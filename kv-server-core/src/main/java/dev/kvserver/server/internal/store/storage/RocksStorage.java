@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.Consumer;
 
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ public final class RocksStorage implements Storage {
 	private final Path directory;
 
 	private final RocksFiles files;
+
+	private final RocksDamage damage;
 
 	private final RocksDB db;
 
@@ -71,6 +74,7 @@ public final class RocksStorage implements Storage {
 	private RocksStorage(Path directory, RocksFiles files) {
 		this.directory = directory;
 		this.files = files;
+		this.damage = new RocksDamage(directory);
 		this.db = files.db();
 		this.keyFamily = files.keyFamily();
 		this.metaFamily = files.metaFamily();
@@ -99,7 +103,24 @@ public final class RocksStorage implements Storage {
 			return new RocksStorage(directory, RocksFiles.open(directory, options));
 		}
 		catch (RocksDBException ex) {
-			throw new StorageException("opening the store in " + directory + " failed: " + ex.getMessage(), ex);
+			throw new RocksDamage(directory).failed("opening the store in " + directory, ex);
+		}
+	}
+
+	/**
+	 * Opens files that {@link #save} has created, only for reading, and verifies all
+	 * their checksums. Blocks on the disk.
+	 * @param directory the directory of the files, which is not changed
+	 * @return the store
+	 * @throws StorageException if a file is damaged, is missing or cannot be read
+	 */
+	public static RocksStorage openSaved(Path directory) {
+		RocksLibrary.load();
+		try {
+			return new RocksStorage(directory, RocksFiles.openVerified(directory));
+		}
+		catch (RocksDBException ex) {
+			throw new StorageException("verifying the files in " + directory + " failed: " + ex.getMessage(), ex);
 		}
 	}
 
@@ -230,12 +251,51 @@ public final class RocksStorage implements Storage {
 
 	@Override
 	public void save(Path target) {
+		long written = checkpoint(target);
+		try (RocksFiles saved = RocksFiles.openVerified(target)) {
+			// RocksDB takes some damage of its MANIFEST for the end of that file.
+			if (saved.db().getLatestSequenceNumber() < written) {
+				throw this.damage.found("the MANIFEST in " + this.directory + " lacks the last writes", null);
+			}
+		}
+		catch (RocksDBException ex) {
+			throw failed("verifying the files", ex);
+		}
+	}
+
+	/** Returns the sequence number of a write that the checkpoint has to contain. */
+	private long checkpoint(Path target) {
 		long stamp = holdOpen();
 		try (Checkpoint checkpoint = Checkpoint.create(this.db)) {
+			long written = this.db.getLatestSequenceNumber();
 			checkpoint.createCheckpoint(target.toString());
+			return written;
 		}
 		catch (RocksDBException ex) {
 			throw failed("saving to " + target, ex);
+		}
+		finally {
+			release(stamp);
+		}
+	}
+
+	@Override
+	public void onDamage(Consumer<String> listener) {
+		this.damage.onFound(listener);
+	}
+
+	@Override
+	public void verifyAfterDamage() {
+		if (!this.damage.isMarked()) {
+			return;
+		}
+		long stamp = holdOpen();
+		try {
+			this.db.verifyChecksum();
+			this.damage.unmark();
+		}
+		catch (RocksDBException ex) {
+			throw failed("verifying the files", ex);
 		}
 		finally {
 			release(stamp);
@@ -303,7 +363,7 @@ public final class RocksStorage implements Storage {
 	}
 
 	StorageException failed(String what, RocksDBException ex) {
-		return new StorageException(what + " in the store in " + this.directory + " failed: " + ex.getMessage(), ex);
+		return this.damage.failed(what + " in the store in " + this.directory, ex);
 	}
 
 	private void cancelDefragment() {

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +75,28 @@ public interface Storage extends AutoCloseable {
 	/**
 	 * Makes everything written before this call durable, here and in another directory:
 	 * the state of all buckets at one time during the call. Blocks; reads and writes
-	 * continue meanwhile. Any thread.
+	 * continue meanwhile. The saved files are verified. Any thread.
 	 * @param directory the directory to create, in an existing one. Files that never
 	 * change are linked there if the file system supports this
 	 */
 	default void save(Path directory) {
 		throw new StorageException("data in memory cannot be saved to " + directory, null);
+	}
+
+	/**
+	 * Sets what is notified when a call finds that a file is damaged or missing.
+	 * @param listener receives a description on the thread of that call, before it fails;
+	 * must not block
+	 */
+	default void onDamage(Consumer<String> listener) {
+	}
+
+	/**
+	 * Verifies all files if damage was found before, also by an earlier process. Blocks
+	 * on the disk.
+	 * @throws StorageException if they are still damaged
+	 */
+	default void verifyAfterDamage() {
 	}
 
 	/**

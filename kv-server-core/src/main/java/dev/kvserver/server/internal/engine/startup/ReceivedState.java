@@ -1,0 +1,54 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.nio.file.Path;
+
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.internal.store.storage.Storage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of another member's store, which must not replace the own store unless they
+ * are intact. All methods block on the disk.
+ *
+ * @param files their directory
+ * @param index an entry that they must contain
+ */
+record ReceivedState(Path files, long index) {
+
+	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
+
+	/** Throws a {@link StorageException} unless the files are intact and new enough. */
+	void verify() {
+		try (Storage saved = RocksStorage.openSaved(this.files)) {
+			long applied = AppliedIndex.read(saved);
+			if (applied < this.index) {
+				throw new StorageException(
+						"the store in %s ends at entry %d (expected: >= %d)".formatted(this.files, applied, this.index),
+						null);
+			}
+		}
+	}
+
+	/**
+	 * Verifies the files, which may have waited for this start. If that fails, deletes
+	 * them, so that the leader sends them again.
+	 * @return whether they are intact
+	 */
+	boolean verifyOrDelete(Disk disk) {
+		try {
+			verify();
+			return true;
+		}
+		catch (StorageException ex) {
+			logger.warn("The state that this member has received cannot be used, and is deleted: {}", ex.getMessage());
+			disk.list(this.files).forEach(disk::delete);
+			disk.delete(this.files);
+			return false;
+		}
+	}
+
+}

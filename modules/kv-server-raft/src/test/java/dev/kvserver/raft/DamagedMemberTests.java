@@ -1,0 +1,133 @@
+package dev.kvserver.raft;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.report.KvServerStatus;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The files of the leader are damaged while another member is behind. */
+class DamagedMemberTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+	private static final int SNAPSHOT_ENTRIES = 20;
+
+	private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(10_000));
+
+	@TempDir
+	@SuppressWarnings("NullAway.Init")
+	Path directory;
+
+	@Test
+	void leaderWithADamagedStoreLeavesAndTheOthersContinue() throws IOException {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 0)) {
+			IntStream.range(0, 3).forEach((member) -> cluster.add());
+			IntStream.range(0, 3).forEach((member) -> cluster.start(member, DamagedMemberTests::shortLog));
+			int behind = stopFollower(cluster);
+			int damaged = cluster.leader();
+			// A snapshot removes the entries before the previous one.
+			for (int i = 0; i < 3; i++) {
+				ByteString cut = cluster.cut(damaged);
+				put(cluster, damaged, SNAPSHOT_ENTRIES, VALUE);
+				await("a shorter log").until(() -> !cluster.cut(damaged).equals(cut));
+			}
+			long id = cluster.get(damaged).status().memberId();
+			changeValues(cluster.directory(damaged).resolve("db"));
+			cluster.start(behind, DamagedMemberTests::shortLog);
+
+			await("the end of the leader").until(() -> !cluster.get(damaged).health().up());
+			assertThat(cluster.get(damaged).health().toString()).contains("the store is damaged", ".sst",
+					"etcdctl member remove " + Long.toHexString(id));
+			awaitService(cluster, behind, damaged);
+			cluster.stop(damaged);
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> cluster.start(damaged))
+				.withMessageContaining("the store is damaged")
+				.withMessageContaining("remove it from the cluster");
+		}
+	}
+
+	@Test
+	void leaderWithADamagedLogLeavesAndTheOthersContinue() throws IOException {
+		try (ServerCluster cluster = new ServerCluster(this.directory, 3)) {
+			int behind = stopFollower(cluster);
+			int damaged = cluster.leader();
+			// More than the leader can have in its buffers.
+			put(cluster, damaged, 300, VALUE);
+			changeValues(cluster.directory(damaged).resolve("log"));
+			cluster.start(behind);
+			await("a failed attempt to return")
+				.until(() -> cluster.get(damaged).health().reason().contains("is damaged at offset"));
+			awaitService(cluster, behind, damaged);
+		}
+	}
+
+	private static void shortLog(PeerOptions.Builder options) {
+		options.snapshotEntries(SNAPSHOT_ENTRIES).catchUpEntries(1);
+	}
+
+	private static int stopFollower(ServerCluster cluster) {
+		int follower = cluster.follower();
+		await("its name").until(() -> cluster.get(follower).hasJoined());
+		cluster.stop(follower);
+		return follower;
+	}
+
+	private static void put(ServerCluster cluster, int member, int count, ByteString value) {
+		IntStream.range(0, count)
+			.mapToObj((i) -> cluster.get(member)
+				.store()
+				.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key" + i)).setValue(value).build()))
+			.toList()
+			.forEach(CompletableFuture::join);
+	}
+
+	/** Changes one byte of a value every 100 KB, in all files below a directory. */
+	private static void changeValues(Path directory) throws IOException {
+		String part = "v".repeat(100);
+		try (Stream<Path> files = Files.walk(directory)) {
+			for (Path path : files.filter((file) -> file.toString().matches(".*\\.(sst|log)")).toList()) {
+				String content = Files.readString(path, StandardCharsets.ISO_8859_1);
+				try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+					for (int at = content.indexOf(part); at >= 0; at = content.indexOf(part, at + 100_000)) {
+						file.seek(at);
+						file.write('w');
+					}
+				}
+			}
+		}
+	}
+
+	/** Waits until the member that was behind has all data and takes writes. */
+	private static void awaitService(ServerCluster cluster, int behind, int damaged) {
+		int healthy = 3 - behind - damaged;
+		long revision = cluster.get(healthy).status().revision();
+		await("the data").until(() -> cluster.status(behind, KvServerStatus::revision) >= revision);
+		await("a write").ignoreExceptions()
+			.untilAsserted(() -> cluster.get(behind).store().put("after", VALUE, TIMEOUT));
+		RangeRequest all = RangeRequest.newBuilder()
+			.setKey(ByteString.copyFromUtf8("key"))
+			.setRangeEnd(ByteString.copyFromUtf8("kez"))
+			.build();
+		assertThat(cluster.get(behind).store().range(all).join().getKvsList()).isNotEmpty()
+			.allMatch((key) -> key.getValue().equals(VALUE));
+	}
+
+}
