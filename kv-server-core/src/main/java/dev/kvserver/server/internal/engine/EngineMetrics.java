@@ -160,7 +160,7 @@ public final class EngineMetrics {
 				() -> this.engine.data().storage().sizeBytes());
 		this.registry.gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
 				"Total size of the underlying database logically in use in bytes.",
-				() -> this.engine.data().storage().sizeInUseBytes());
+				() -> this.engine.store().sizeInUseBytes());
 		this.registry.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.",
 				() -> this.engine.store().view().keyCount());
 		this.registry.gauge("etcd_debugging_mvcc_current_revision", "The current revision of store.",

@@ -65,7 +65,7 @@ public final class StatusReader {
 	}
 
 	private static KvServerStatus.Space space(Engine engine) {
-		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.data().storage().sizeInUseBytes(),
+		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
 				engine.quota().bytesMax());
 	}
 

@@ -81,7 +81,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 			.setHeader(header)
 			.setVersion(this.version)
 			.setDbSize(this.state.storage().sizeBytes())
-			.setDbSizeInUse(this.state.storage().sizeInUseBytes())
+			.setDbSizeInUse(this.state.store().sizeInUseBytes())
 			.setDbSizeQuota(this.state.quota().reportedBytes())
 			.setLeader(this.state.consensus().leadership().leaderId())
 			.setRaftAppliedIndex(this.state.consensus().appliedIndex(view.appliedIndex()))

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  *   create     mod - create revision, version, size of the value; not if deleted
  *   lease      8 bytes, if there is one
  *   earlier    for each earlier change, newest first, the distance to the next newer one,
- *              then sub * 2 + 1 for a delete
+ *              then sub * 2 + 1 for a delete, and the size of the value
  * </pre> All other numbers are varints as in protobuf. A typical key takes its own
  * different bytes and eleven more.
  */
@@ -63,7 +63,7 @@ final class CheckpointBlock {
 	void add(KeyIndex index) {
 		byte[] key = index.key();
 		long[] older = index.olderPairs();
-		ensure(key.length + (9 + older.length) * VARINT_BYTES_MAX);
+		ensure(key.length + (9 + older.length / 2 * 3) * VARINT_BYTES_MAX);
 		int shared = Math.max(0, Arrays.mismatch(this.previousKey, key));
 		writeVarint(shared);
 		writeVarint(key.length - shared);
@@ -86,6 +86,7 @@ final class CheckpointBlock {
 		for (int i = older.length - 2; i >= 0; i -= 2) {
 			writeVarint(later - older[i]);
 			writeVarint(KeyIndex.packedSub(older[i + 1]));
+			writeVarint(KeyIndex.valueBytes(older[i + 1]));
 			later = older[i];
 		}
 	}
@@ -191,7 +192,7 @@ final class CheckpointBlock {
 		for (int i = older.length - 2; i >= 0; i -= 2) {
 			later -= readVarint();
 			older[i] = later;
-			older[i + 1] = KeyIndex.unpackedSub(readVarint());
+			older[i + 1] = KeyIndex.unpacked(readVarint(), readVarint());
 		}
 		return older;
 	}

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record CheckpointHeader(long revision, long compactRevision, long keys, long blocks, int lastChange) {
 
 	/** Must be changed with the format. */
-	private static final byte[] MAGIC = "kvindex2".getBytes(StandardCharsets.US_ASCII);
+	private static final byte[] MAGIC = "kvindex3".getBytes(StandardCharsets.US_ASCII);
 
 	static final int BYTES = 8 + 4 * Long.BYTES + 2 * Integer.BYTES;
 

@@ -38,7 +38,7 @@ final class CheckpointReader {
 		CheckpointHeader header = (open.read(bytes, 0) == CheckpointHeader.BYTES) ? CheckpointHeader.decode(bytes)
 				: null;
 		if (header == null || header.keys() > Integer.MAX_VALUE) {
-			throw damaged(0);
+			throw new StorageException(this.file.path() + " is damaged at offset 0, or is of another version", null);
 		}
 		KeyIndex[] keys = new KeyIndex[(int) header.keys()];
 		CheckpointBlock block = new CheckpointBlock(header.revision());

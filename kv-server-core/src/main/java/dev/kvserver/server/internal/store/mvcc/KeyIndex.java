@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Earlier changes are pairs of longs in an array that successive states share. A state
  * only reads its own {@code olderCount} pairs, and only the newest state appends to the
- * array. So a put on a key with a thousand revisions adds 16 bytes and copies nothing. An
- * example, after put(2) put(5) delete(7) put(9): <pre>
+ * array. So a put on a key with a thousand revisions adds 16 bytes and copies nothing.
+ * The second long has the sub revision, the size of the value and the mark of a
+ * tombstone. An example, after put(2) put(5) delete(7) put(9): <pre>
  * older      (2,0) (5,0) (7,0)x        x marks a tombstone
  * latest     (9,0)  create 9, version 1
  * compact(5) ->  older (5,0) (7,0)x    the newest at or below 5 stays
@@ -40,7 +41,13 @@ public final class KeyIndex {
 	/** The content of {@link #value} after a newer state has replaced this one. */
 	private static final byte[] RETIRED = {};
 
+	/** The bits of a pair's second number below the size of the value. */
+	private static final int SUB_BITS = 31;
+
 	private static final long TOMBSTONE = 1L << 62;
+
+	/** What a typical stored change has besides key and value: revisions and lengths. */
+	private static final int CHANGE_BYTES = 40;
 
 	/** The size of this object and of its reference in the tree. */
 	static final int OBJECT_BYTES = 72 + 8;
@@ -144,7 +151,7 @@ public final class KeyIndex {
 			pairs = Arrays.copyOf(pairs, Math.max(2, at + Math.max(2, at / 4 * 2)));
 		}
 		pairs[at] = this.modRevision;
-		pairs[at + 1] = isLive() ? this.sub : this.sub | TOMBSTONE;
+		pairs[at + 1] = isLive() ? this.sub | (long) valueBytes() << SUB_BITS : this.sub | TOMBSTONE;
 		return pairs;
 	}
 
@@ -211,7 +218,7 @@ public final class KeyIndex {
 	}
 
 	private long subAt(int i) {
-		return (i == this.olderCount) ? this.sub : this.older[2 * i + 1] & ~TOMBSTONE;
+		return (i == this.olderCount) ? this.sub : this.older[2 * i + 1] & Integer.MAX_VALUE;
 	}
 
 	private boolean isTombstoneAt(int i) {
@@ -309,19 +316,38 @@ public final class KeyIndex {
 		return isLive() ? this.dataBytes - this.key.length : 0;
 	}
 
+	/** The approximate size of the latest change in the storage. */
+	long latestStoredBytes() {
+		return (long) CHANGE_BYTES + this.key.length + valueBytes();
+	}
+
+	/** The approximate size of all changes in the storage. Visits each of them. */
+	long storedBytes() {
+		long bytes = latestStoredBytes();
+		for (int i = 0; i < this.olderCount; i++) {
+			bytes += CHANGE_BYTES + this.key.length + valueBytes(this.older[2 * i + 1]);
+		}
+		return bytes;
+	}
+
 	/** A copy of the earlier changes as pairs, oldest first. */
 	long[] olderPairs() {
 		return Arrays.copyOf(this.older, 2 * this.olderCount);
 	}
 
-	/** Encodes the second number of a pair as a small one. */
-	static long packedSub(long sub) {
-		return (sub & ~TOMBSTONE) << 1 | ((sub & TOMBSTONE) != 0 ? 1 : 0);
+	/** The sub revision and the mark of a pair's second number, as a small number. */
+	static long packedSub(long second) {
+		return (second & Integer.MAX_VALUE) << 1 | ((second & TOMBSTONE) != 0 ? 1 : 0);
 	}
 
-	/** The reverse of {@link #packedSub}. */
-	static long unpackedSub(long packed) {
-		return packed >>> 1 | ((packed & 1) != 0 ? TOMBSTONE : 0);
+	/** The size of the value in a pair's second number. */
+	static long valueBytes(long second) {
+		return second >>> SUB_BITS & Integer.MAX_VALUE;
+	}
+
+	/** The reverse of {@link #packedSub} and {@link #valueBytes(long)}. */
+	static long unpacked(long packedSub, long valueBytes) {
+		return packedSub >>> 1 | valueBytes << SUB_BITS | ((packedSub & 1) != 0 ? TOMBSTONE : 0);
 	}
 
 	int olderCount() {

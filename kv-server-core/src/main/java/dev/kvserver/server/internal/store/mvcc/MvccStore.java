@@ -75,6 +75,11 @@ public final class MvccStore implements AutoCloseable {
 
 	private volatile long heapBytes;
 
+	/** The size of all changes that are not removed, including the staged ones. */
+	private long stagedHistoryBytes;
+
+	private volatile long historyBytes;
+
 	private volatile StoreView view;
 
 	private volatile Runnable whenCompacting = () -> {
@@ -100,7 +105,9 @@ public final class MvccStore implements AutoCloseable {
 		this.compaction.resume(loaded.compactions().unfinished());
 		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
 		this.checkpointRevision = loaded.checkpointRevision();
-		this.indexBytes = loaded.index().heapBytes();
+		this.indexBytes = loaded.index().sum(KeyIndex::heapBytes);
+		this.stagedHistoryBytes = loaded.index().sum(KeyIndex::storedBytes);
+		this.historyBytes = this.stagedHistoryBytes;
 		this.heapBytes = this.indexBytes + storage.heapBytes();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
@@ -155,6 +162,14 @@ public final class MvccStore implements AutoCloseable {
 	 */
 	public long heapBytes() {
 		return this.heapBytes;
+	}
+
+	/**
+	 * The size that the storage would have after a defragmentation. Any thread.
+	 * @return the estimated number of bytes, at most {@link Storage#sizeBytes()}
+	 */
+	public long sizeInUseBytes() {
+		return this.storage.sizeInUseBytes(this.historyBytes);
 	}
 
 	/** The latest published view. Any thread. */
@@ -318,6 +333,7 @@ public final class MvccStore implements AutoCloseable {
 		int changes = this.staged.size();
 		this.staged.clear();
 		this.heapBytes = this.indexBytes + this.storage.heapBytes();
+		this.historyBytes = this.stagedHistoryBytes;
 		this.cache.published(published, changes);
 		this.replaced.retire();
 		this.compaction.published(next);
@@ -329,6 +345,7 @@ public final class MvccStore implements AutoCloseable {
 
 	private void compacted(KeyIndex before, @Nullable KeyIndex left) {
 		this.indexBytes += ((left != null) ? left.heapBytes() : 0) - before.heapBytes();
+		this.stagedHistoryBytes += ((left != null) ? left.storedBytes() : 0) - before.storedBytes();
 		this.replaced.add(before, left);
 	}
 
@@ -468,6 +485,7 @@ public final class MvccStore implements AutoCloseable {
 		this.index.put(after);
 		this.indexChanged = true;
 		this.indexBytes += after.heapBytes();
+		this.stagedHistoryBytes += after.latestStoredBytes();
 		if (before != null) {
 			this.indexBytes -= before.heapBytes();
 			this.replaced.add(before, null);

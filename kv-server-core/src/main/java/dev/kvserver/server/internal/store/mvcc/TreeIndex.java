@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.util.Arrays;
+import java.util.function.ToLongFunction;
 
 import dev.kvserver.server.internal.store.mvcc.TreeNode.Branch;
 import dev.kvserver.server.internal.store.mvcc.TreeNode.Leaf;
@@ -149,12 +150,12 @@ final class TreeIndex {
 		return new Cursor(this.root, from, false);
 	}
 
-	/** The approximate memory use of all keys. Visits each key. */
-	long heapBytes() {
+	/** The sum of a size over all keys. Visits each key. */
+	long sum(ToLongFunction<KeyIndex> size) {
 		long bytes = 0;
 		Cursor cursor = cursor(new byte[0]);
 		for (KeyIndex key = cursor.next(); key != null; key = cursor.next()) {
-			bytes += key.heapBytes();
+			bytes += size.applyAsLong(key);
 		}
 		return bytes;
 	}

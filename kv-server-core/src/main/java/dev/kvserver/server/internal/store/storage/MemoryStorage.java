@@ -136,11 +136,6 @@ public final class MemoryStorage implements Storage {
 	}
 
 	@Override
-	public long sizeInUseBytes() {
-		return this.sizeBytes.get();
-	}
-
-	@Override
 	public long heapBytes() {
 		return this.sizeBytes.get();
 	}

@@ -322,22 +322,22 @@ public final class RocksStorage implements Storage {
 	/** Without files that are only kept for open iterators, such as those of a backup. */
 	@Override
 	public long sizeBytes() {
-		return property("rocksdb.live-sst-files-size") + property("rocksdb.size-all-mem-tables");
+		return sizeBytes(this.keyFamily) + sizeBytes(this.metaFamily);
 	}
 
 	@Override
-	public long sizeInUseBytes() {
-		long used = property("rocksdb.estimate-live-data-size") + property("rocksdb.size-all-mem-tables");
-		return Math.min(used, sizeBytes());
+	public long sizeInUseBytes(long historyBytes) {
+		return Math.min(historyBytes, sizeBytes(this.keyFamily)) + sizeBytes(this.metaFamily);
 	}
 
-	private long property(String name) {
+	private long sizeBytes(ColumnFamilyHandle family) {
 		long stamp = holdOpen();
 		try {
-			return this.db.getAggregatedLongProperty(name);
+			return this.db.getLongProperty(family, "rocksdb.live-sst-files-size")
+					+ this.db.getLongProperty(family, "rocksdb.size-all-mem-tables");
 		}
 		catch (RocksDBException ex) {
-			throw failed("reading " + name, ex);
+			throw failed("reading the size", ex);
 		}
 		finally {
 			release(stamp);

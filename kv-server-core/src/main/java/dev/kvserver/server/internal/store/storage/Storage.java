@@ -113,10 +113,14 @@ public interface Storage extends AutoCloseable {
 	long sizeBytes();
 
 	/**
-	 * The size of the live data, at most {@link #sizeBytes()}.
+	 * The size without the space of deleted data, at most {@link #sizeBytes()}.
+	 * @param historyBytes the size of the entries of {@link Bucket#KEY}, which a store on
+	 * a disk cannot tell from deleted ones without reading them
 	 * @return bytes, an estimate
 	 */
-	long sizeInUseBytes();
+	default long sizeInUseBytes(long historyBytes) {
+		return sizeBytes();
+	}
 
 	/**
 	 * The size of the stored data on the heap.

@@ -370,11 +370,6 @@ class SnapshotStreamTests {
 		}
 
 		@Override
-		public long sizeInUseBytes() {
-			return this.storage.sizeInUseBytes();
-		}
-
-		@Override
 		public void close() {
 			this.storage.close();
 		}

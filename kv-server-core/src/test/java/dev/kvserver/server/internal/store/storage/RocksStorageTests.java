@@ -160,7 +160,7 @@ class RocksStorageTests extends StorageContractTests {
 		}
 		storage().flush();
 		assertThat(storage().sizeBytes()).isGreaterThan(empty + 250_000);
-		assertThat(storage().sizeInUseBytes()).isPositive().isLessThanOrEqualTo(storage().sizeBytes());
+		assertThat(storage().sizeInUseBytes(Long.MAX_VALUE)).isPositive().isLessThanOrEqualTo(storage().sizeBytes());
 	}
 
 	@Test

@@ -107,11 +107,6 @@ public final class SimulatedStorage implements Storage {
 	}
 
 	@Override
-	public long sizeInUseBytes() {
-		return this.visible.sizeInUseBytes();
-	}
-
-	@Override
 	public void close() {
 		// The content is still needed for a restart.
 	}
