@@ -106,7 +106,7 @@ public final class Engine implements AutoCloseable {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, resources);
-			engine.replication.start(engine.watches);
+			engine.replication.start(engine.watches, engine.quota());
 			return engine;
 		}
 		catch (Throwable ex) {

@@ -12,6 +12,7 @@ import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.CompactionPace;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -97,13 +98,15 @@ final class Replication {
 	/**
 	 * Starts to apply new entries. This member can become the leader from now on.
 	 * @param events receives the changes of keys
+	 * @param quota counts the writes of other members
 	 */
-	void start(EventSink events) {
+	void start(EventSink events, SpaceQuota quota) {
 		// The replay repeats logins, but tokens do not survive a restart.
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
 		this.apply.publishTo(events);
+		this.apply.onSpaceUsed(quota::stored);
 		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
 		this.opener.start(this.consensus);
 		// Closed before everything that receives entries and events.

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
@@ -52,6 +53,12 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private EventSink events = (view, batches) -> {
 	};
 
+	private LongConsumer spaceUsed = (cost) -> {
+	};
+
+	/** The cost of the applied requests of other members that was not reported yet. */
+	private long unreportedCost;
+
 	private CompactionPace pace = CompactionPace.UNPAUSED;
 
 	/** Callers of physical compactions that have not removed all revisions yet. */
@@ -81,6 +88,14 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	public void publishTo(EventSink events) {
 		this.events = events;
+	}
+
+	/**
+	 * Sets what receives the {@link SpaceCost} of requests that other members have
+	 * admitted, after they are stored. Called before the first entry.
+	 */
+	public void onSpaceUsed(LongConsumer listener) {
+		this.spaceUsed = listener;
 	}
 
 	/**
@@ -167,6 +182,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 			Reply reply = new Reply(entry.completion(), delayedResponse(entry));
 			Object response = this.applier.apply(entry.request(), reply);
 			count(entry, true, begin);
+			if (entry.completion() == null) {
+				this.unreportedCost += SpaceCost.of(entry.request());
+			}
 			return (reply.failure() != null) ? reply.failure() : response;
 		}
 		catch (EtcdException ex) {
@@ -204,6 +222,10 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.lessor.publish();
 		this.auth.publish();
 		this.events.published(view, this.store.takeEvents());
+		if (this.unreportedCost > 0) {
+			this.spaceUsed.accept(this.unreportedCost);
+			this.unreportedCost = 0;
+		}
 	}
 
 	private void respond(LogEntry entry, @Nullable Object outcome) {

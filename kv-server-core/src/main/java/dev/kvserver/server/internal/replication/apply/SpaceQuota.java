@@ -30,8 +30,8 @@ public final class SpaceQuota {
 	 * Creates the quota.
 	 * @param bytesMax the limit; 0 for the default, negative for no limit
 	 * @param sizeBytes returns the size of the storage; called by any thread
-	 * @param exceeded called each time a request is rejected because of the limit, by any
-	 * thread; must not block
+	 * @param exceeded called each time a request reaches the limit, by any thread; must
+	 * not block
 	 * @param memory the limit of the heap, which applies in addition
 	 */
 	public SpaceQuota(long bytesMax, LongSupplier sizeBytes, Runnable exceeded, HeapQuota memory) {
@@ -75,8 +75,7 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Reads the size of the storage again. It also grows by the writes of other members
-	 * of a cluster, which are not admitted here.
+	 * Reads the size of the storage again. It also grows by requests without a cost.
 	 */
 	public void refresh() {
 		if (this.bytesMax != Long.MAX_VALUE) {
@@ -94,15 +93,32 @@ public final class SpaceQuota {
 		if (cost > 0 && isOutOfSpace()) {
 			throw EtcdError.NO_SPACE.exception();
 		}
-		if (cost == 0 || this.bytesMax == Long.MAX_VALUE || this.estimate.addAndGet(cost) < this.bytesMax) {
-			return;
+		if (cost > 0 && exceeds(cost, cost)) {
+			throw EtcdError.NO_SPACE.exception();
 		}
-		long size = this.sizeBytes.getAsLong() + cost;
+	}
+
+	/**
+	 * Counts requests that another member has admitted. They cannot be rejected, since
+	 * all members must apply the same. As in etcd, they raise the alarm if the limit is
+	 * reached.
+	 * @param cost the cost of the requests, which are already stored
+	 */
+	public void stored(long cost) {
+		exceeds(cost, 0);
+	}
+
+	/** Adds a cost to the estimate, and reports it if the limit is really reached. */
+	private boolean exceeds(long cost, long unstoredBytes) {
+		if (this.bytesMax == Long.MAX_VALUE || this.estimate.addAndGet(cost) < this.bytesMax) {
+			return false;
+		}
+		long size = this.sizeBytes.getAsLong() + unstoredBytes;
 		this.estimate.set(size);
 		if (size >= this.bytesMax) {
 			this.exceeded.run();
-			throw EtcdError.NO_SPACE.exception();
 		}
+		return size >= this.bytesMax;
 	}
 
 }
