@@ -29,7 +29,7 @@ final class EtcdCommand {
 	private static final Logger logger = LoggerFactory.getLogger(EtcdCommand.class);
 
 	/** The system property with the name by which the command was called. */
-	private static final String COMMAND_NAME = "kv.etcd.called-as";
+	static final String COMMAND_NAME = "kv.etcd.called-as";
 
 	private static final int FAILED = 1;
 

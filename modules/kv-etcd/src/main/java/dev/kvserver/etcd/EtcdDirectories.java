@@ -140,6 +140,22 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		}
 	}
 
+	/**
+	 * Called when the directory has a member. Creates etcd's directory of the log, which
+	 * stays empty: k3s, RKE2 and scripts take it as the sign of a member. There is no
+	 * substitute for etcd's database, so that a script that copies it as a backup fails.
+	 */
+	void noteMember() {
+		try {
+			if (this.log == null) {
+				Files.createDirectories(member().resolve(LOG));
+			}
+		}
+		catch (IOException ex) {
+			logger.atWarn().addKeyValue("error", ex.toString()).log("failed to create WAL directory");
+		}
+	}
+
 	/** Where the files of an etcd are kept. */
 	Path replaced() {
 		return this.directory.resolve(REPLACED);

@@ -57,6 +57,7 @@ final class ServerProcess {
 	KvServer start() throws FatalException {
 		EtcdDirectories directories = EtcdDirectories.of(this.values);
 		KvServer server = openOrGiveBack(directories);
+		directories.noteMember();
 		Thread stop = new Thread(() -> stop(server), "kv-stop");
 		Runtime.getRuntime().addShutdownHook(stop);
 		listen(server);

@@ -63,7 +63,7 @@ class ServerProcessTests {
 			assertThat(server.port()).isPositive();
 			assertThat(server.status().members().get(0).getPeerURLsList()).containsExactly("http://127.0.0.1:12380");
 		}
-		assertThat(this.directory.resolve("data").resolve("member")).isDirectory();
+		assertThat(this.directory.resolve("data").resolve("member").resolve("wal")).isEmptyDirectory();
 		assertThat(Files.readAllLines(this.directory.resolve("log")))
 			.filteredOn((line) -> line.contains("ready to serve client requests"))
 			.hasSize(2);
