@@ -1,8 +1,10 @@
 package dev.kvserver.server.flags;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -28,6 +30,9 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	private static final Pattern ESCAPE = Pattern.compile("%.{0,2}");
 
+	/** The escaped percent sign before the zone of an IPv6 address. */
+	private static final String ZONE = "%25";
+
 	private static final Pattern PORT = Pattern.compile("(:\\d*)?");
 
 	/** A name or address, a colon, and a port that may be empty. */
@@ -50,7 +55,7 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	/**
 	 * Parses a comma-separated list of members, each as {@code name=URL}. A member with
-	 * several URLs occurs several times.
+	 * several URLs occurs several times. As in etcd, empty entries are ignored.
 	 * @param text the list
 	 * @return the sorted URLs by name. The name is empty if it is missing
 	 * @throws FlagException if etcd rejects one of the URLs
@@ -58,6 +63,9 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 	public static SortedMap<String, List<String>> parseMembers(String text) throws FlagException {
 		SortedMap<String, List<String>> members = new TreeMap<>();
 		for (String part : text.split(",", -1)) {
+			if (part.isBlank()) {
+				continue;
+			}
 			int equals = part.indexOf('=');
 			String name = (equals < 0) ? "" : part.substring(0, equals).strip();
 			String url = parse(part.substring(equals + 1).strip()).text();
@@ -89,6 +97,24 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 			default -> throw new FlagException("URL scheme must be http, https, unix, or unixs: " + text);
 		}
 		return url;
+	}
+
+	/**
+	 * Returns the host and the port of a URL. Unlike {@link java.net.URI}, it accepts all
+	 * host names that Go accepts, for example with an underscore.
+	 * @param text the URL
+	 * @return the unresolved address; empty for a Unix domain socket, and if the URL is
+	 * invalid or lacks the host or the port
+	 */
+	public static Optional<InetSocketAddress> address(String text) {
+		try {
+			EtcdUrl url = parse(text);
+			return (url.isFile() || url.hostName().isEmpty()) ? Optional.empty()
+					: Optional.of(InetSocketAddress.createUnresolved(url.hostName(), Integer.parseInt(url.portName())));
+		}
+		catch (FlagException | IllegalArgumentException ex) {
+			return Optional.empty();
+		}
 	}
 
 	/** Splits a URL as Go does, as far as it is necessary for the same errors. */
@@ -130,7 +156,7 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 		if (!PORT.matcher(port).matches()) {
 			throw invalid(text, "invalid port " + GoText.quote(port) + " after host");
 		}
-		Matcher escape = ESCAPE.matcher(host);
+		Matcher escape = ESCAPE.matcher(host.startsWith("[") ? host.replaceFirst(ZONE, "") : host);
 		if (escape.find()) {
 			throw invalid(text, "invalid URL escape " + GoText.quote(escape.group()));
 		}
@@ -170,11 +196,11 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	/**
 	 * The host name or IP address.
-	 * @return the host without brackets, may be empty
+	 * @return the host without brackets and escapes, may be empty
 	 */
 	public String hostName() {
 		Matcher matcher = matcher();
-		return (matcher.group(1) != null) ? matcher.group(1) : matcher.group(2);
+		return (matcher.group(1) != null) ? matcher.group(1).replaceFirst(ZONE, "%") : matcher.group(2);
 	}
 
 	/**

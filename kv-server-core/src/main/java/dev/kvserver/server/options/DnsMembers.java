@@ -1,7 +1,6 @@
 package dev.kvserver.server.options;
 
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;
@@ -14,6 +13,8 @@ import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
+
+import dev.kvserver.server.flags.EtcdUrl;
 
 /**
  * Finds the initial members of a cluster by DNS, as etcd does with the flag
@@ -41,8 +42,8 @@ public final class DnsMembers {
 		this.suffix = suffix;
 		this.name = name;
 		this.own = peerUrls.stream()
-			.map(URI::create)
-			.map((url) -> new InetSocketAddress(url.getHost(), url.getPort()))
+			.flatMap((url) -> EtcdUrl.address(url).stream())
+			.map((address) -> new InetSocketAddress(address.getHostString(), address.getPort()))
 			.toList();
 	}
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * The options of a member of a cluster, as etcd's flags for clustering.
@@ -40,8 +39,6 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 
 	private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(50);
 
-	private static final Pattern UNDERSCORE = Pattern.compile("(?i)https?://[^/]*_");
-
 	/**
 	 * Checks all values, with etcd's limits.
 	 */
@@ -49,13 +46,6 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		initialMembers = new TreeMap<>(initialMembers);
 		initialMembers.replaceAll((name, urls) -> List.copyOf(urls));
 		Checks.require(!initialMembers.isEmpty(), "initialMembers", initialMembers, "at least this member");
-		// The URL of a single member is not used for connections.
-		Checks.require(
-				initialMembers.size() == 1 || initialMembers.values()
-					.stream()
-					.flatMap(List::stream)
-					.noneMatch((url) -> UNDERSCORE.matcher(url).lookingAt()),
-				"initialMembers", initialMembers, "host names without underscores, which Java does not support");
 		Checks.require(electionTimeout.compareTo(ELECTION_TIMEOUT_MAX) <= 0, "electionTimeout", electionTimeout,
 				"at most 50 s");
 		Checks.require(!heartbeatInterval.isNegative() && !heartbeatInterval.isZero(), "heartbeatInterval",

@@ -5,13 +5,13 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 
 import javax.naming.InvalidNameException;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 
+import dev.kvserver.api.tls.ServerTrust;
 import io.netty.util.NetUtil;
 
 /** Reads the names in a certificate. */
@@ -60,7 +60,7 @@ final class CertificateNames {
 		for (List<?> name : names) {
 			int type = (Integer) name.get(0);
 			boolean matches = (address != null) ? type == IP_ADDRESS && isAddress(address, (String) name.get(1))
-					: type == DNS_NAME && matches((String) name.get(1), host);
+					: type == DNS_NAME && ServerTrust.matches((String) name.get(1), host);
 			if (matches) {
 				return true;
 			}
@@ -90,22 +90,6 @@ final class CertificateNames {
 	private static boolean isAddress(byte[] wanted, String address) {
 		byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
 		return bytes != null && Arrays.equals(wanted, bytes);
-	}
-
-	private static boolean matches(String pattern, String host) {
-		String wanted = withoutDot(host);
-		String offered = withoutDot(pattern);
-		if (wanted.isEmpty() || offered.isEmpty()) {
-			return false;
-		}
-		int dot = wanted.indexOf('.');
-		return offered.equals(wanted)
-				|| (dot > 0 && offered.startsWith("*.") && offered.substring(1).equals(wanted.substring(dot)));
-	}
-
-	private static String withoutDot(String name) {
-		String lower = name.toLowerCase(Locale.ROOT);
-		return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
 	}
 
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
+import dev.kvserver.api.tls.ServerTrust;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -82,12 +83,12 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 	 * Returns what verifies other members of the cluster, which have the same options.
 	 * Certificates that members create themselves are not verified, as in etcd.
 	 * @param material the loaded keys and certificates
-	 * @return the trust managers, {@code null} for those of the JDK
+	 * @return the trust managers
 	 */
-	public TrustManager @Nullable [] trustInMembers(TlsMaterial material) {
+	public TrustManager[] trustInMembers(TlsMaterial material) {
 		TrustManagerFactory trust = (this.source instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE
 				: material.trust();
-		return (trust != null) ? trust.getTrustManagers() : null;
+		return ServerTrust.of((trust != null) ? trust.getTrustManagers() : null);
 	}
 
 	/**

@@ -1,8 +1,9 @@
 package dev.kvserver.client;
 
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,14 @@ record Endpoint(String host, int port, @Nullable Boolean secure) {
 	private static final int PORT_MAX = 65_535;
 
 	/**
+	 * An IPv6 address with an optional zone, or a name, and an optional port. A URI
+	 * refuses names that resolve, such as those of Docker Compose, which have
+	 * underscores.
+	 */
+	private static final Pattern ADDRESS = Pattern
+		.compile("(?:\\[([\\p{XDigit}.]*:[\\p{XDigit}:.]+(?:%[\\w.]+)?)]|([\\w.-]+))(?::(\\d{1,5})?)?/?");
+
+	/**
 	 * Parses {@code host} or {@code host:port}, with an optional {@code http://} or
 	 * {@code https://}.
 	 * @throws IllegalArgumentException if the text has another form
@@ -28,17 +37,17 @@ record Endpoint(String host, int port, @Nullable Boolean secure) {
 		int scheme = text.indexOf("://");
 		Boolean secure = (scheme < 0) ? null : isSecure(text.substring(0, scheme), text);
 		String rest = (scheme < 0) ? text : text.substring(scheme + "://".length());
-		// Docker Compose has host names with underscores, which are invalid in a URI.
-		URI uri = uri(text, rest.replace('_', '-'));
-		String host = uri.getHost();
-		int port = (uri.getPort() < 0) ? PORT_DEFAULT : uri.getPort();
-		boolean more = !uri.getPath().isEmpty() && !uri.getPath().equals("/");
-		if (host == null || more || uri.getUserInfo() != null || port == 0 || port > PORT_MAX) {
+		Matcher address = ADDRESS.matcher(rest);
+		if (!address.matches()) {
 			throw invalid(text);
 		}
-		return new Endpoint(
-				host.startsWith("[") ? host.substring(1, host.length() - 1) : rest.substring(0, host.length()), port,
-				secure);
+		int port = (address.group(3) != null) ? Integer.parseInt(address.group(3)) : PORT_DEFAULT;
+		if (port == 0 || port > PORT_MAX) {
+			throw invalid(text);
+		}
+		String host = (address.group(1) != null) ? address.group(1) : address.group(2);
+		// Only a URL escapes the percent sign before a zone.
+		return new Endpoint((scheme < 0) ? host : host.replace("%25", "%"), port, secure);
 	}
 
 	private static boolean isSecure(String scheme, String text) {
@@ -47,15 +56,6 @@ record Endpoint(String host, int port, @Nullable Boolean secure) {
 			case "https" -> true;
 			default -> throw invalid(text);
 		};
-	}
-
-	private static URI uri(String text, String rest) {
-		try {
-			return new URI("http://" + rest);
-		}
-		catch (URISyntaxException ex) {
-			throw invalid(text);
-		}
 	}
 
 	private static IllegalArgumentException invalid(String text) {

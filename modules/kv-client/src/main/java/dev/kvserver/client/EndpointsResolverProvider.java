@@ -30,6 +30,7 @@ public final class EndpointsResolverProvider extends NameResolverProvider {
 		// The brackets of IPv6 addresses are not allowed in a path.
 		return SCHEME + ":///"
 				+ String.join(",", endpoints.stream().map(Endpoint::authority).toList())
+					.replace("%", "%25")
 					.replace("[", "%5B")
 					.replace("]", "%5D");
 	}

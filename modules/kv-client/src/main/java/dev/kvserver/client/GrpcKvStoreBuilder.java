@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import dev.kvserver.api.tls.ServerTrust;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -49,10 +50,16 @@ public final class GrpcKvStoreBuilder {
 	};
 
 	GrpcKvStoreBuilder(List<String> endpoints) {
-		if (endpoints.isEmpty()) {
-			throw new IllegalArgumentException("endpoints: at least one is needed");
+		// A list that a script has built may end with a comma.
+		this.endpoints = endpoints.stream()
+			.filter((text) -> !text.isBlank())
+			.map(String::strip)
+			.map(Endpoint::parse)
+			.toList();
+		if (this.endpoints.isEmpty()) {
+			throw new IllegalArgumentException(
+					"endpoints: '" + String.join(",", endpoints) + "' (expected: at least one)");
 		}
-		this.endpoints = endpoints.stream().map(Endpoint::parse).toList();
 	}
 
 	/**
@@ -193,9 +200,10 @@ public final class GrpcKvStoreBuilder {
 			throw new IllegalArgumentException("endpoints: http cannot be combined with TLS");
 		}
 		if (given != null) {
-			return given;
+			return (given instanceof TlsChannelCredentials tls) ? AnyHostCredentials.of(tls) : given;
 		}
-		return secure ? TlsChannelCredentials.create() : InsecureChannelCredentials.create();
+		return secure ? TlsChannelCredentials.newBuilder().trustManager(ServerTrust.of(null)).build()
+				: InsecureChannelCredentials.create();
 	}
 
 	/**

@@ -18,7 +18,8 @@ class EndpointTests {
 	@ParameterizedTest
 	@CsvSource({ "localhost,localhost,2379,", "a:1,a,1,", "http://a:1,a,1,false", "https://a,a,2379,true",
 			"HTTPS://a:1/,a,1,true", "[::1]:5,::1,5,", "http://[::1],::1,2379,false", "10.0.0.1:65535,10.0.0.1,65535,",
-			"http://my_app_etcd_1:5,my_app_etcd_1,5,false" })
+			"http://my_app_etcd_1:5,my_app_etcd_1,5,false", "etcd.1st.:5,etcd.1st.,5,",
+			"http://[fe80::1%25eth0]:5,fe80::1%eth0,5,false" })
 	void endpointIsParsed(String text, String host, int port, @Nullable Boolean secure) {
 		assertThat(Endpoint.parse(text)).isEqualTo(new Endpoint(host, port, secure));
 	}
@@ -48,8 +49,8 @@ class EndpointTests {
 
 	@Test
 	void targetSupportsIpv6AddressesAndUnderscores() {
-		for (String endpoint : List.of("[::1]:5", "my_etcd:5")) {
-			ManagedChannel channel = GrpcKvStore.builder(List.of(endpoint, "b")).channel();
+		for (String endpoint : List.of("[::1]:5", "[fe80::1%eth0]:5", "my_etcd:5", "etcd.1st:5")) {
+			ManagedChannel channel = GrpcKvStore.builder(List.of(endpoint, " b", "")).channel();
 			assertThat(channel.authority()).isEqualTo(endpoint);
 			channel.shutdownNow();
 		}

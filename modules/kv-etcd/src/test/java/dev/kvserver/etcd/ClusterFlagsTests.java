@@ -37,13 +37,17 @@ class ClusterFlagsTests {
 
 	@Test
 	void optionsHaveTheValuesOfTheFlags() throws FlagException {
-		this.values.set(EtcdFlag.INITIAL_CLUSTER, "a=http://a:2381,b=http://[::1]:2380, a=http://a:2380");
+		this.values.set(EtcdFlag.INITIAL_CLUSTER,
+				",a=http://a:2381,,b=http://[::1]:2380, a=http://a:2380,"
+						+ "c=http://stack_etcd_1:2380,c=http://[fe80::1%25eth0]:2380,");
 		this.values.set(EtcdFlag.ELECTION_TIMEOUT, "500");
 		this.values.set(EtcdFlag.HEARTBEAT_INTERVAL, "50");
 		this.values.set(EtcdFlag.STRICT_RECONFIG_CHECK, "false");
 		PeerOptions peers = requireNonNull(peers(false));
 		assertThat(peers.initialMembers()).containsEntry("a", List.of("http://a:2380", "http://a:2381"))
-			.containsEntry("b", List.of("http://[::1]:2380"));
+			.containsEntry("b", List.of("http://[::1]:2380"))
+			.containsEntry("c", List.of("http://[fe80::1%25eth0]:2380", "http://stack_etcd_1:2380"))
+			.hasSize(3);
 		assertThat(peers.electionTimeout()).isEqualTo(Duration.ofMillis(500));
 		assertThat(peers.heartbeatInterval()).isEqualTo(Duration.ofMillis(50));
 		assertThat(peers.strictReconfigCheck()).isFalse();

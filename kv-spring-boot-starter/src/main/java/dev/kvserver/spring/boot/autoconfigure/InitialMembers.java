@@ -24,12 +24,16 @@ final class InitialMembers {
 
 	private final KvClusterProperties properties;
 
+	/** Without the empty entries that a list with a comma at its end has. */
+	private final List<String> listed;
+
 	private final @Nullable String domain;
 
 	private final @Nullable String service;
 
 	InitialMembers(KvClusterProperties properties) {
 		this.properties = properties;
+		this.listed = properties.getMembers().stream().filter(StringUtils::hasText).toList();
 		this.domain = StringUtils.hasText(properties.getDiscoverySrv()) ? properties.getDiscoverySrv() : null;
 		this.service = StringUtils.hasText(properties.getService()) ? properties.getService() : null;
 	}
@@ -48,8 +52,7 @@ final class InitialMembers {
 
 	/** Whether there are other members. DNS records are assumed to have some. */
 	boolean hasOthers() {
-		return this.domain != null
-				|| ((this.service != null) ? this.properties.getSize() : this.properties.getMembers().size()) > 1;
+		return this.domain != null || ((this.service != null) ? this.properties.getSize() : this.listed.size()) > 1;
 	}
 
 	/**
@@ -62,7 +65,7 @@ final class InitialMembers {
 	 */
 	Map<String, List<String>> members(String name, boolean secure, boolean joined) {
 		if ((this.domain != null && this.service != null)
-				|| (!this.properties.getMembers().isEmpty() && (this.domain != null || this.service != null))) {
+				|| (!this.listed.isEmpty() && (this.domain != null || this.service != null))) {
 			throw new IllegalArgumentException("Only one of 'kv.cluster.members', "
 					+ "'kv.cluster.discovery-srv' and 'kv.cluster.service' can be set");
 		}
@@ -92,11 +95,8 @@ final class InitialMembers {
 	}
 
 	private Map<String, List<String>> listed() {
-		if (this.properties.getMembers().isEmpty()) {
-			return Map.of();
-		}
 		try {
-			Map<String, List<String>> members = EtcdUrl.parseMembers(String.join(",", this.properties.getMembers()));
+			Map<String, List<String>> members = EtcdUrl.parseMembers(String.join(",", this.listed));
 			if (members.containsKey("")) {
 				throw new IllegalArgumentException(members.get("") + " is not of the form 'name=URL'");
 			}

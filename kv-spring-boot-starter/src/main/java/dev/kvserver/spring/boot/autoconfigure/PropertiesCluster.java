@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Map;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -105,10 +105,11 @@ final class PropertiesCluster {
 	private static List<PortAddress> listenAddresses(List<String> urls) {
 		List<PortAddress> addresses = new ArrayList<>();
 		for (String url : urls) {
-			URI uri = URI.create(url);
-			InetSocketAddress address = "localhost".equals(uri.getHost())
-					? new InetSocketAddress(InetAddress.getLoopbackAddress(), uri.getPort())
-					: new InetSocketAddress(uri.getPort());
+			InetSocketAddress own = EtcdUrl.address(url)
+				.orElseThrow(() -> new IllegalArgumentException("The URL " + url + " needs a host and a port"));
+			InetSocketAddress address = "localhost".equalsIgnoreCase(own.getHostString())
+					? new InetSocketAddress(InetAddress.getLoopbackAddress(), own.getPort())
+					: new InetSocketAddress(own.getPort());
 			addresses.add(new PortAddress(address, Serves.ALL,
 					isSecure(url) ? PortAddress.Encryption.DEFAULT : PortAddress.Encryption.NONE));
 		}

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.options.DefaultHost;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -110,12 +110,7 @@ final class PropertiesTls {
 			hosts.add(address.getAddress().isAnyLocalAddress() ? DefaultHost.address().getHostAddress()
 					: address.getHostString());
 		}
-		for (String url : advertised) {
-			String host = URI.create(url).getHost();
-			if (host != null) {
-				hosts.add(host.startsWith("[") ? host.substring(1, host.length() - 1) : host);
-			}
-		}
+		advertised.forEach((url) -> EtcdUrl.address(url).ifPresent((address) -> hosts.add(address.getHostString())));
 		return hosts;
 	}
 

@@ -320,7 +320,6 @@ class PropertiesOptionsTests {
 			default=http://a:1,b=http://b:1 | | 'kv.server.store.data-dir'
 			http://a:1 | d | 'name=URL'
 			default=ftp://a:1 | d | URL scheme must be http
-			default=http://kv_1:1,b=http://kv_2:1 | d | host names without underscores
 			""")
 	void invalidMembersAreReported(String members, @Nullable String directory, String reason) {
 		Map<String, String> properties = new HashMap<>(Map.of("cluster.members", members));

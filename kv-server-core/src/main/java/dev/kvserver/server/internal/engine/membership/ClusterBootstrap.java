@@ -1,10 +1,6 @@
 package dev.kvserver.server.internal.engine.membership;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 
 import com.google.protobuf.ListValue;
 import com.google.protobuf.Struct;
@@ -24,12 +21,12 @@ import com.google.protobuf.util.JsonFormat;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.flags.HostNames;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.transport.peer.PeerMember;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the ids of a member of a cluster at its first start. Requests the list of
@@ -65,20 +62,14 @@ public final class ClusterBootstrap {
 
 	private final Duration timeout;
 
-	private final HttpClient client;
+	private final @Nullable SSLSocketFactory sockets;
 
 	private ClusterBootstrap(KvServerOptions server) {
 		this.name = server.name();
 		this.options = server.cluster();
 		this.timeout = TIMEOUT.plus(this.options.electionTimeout());
-		HttpClient.Builder builder = HttpClient.newBuilder()
-			.version(HttpClient.Version.HTTP_1_1)
-			.connectTimeout(this.timeout);
 		TlsOptions tls = this.options.port().tls();
-		if (tls != null) {
-			builder.sslContext(context(tls));
-		}
-		this.client = builder.build();
+		this.sockets = (tls != null) ? context(tls).getSocketFactory() : null;
 	}
 
 	private static SSLContext context(TlsOptions tls) {
@@ -159,11 +150,8 @@ public final class ClusterBootstrap {
 			for (String url : urls) {
 				// A member that joins must not get an outdated list, in which it has not
 				// run.
-				HttpRequest request = HttpRequest
-					.newBuilder(URI.create(url + "/members?linearizable=" + peers.existing()))
-					.timeout(this.timeout)
-					.build();
-				responses.add(this.client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+				responses.add(PeerResponse
+					.request(url + "/members?linearizable=" + peers.existing(), this.sockets, this.timeout)
 					.handle((response, failure) -> MemberList.of(url, response, failure)));
 			}
 		}
@@ -276,12 +264,12 @@ public final class ClusterBootstrap {
 	 */
 	private record MemberList(String url, String failure, String memberId, long clusterId, List<Struct> members) {
 
-		static MemberList of(String url, HttpResponse<String> response, Throwable failure) {
+		static MemberList of(String url, PeerResponse response, Throwable failure) {
 			if (failure != null) {
 				return new MemberList(url, failure.toString(), "", 0, List.of());
 			}
-			String member = response.headers().firstValue(PeerMember.MEMBER_ID).orElse("");
-			String cluster = response.headers().firstValue("X-Etcd-Cluster-Id").orElse("");
+			String member = response.memberId();
+			String cluster = response.clusterId();
 			if (response.statusCode() != 200 || cluster.isEmpty()) {
 				return new MemberList(url, "status " + response.statusCode(), member, 0, List.of());
 			}

@@ -4,12 +4,12 @@ import java.util.List;
 
 import javax.net.ssl.SSLException;
 
+import dev.kvserver.api.tls.ServerTrust;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
@@ -66,9 +66,8 @@ final class ClientTls {
 		if (bundle.getStores().getKeyStore() != null) {
 			builder.keyManager(bundle.getManagers().getKeyManagerFactory());
 		}
-		if (bundle.getStores().getTrustStore() != null) {
-			builder.trustManager(bundle.getManagers().getTrustManagerFactory());
-		}
+		boolean trusting = bundle.getStores().getTrustStore() != null;
+		builder.trustManager(ServerTrust.of(trusting ? bundle.getManagers().getTrustManagers() : null)[0]);
 		SslOptions options = bundle.getOptions();
 		String[] protocols = options.getEnabledProtocols();
 		if (protocols != null) {

@@ -1,0 +1,152 @@
+package dev.kvserver.api.tls;
+
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies servers whose host names Go accepts and the JDK does not, such as
+ * {@code stack_etcd_1}. The JDK refuses every certificate for them. For such a host, the
+ * chain is verified as usual, and the name is compared here, as Go does it. Nothing
+ * changes for other hosts. Thread-safe.
+ */
+public final class ServerTrust extends X509ExtendedTrustManager {
+
+	private static final Integer DNS_NAME = 2;
+
+	private final X509ExtendedTrustManager delegate;
+
+	private ServerTrust(X509ExtendedTrustManager delegate) {
+		this.delegate = delegate;
+	}
+
+	/**
+	 * Extends trust managers to all host names.
+	 * @param managers the trust managers, {@code null} for those of the JDK
+	 * @return the trust managers to use instead
+	 * @throws IllegalStateException if the authorities of the JDK cannot be loaded
+	 */
+	public static TrustManager[] of(TrustManager @Nullable [] managers) {
+		return Stream.of((managers != null) ? managers : ofJava())
+			.map((each) -> (each instanceof X509ExtendedTrustManager extended) ? new ServerTrust(extended) : each)
+			.toArray(TrustManager[]::new);
+	}
+
+	private static TrustManager[] ofJava() {
+		try {
+			TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+			factory.init((KeyStore) null);
+			return factory.getTrustManagers();
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("The authorities that Java trusts cannot be loaded", ex);
+		}
+	}
+
+	/**
+	 * Compares a name in a certificate with a host, as Go does. Case and a dot at the end
+	 * do not matter, and {@code *} can replace the first label.
+	 * @param pattern a DNS name of a certificate
+	 * @param host the name of the host
+	 * @return whether the certificate is for the host
+	 */
+	public static boolean matches(String pattern, String host) {
+		String wanted = withoutDot(host);
+		String offered = withoutDot(pattern);
+		if (wanted.isEmpty() || offered.isEmpty()) {
+			return false;
+		}
+		int dot = wanted.indexOf('.');
+		return offered.equals(wanted)
+				|| (dot > 0 && offered.startsWith("*.") && offered.substring(1).equals(wanted.substring(dot)));
+	}
+
+	private static String withoutDot(String name) {
+		String lower = name.toLowerCase(Locale.ROOT);
+		return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+	}
+
+	@Override
+	public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+		if (socket instanceof SSLSocket secure && isForUnusualHost(chain[0], secure.getHandshakeSession())) {
+			this.delegate.checkServerTrusted(chain, type);
+		}
+		else {
+			this.delegate.checkServerTrusted(chain, type, socket);
+		}
+	}
+
+	@Override
+	public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+		if (isForUnusualHost(chain[0], engine.getHandshakeSession())) {
+			this.delegate.checkServerTrusted(chain, type);
+		}
+		else {
+			this.delegate.checkServerTrusted(chain, type, engine);
+		}
+	}
+
+	private static boolean isForUnusualHost(X509Certificate certificate, @Nullable SSLSession session)
+			throws CertificateException {
+		String peer = (session != null) ? session.getPeerHost() : null;
+		if (peer == null || isUsual(peer)) {
+			return false;
+		}
+		// gRPC leaves the port in a name that is not valid in a URI.
+		String host = peer.replaceFirst(":\\d+$", "");
+		Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+		return names != null && !host.contains(":") && names.stream()
+			.anyMatch((name) -> DNS_NAME.equals(name.get(0)) && matches(String.valueOf(name.get(1)), host));
+	}
+
+	private static boolean isUsual(String host) {
+		try {
+			return !new SNIHostName(host).getAsciiName().isEmpty();
+		}
+		catch (IllegalArgumentException ex) {
+			return false;
+		}
+	}
+
+	@Override
+	public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+		this.delegate.checkServerTrusted(chain, type);
+	}
+
+	@Override
+	public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+		this.delegate.checkClientTrusted(chain, type, socket);
+	}
+
+	@Override
+	public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+		this.delegate.checkClientTrusted(chain, type, engine);
+	}
+
+	@Override
+	public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+		this.delegate.checkClientTrusted(chain, type);
+	}
+
+	@Override
+	public X509Certificate[] getAcceptedIssuers() {
+		return this.delegate.getAcceptedIssuers();
+	}
+
+}
