@@ -11,6 +11,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
@@ -89,9 +90,9 @@ final class PeerCredentials {
 		if (!isSecure(url)) {
 			return socket;
 		}
-		String host = url.getHost().replaceAll("[\\[\\]]", "");
+		String host = EtcdUrl.address(url.toString()).orElseThrow().getHostString();
 		SSLSocket secure = (SSLSocket) this.loaded.sockets.getSocketFactory()
-			.createSocket(socket, host, url.getPort(), true);
+			.createSocket(socket, host, socket.getPort(), true);
 		SSLParameters parameters = secure.getSSLParameters();
 		parameters.setEndpointIdentificationAlgorithm("HTTPS");
 		parameters.setApplicationProtocols(new String[] { "h2" });

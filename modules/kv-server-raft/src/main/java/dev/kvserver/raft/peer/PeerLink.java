@@ -1,9 +1,13 @@
 package dev.kvserver.raft.peer;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -14,6 +18,7 @@ import javax.net.ssl.SSLException;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.MessageLite;
+import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -150,13 +155,12 @@ final class PeerLink implements PeerConnection.Listener {
 	}
 
 	/**
-	 * Skips URLs that Java cannot connect to, such as those of unix sockets or with an
-	 * underscore in the host. As in etcd, clients can add members with them.
+	 * Skips URLs without a host and a port, such as those of unix sockets. As in etcd,
+	 * clients can add members with them.
 	 */
 	private static Stream<URI> usable(String url) {
 		try {
-			URI parsed = new URI(url);
-			return (parsed.getHost() != null) ? Stream.of(parsed) : Stream.empty();
+			return EtcdUrl.address(url).isPresent() ? Stream.of(new URI(url)) : Stream.empty();
 		}
 		catch (URISyntaxException ex) {
 			return Stream.empty();
@@ -170,12 +174,14 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/**
 	 * Creates a separate connection for large transfers; {@code null} if there is no
-	 * address. The caller must close it.
+	 * address. Blocks on DNS. The caller must close it.
 	 */
-	synchronized @Nullable ManagedChannel separate(EventLoopGroup thread) {
-		URI url = (this.connection != null) ? this.connectedUrl : url();
-		return (url == null || this.closed) ? null
-				: NettyChannelBuilder.forAddress(url.getHost(), url.getPort(), this.credentials.of(url))
+	@Nullable ManagedChannel separate(EventLoopGroup thread) {
+		URI url = separateUrl();
+		InetSocketAddress address = (url != null) ? withoutName(url) : null;
+		return (url == null || address == null) ? null
+				: NettyChannelBuilder.forAddress(address, this.credentials.of(url))
+					.overrideAuthority(url.getAuthority())
 					.eventLoopGroup(thread)
 					.channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
 					.directExecutor()
@@ -185,6 +191,23 @@ final class PeerLink implements PeerConnection.Listener {
 					.keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
 					.keepAliveTimeout(2 * this.electionNanos, TimeUnit.NANOSECONDS)
 					.build();
+	}
+
+	private synchronized @Nullable URI separateUrl() {
+		return this.closed ? null : (this.connection != null) ? this.connectedUrl : url();
+	}
+
+	/** gRPC refuses addresses with an underscore in their name. */
+	private static @Nullable InetSocketAddress withoutName(URI url) {
+		InetSocketAddress named = EtcdUrl.address(url.toString()).orElseThrow();
+		try {
+			InetAddress[] all = InetAddress.getAllByName(named.getHostString());
+			InetAddress any = all[ThreadLocalRandom.current().nextInt(all.length)];
+			return new InetSocketAddress(InetAddress.getByName(any.getHostAddress()), named.getPort());
+		}
+		catch (UnknownHostException ex) {
+			return null;
+		}
 	}
 
 	Metadata headers() {

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.flags.EtcdUrl;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
@@ -89,17 +90,18 @@ final class PeerSocket {
 
 	private DataInputStream connect() throws IOException {
 		URI url = this.target.url();
-		InetAddress[] addresses = InetAddress.getAllByName(url.getHost());
+		InetSocketAddress named = EtcdUrl.address(url.toString()).orElseThrow();
+		InetAddress[] addresses = InetAddress.getAllByName(named.getHostString());
 		InetAddress address = addresses[ThreadLocalRandom.current().nextInt(addresses.length)];
 		int timeout = (int) TimeUnit.NANOSECONDS.toMillis(this.target.timeoutNanos());
-		this.socket.connect(new InetSocketAddress(address, url.getPort()), timeout);
+		this.socket.connect(new InetSocketAddress(address, named.getPort()), timeout);
 		this.socket.setTcpNoDelay(true);
 		this.socket.setSoTimeout(timeout);
 		Socket secured = this.target.credentials().secure(this.socket, url);
 		this.socket.setSoTimeout(0);
 		OutputStream out = secured.getOutputStream();
-		out.write(Http2Frames.start(url.getScheme(), url.getHost() + ":" + url.getPort(),
-				PeerMethods.MESSAGES.getFullMethodName(), this.target.headers(), WINDOW_BYTES));
+		out.write(Http2Frames.start(url.getScheme(), url.getRawAuthority(), PeerMethods.MESSAGES.getFullMethodName(),
+				this.target.headers(), WINDOW_BYTES));
 		this.output.open(out);
 		return new DataInputStream(new BufferedInputStream(secured.getInputStream(), Http2Frames.PAYLOAD_BYTES_MAX));
 	}
