@@ -42,6 +42,9 @@ public final class ClusterBootstrap {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+	/** How often a member that joins doubles the timeout. */
+	private static final int DOUBLINGS = 2;
+
 	/** How often a member that joins requests the list of members. */
 	private static final int JOIN_ATTEMPTS = 10;
 
@@ -60,7 +63,8 @@ public final class ClusterBootstrap {
 
 	private final ClusterOptions options;
 
-	private final Duration timeout;
+	/** Grows while no member responds, for slow networks and slow TLS handshakes. */
+	private Duration timeout;
 
 	private final @Nullable SSLSocketFactory sockets;
 
@@ -102,6 +106,9 @@ public final class ClusterBootstrap {
 		boolean running = isAnyRunning(responses);
 		for (int i = 1; isEmpty(responses) && i < (running ? JOIN_ATTEMPTS_RUNNING : JOIN_ATTEMPTS); i++) {
 			LockSupport.parkNanos(JOIN_PAUSE_NANOS);
+			if (i <= DOUBLINGS) {
+				bootstrap.timeout = bootstrap.timeout.multipliedBy(2);
+			}
 			responses = bootstrap.requestMembers(peers);
 			running |= isAnyRunning(responses);
 		}

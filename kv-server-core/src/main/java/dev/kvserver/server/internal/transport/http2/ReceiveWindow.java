@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.concurrent.TimeUnit;
+
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
@@ -10,9 +12,14 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
  */
 final class ReceiveWindow {
 
+	/** A window of which half is used within this time may limit the rate. */
+	private static final long FAST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
 	private final Http2Connection connection;
 
 	private final int bytesMax;
+
+	private final boolean followsRate;
 
 	private final MemoryBudget windows;
 
@@ -25,9 +32,13 @@ final class ReceiveWindow {
 	/** Received since the last window update. */
 	private int unreturned;
 
+	/** When the last window update was sent, if the window follows the rate. */
+	private long returnedNanos = System.nanoTime();
+
 	ReceiveWindow(Http2Connection connection, Http2Limits limits) {
 		this.connection = connection;
 		this.bytesMax = limits.windowBytes();
+		this.followsRate = limits.windowsFollowRate();
 		this.windows = limits.memory().windows();
 	}
 
@@ -52,14 +63,27 @@ final class ReceiveWindow {
 		}
 	}
 
-	/** Doubles the window if a large part of it is used by incomplete requests. */
+	/**
+	 * Doubles the window if a large part of it is used by incomplete requests, or if it
+	 * limits the rate.
+	 */
 	private int grow() {
 		int more = Math.min(this.bytes, this.bytesMax - this.bytes);
-		if (more <= 0 || this.connection.memory().held() < this.bytes / 4 || !this.windows.tryTake(more)) {
+		boolean small = isUsedFast() || this.connection.memory().held() >= this.bytes / 4;
+		if (more <= 0 || !small || !this.windows.tryTake(more)) {
 			return 0;
 		}
 		this.bytes += more;
 		return more;
+	}
+
+	private boolean isUsedFast() {
+		if (!this.followsRate) {
+			return false;
+		}
+		long before = this.returnedNanos;
+		this.returnedNanos = System.nanoTime();
+		return this.returnedNanos - before < FAST_NANOS;
 	}
 
 	/** Releases the memory of the window. */

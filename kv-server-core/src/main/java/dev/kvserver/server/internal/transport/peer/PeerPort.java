@@ -1,15 +1,19 @@
 package dev.kvserver.server.internal.transport.peer;
 
 import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.internal.transport.http.HttpRoutes;
-import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
 
 /**
  * The port for other members. It opens before the engine and stays open while a failed
@@ -21,13 +25,23 @@ public final class PeerPort implements AutoCloseable {
 	/** A message between members can contain many requests. */
 	private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
+	/** Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms. */
+	private static final int WINDOW_BYTES = 16 << 20;
+
+	/** Members that lack processor time need long for their first TLS handshakes. */
+	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
+
 	private final HttpRoutes routes = HttpRoutes.withoutBrowsers();
 
 	private final KvPort port;
 
 	private PeerPort(PortOptions options) {
 		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
-		this.port = KvPort.forPeers(options.withLimits(options.limits().withMaxRequestBytes(bytesMax)), this.routes);
+		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes(WINDOW_BYTES);
+		this.port = KvPort.forPeers(new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(),
+				options.tls(), limits, options.keepalive(), options.sockets(),
+				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
+				options.reflection()), this.routes);
 		this.port.expectMore();
 	}
 

@@ -200,7 +200,7 @@ public final class KvPort implements AutoCloseable {
 
 	private Http2Limits limits() {
 		PortOptions set = this.options;
-		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
+		return new Http2Limits(set.limits().windowBytes(), this.use == PortUse.PEERS, set.limits().maxMetadataBytes(),
 				set.limits().maxConcurrentStreams(), set.limits().maxResets(), set.keepalive().minTime().toNanos(),
 				set.keepalive().permitWithoutStream(), set.keepalive().interval().toNanos(),
 				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), new Http2Memory(this.memory));
@@ -208,7 +208,11 @@ public final class KvPort implements AutoCloseable {
 
 	private @Nullable PortTls tls() {
 		TlsOptions wanted = this.options.tls();
-		return (wanted != null) ? new PortTls(wanted, this.options.handshakeTimeout().toNanos(), this.use) : null;
+		// The keys of a member may only be for its connections to others.
+		boolean unused = this.use == PortUse.PEERS
+				&& this.options.listenAddresses().stream().noneMatch(this.options::speaksTls);
+		return (wanted != null && !unused) ? new PortTls(wanted, this.options.handshakeTimeout().toNanos(), this.use)
+				: null;
 	}
 
 	private static void close(EventLoops loops, @Nullable PortTls tls) {
