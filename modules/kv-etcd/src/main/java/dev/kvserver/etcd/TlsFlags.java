@@ -89,10 +89,11 @@ final class TlsFlags {
 	}
 
 	/**
-	 * The TLS options for other members.
+	 * The TLS options for other members. They also apply to the connections of a member
+	 * that listens without TLS, since the others may already use it.
 	 * @param values the flags, checked
 	 * @param directory the data directory, for certificates that the server creates
-	 * @return the options, {@code null} if no URL uses TLS
+	 * @return the options, {@code null} without a certificate
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofPeers(FlagValues values, Path directory) throws FlagException {
@@ -111,7 +112,7 @@ final class TlsFlags {
 						+ "this URL");
 			}
 		}
-		return urls.stream().anyMatch(EtcdUrl::isSecure) ? flags.options(urls) : null;
+		return flags.hasCertificate() ? flags.options(urls) : null;
 	}
 
 	private static void ignored(EtcdUrl url, String message) {

@@ -68,6 +68,21 @@ class PeerTlsTests {
 		assertThat(serial(tls.source().load().keys().getKeyManagers())).isEqualTo(serialOf("server"));
 	}
 
+	@Test
+	void memberThatListensWithoutTlsHasItsCertificateForConnectionsToMembers() throws Exception {
+		this.flags.set(EtcdFlag.LISTEN_PEER_URLS, "http://127.0.0.1:0");
+		// The port could not use this without a CA.
+		this.flags.set(EtcdFlag.PEER_CLIENT_CERT_AUTH, "true");
+
+		TlsOptions tls = requireNonNull(TlsFlags.ofPeers(this.flags, this.directory));
+		assertThat(serial(tls.source().load().clientKeys().getKeyManagers())).isEqualTo(serialOf("server"));
+		try (KvServer server = new ServerProcess(this.flags, Map.of()).start()) {
+			int port = ((InetSocketAddress) server.peerAddresses().get(0)).getPort();
+			assertThat(request(HttpClient.newHttpClient(), URI.create("http://127.0.0.1:" + port + "/version")))
+				.isEqualTo(200);
+		}
+	}
+
 	private Object serialOf(String name) {
 		return serial(new SelfSigned(this.directory.resolve(name), Set.of("localhost")).load().keys().getKeyManagers());
 	}
