@@ -1,8 +1,10 @@
 package dev.kvserver.server.tls;
 
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.List;
 
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -89,6 +91,20 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		TrustManagerFactory trust = (this.source instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE
 				: material.trust();
 		return ServerTrust.of((trust != null) ? trust.getTrustManagers() : null);
+	}
+
+	/**
+	 * Checks another member that this one has connected to, before it takes requests from
+	 * it. Its certificate must have an allowed name and must not be revoked, like that of
+	 * a client. Blocks to read the revocation list.
+	 * @param session the session, in which the certificate was verified
+	 * @throws CertificateException if the member is not allowed
+	 * @throws TlsException if the revocation list cannot be read
+	 */
+	public void checkMember(SSLSession session) throws CertificateException {
+		if (this.clientAuth != ClientAuthentication.NONE) {
+			ClientCertificates.open(this).check(ClientCertificates.of(session));
+		}
 	}
 
 	/**

@@ -68,7 +68,10 @@ final class IdentityCheck implements Agent {
 	 * belongs to another cluster, its options can be wrong, so this one continues.
 	 */
 	void refused(long id, String reason) {
-		logger.warn("Member {} rejects this one: {}", Long.toHexString(id), reason);
+		// Start scripts look for etcd's field.
+		logger.atWarn()
+			.addKeyValue("error", reason.startsWith(PeerService.OTHER_CLUSTER) ? PeerService.OTHER_CLUSTER : reason)
+			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
 		if (reason.equals(PeerService.REMOVED)) {
 			this.removed = true;
 		}

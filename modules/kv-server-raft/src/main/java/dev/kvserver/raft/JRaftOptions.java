@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import dev.kvserver.raft.peer.PeerNodeOptions;
+import dev.kvserver.raft.peer.PeerRaftOptions;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.options.PeerOptions;
@@ -27,8 +28,8 @@ final class JRaftOptions {
 	private static final int MESSAGE_ENTRIES = 4_096;
 
 	/**
-	 * A member that has just been started must be able to append the entries of so many
-	 * messages before the first of them times out.
+	 * The number of messages with entries that may wait for a response in a fast network.
+	 * Further entries form larger batches.
 	 */
 	private static final int MESSAGES_UNDER_WAY = 16;
 
@@ -77,12 +78,12 @@ final class JRaftOptions {
 		node.setSharedStepDownTimer(true);
 		node.setSharedSnapshotTimer(true);
 		node.setSharedTimerPool(true);
-		node.setRaftOptions(raft(options, electionMillis));
+		node.setRaftOptions(raft(options, peers, electionMillis));
 		return node;
 	}
 
-	private static RaftOptions raft(PeerOptions options, int electionMillis) {
-		RaftOptions raft = new RaftOptions();
+	private static RaftOptions raft(PeerOptions options, Peers peers, int electionMillis) {
+		RaftOptions raft = new PeerRaftOptions(peers);
 		raft.setSync(true);
 		// The log has checksums of its own, which cost a tenth of SOFAJRaft's.
 		raft.setEnableLogEntryChecksum(false);

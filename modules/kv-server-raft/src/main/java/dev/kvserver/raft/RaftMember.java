@@ -126,7 +126,8 @@ final class RaftMember implements Consensus {
 		long electionNanos = this.options.electionTimeout().toNanos();
 		long timeoutNanos = REQUEST_NANOS + ELECTIONS * electionNanos;
 		this.metrics = metrics;
-		this.peers = new Peers(member, blocking, this::urls, this::notTaken, this::refused, this.metrics);
+		this.peers = new Peers(member, this.incarnation, blocking, this::urls, this::notTaken, this::refused,
+				this.metrics);
 		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
 		this.progress = files.progress();
 		this.leadership = new Leadership(this.memberId, files.votes().getTerm());
@@ -151,8 +152,8 @@ final class RaftMember implements Consensus {
 		this.transfers = new Transfers(jraft, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
 				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
-				files.upload(), this.metrics);
-		this.receivers = receivers;
+				files.upload(), this.peers);
+		this.receivers = receivers.andThen(this.peers::serve);
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
 				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
 		this.firstStart = newFirstStart();

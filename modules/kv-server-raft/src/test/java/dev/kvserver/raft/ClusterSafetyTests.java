@@ -36,11 +36,15 @@ import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
 import dev.kvserver.raft.peer.PeerService;
+import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.SmallDisk;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -262,11 +266,20 @@ class ClusterSafetyTests {
 		put(0);
 		this.cluster.stop(0);
 		List<String> urls = List.of(this.cluster.url(0));
-		PeerReceiver receiver = new PeerReceiver(MemberIdentity.of(urls, List.of(urls), "test"), "3.7.0", 1,
-				(id) -> false, new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), (sink) -> {
+		MemberIdentity identity = MemberIdentity.of(urls, List.of(urls), "test");
+		Peers peers = new Peers(new ClusterMember(identity, "3.7.0", PeerOptions.builder(Map.of("m0", urls)).build(),
+				null, this.directory, this.directory, new ProgressFiles(List.of(), identity, List.of(), () -> {
+				}), new FileDisk(), LogLimits.DEFAULTS, System::nanoTime), 1, Runnable::run, (id) -> List.of(),
+				(id) -> {
+				}, (id, reason) -> {
 				}, new ClusterMetrics(1));
+		PeerReceiver receiver = new PeerReceiver(identity, "3.7.0", 1, (id) -> false,
+				new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), (sink) -> {
+				}, peers);
 		PeerService service = new PeerService(() -> receiver, Runnable::run);
-		try (KvPort first = new KvPort(port(0), List.of(service.definition()), new HttpRoutes(List.of()), List.of())) {
+		try (peers;
+				KvPort first = new KvPort(port(0), List.of(service.definition()), new HttpRoutes(List.of()),
+						List.of())) {
 			first.start();
 			this.cluster.customize((options) -> {
 				ClusterOptions own = options.build().cluster();

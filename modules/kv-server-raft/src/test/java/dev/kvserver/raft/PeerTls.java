@@ -42,6 +42,11 @@ final class PeerTls {
 		return options(() -> server.load().withClientKeys(client.load().keys()));
 	}
 
+	/** The options of a member with this address, which others reject as a client. */
+	TlsOptions forServerUseOnly(String address) {
+		return options(files(new CertificateBuilder().addExtendedKeyUsageServerAuth().addSanIpAddress(address)));
+	}
+
 	private static TlsOptions options(TlsSource source) {
 		return TlsOptions.builder(source).clientAuth(ClientAuthentication.REQUIRE).build();
 	}

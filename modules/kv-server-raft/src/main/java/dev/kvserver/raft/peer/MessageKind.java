@@ -36,7 +36,22 @@ enum MessageKind {
 	/** A call that only the leader can process. */
 	ASK(8),
 	/** A heartbeat with the committed index. There is no response. */
-	COMMITTED(9);
+	COMMITTED(9),
+
+	/**
+	 * Tests the connection, and measures its delay. Members of earlier versions respond
+	 * with an error, which serves as well.
+	 */
+	PROBE(10),
+
+	/**
+	 * Asks the sender of probes to open a connection for the requests of this member. The
+	 * id is the number that the new call has in its headers.
+	 */
+	CALL_BACK(11),
+
+	/** The same for a connection on which the sender of probes sends a snapshot. */
+	CALL_BACK_WITH_SNAPSHOT(12);
 
 	private static final MessageKind[] KINDS = values();
 

@@ -1,13 +1,14 @@
 package dev.kvserver.raft.peer;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
@@ -29,14 +30,12 @@ final class PeerConnection {
 	 */
 	private static final int DIRECT_BYTES_MAX = Http2Frames.PAYLOAD_BYTES_MAX - Http2Frames.MESSAGE_HEAD_BYTES;
 
-	private final PeerSocket.Target target;
+	/** The longest time between two probes, if the first one has a response. */
+	private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-	private final Executor blocking;
+	private final PeerRoute route;
 
-	private final long silenceNanos;
-
-	/** Receives the ids of proposals that the other member has certainly not appended. */
-	private final LongConsumer notTaken;
+	private final PeerLink.Settings peer;
 
 	private final Listener listener;
 
@@ -47,32 +46,34 @@ final class PeerConnection {
 
 	private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
+	/** The connections that were opened for the other member; guarded by the streams. */
+	private final List<CallBack> callBacks = new ArrayList<>();
+
 	private final AtomicLong lastId = new AtomicLong();
 
 	private final AtomicLong bytes = new AtomicLong();
 
-	private volatile boolean open;
+	/** The number of the other process; {@code null} until it has accepted a stream. */
+	private volatile @Nullable String process;
 
 	private volatile @Nullable PeerException end;
 
+	private final Probe probe = new Probe();
+
+	/** Follows longer round trips at once, and shorter ones slowly. */
+	private volatile long roundTripNanos;
+
 	/**
-	 * Starts to connect.
-	 * @param target the other member
-	 * @param blocking runs blocking work without a limit of threads
-	 * @param silenceNanos the time without a response after which the connection is
-	 * closed
-	 * @param notTaken receives the ids of proposals that were not appended
+	 * Creates it. The first message starts to connect.
+	 * @param route how the other member is reached
+	 * @param peer the other member
 	 * @param listener is notified of the state of the connection
-	 * @param metrics the metrics of the other member
 	 */
-	PeerConnection(PeerSocket.Target target, Executor blocking, long silenceNanos, LongConsumer notTaken,
-			Listener listener, ClusterMetrics.Peer metrics) {
-		this.target = target;
-		this.blocking = blocking;
-		this.silenceNanos = silenceNanos;
-		this.notTaken = notTaken;
+	PeerConnection(PeerRoute route, PeerLink.Settings peer, Listener listener) {
+		this.route = route;
+		this.peer = peer;
 		this.listener = listener;
-		this.metrics = metrics;
+		this.metrics = peer.metrics();
 	}
 
 	/** Sends a request. */
@@ -81,7 +82,7 @@ final class PeerConnection {
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
 		// A single message may exceed the limit, since it could never be sent otherwise.
-		if (before > 0 && before + message.length > BYTES_MAX) {
+		if (lane == Lane.ENTRIES && before > 0 && before + message.length > BYTES_MAX) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
 			callback.failed(PeerException.unreachable("too many requests are pending"));
@@ -98,8 +99,9 @@ final class PeerConnection {
 			callback.failed(PeerException.unreachable(ex.toString()));
 			return;
 		}
-		boolean prompt = lane != Lane.ENTRIES && kind != MessageKind.ASK && kind != MessageKind.INSTALL_SNAPSHOT;
-		this.calls.put(id, new Call(callback, stream, lane, prompt, message.length, now, now + timeoutNanos));
+		boolean prompt = lane == Lane.CONTROL && (kind == MessageKind.PROBE || kind == MessageKind.APPEND)
+				&& stream.isAccepted();
+		this.calls.put(id, new Call(callback, stream, lane, prompt, message.length, now, timeoutNanos));
 		stream.send(message, before + message.length <= DIRECT_BYTES_MAX);
 		PeerException ended = this.end;
 		if (ended != null) {
@@ -115,7 +117,7 @@ final class PeerConnection {
 	 */
 	void propose(long id, byte[] entry, boolean single) {
 		byte[] message = PeerMessage.encode(MessageKind.PROPOSAL, id, entry);
-		stream(Lane.PROPOSALS).propose(message, single && message.length <= DIRECT_BYTES_MAX);
+		stream(Lane.PROPOSALS).send(message, single && message.length <= DIRECT_BYTES_MAX);
 	}
 
 	/** Sends a message without a response. */
@@ -125,51 +127,59 @@ final class PeerConnection {
 	}
 
 	private PeerStream stream(Lane lane) {
+		PeerStream stream;
 		synchronized (this.streams) {
-			PeerStream stream = this.streams.get(lane);
-			if (stream == null) {
-				stream = new PeerStream(this, this.target, this.blocking,
-						(lane == Lane.PROPOSALS) ? this.notTaken : this::unexpected);
-				this.streams.put(lane, stream);
-				if (this.end != null) {
-					stream.close();
-				}
-			}
-			return stream;
+			stream = this.streams.computeIfAbsent(lane,
+					(any) -> new PeerStream(this, this.route, this.peer.notTaken()));
 		}
+		if (this.end != null) {
+			stream.close();
+		}
+		return stream;
 	}
 
-	private void unexpected(long id) {
-		throw new IllegalStateException("message " + id + " is no proposal");
-	}
-
-	/** Called when the other member has accepted a stream. */
-	void opened(Metadata headers) {
-		this.listener.accepted(headers);
+	/**
+	 * Called when the other member has accepted a stream. Returns whether it is used. All
+	 * streams must lead to the same process.
+	 */
+	boolean opened(Metadata headers) {
+		String number = String.valueOf(headers.get(PeerMethods.PROCESS));
+		boolean first;
 		synchronized (this.streams) {
-			if (!this.open && this.end == null) {
-				this.open = true;
+			first = this.process == null && this.end == null;
+			if (first) {
+				this.listener.accepted(headers);
+				this.process = number;
 				this.metrics.connected().increment();
 			}
 		}
-	}
-
-	/** Called when the other member has rejected this one. */
-	void refused(String reason) {
-		this.listener.refused(reason);
-	}
-
-	/** Called for each cause of the end of a stream. */
-	void failed(Throwable cause) {
-		if (!this.open) {
-			this.listener.failed(cause);
+		if (!number.equals(this.process)) {
+			end("the member was started again");
+			return false;
 		}
+		if (first) {
+			this.probe.send(System.nanoTime());
+		}
+		return true;
+	}
+
+	boolean isOpen() {
+		return this.process != null && this.end == null;
 	}
 
 	/** Whether the other member has accepted a stream. Opens one if there is none. */
 	boolean reach() {
 		stream(Lane.CONTROL);
-		return this.open && this.end == null;
+		return isOpen();
+	}
+
+	PeerRoute route() {
+		return this.route;
+	}
+
+	/** The recent time for a request and its response; 0 if it is not known. */
+	long roundTripNanos() {
+		return this.roundTripNanos;
 	}
 
 	/** Called for each message that is sent. */
@@ -177,18 +187,47 @@ final class PeerConnection {
 		this.metrics.sentBytes().add(message.length);
 	}
 
-	/** Called for each message that is received. */
-	void receiving(byte[] message) {
+	/** Processes a message of the other member. */
+	void received(byte[] message) {
 		this.metrics.receivedBytes().add(message.length);
+		MessageKind kind = PeerMessage.kind(message);
+		if (kind == MessageKind.PROPOSAL) {
+			this.peer.notTaken().accept(PeerMessage.id(message));
+		}
+		else if (kind == MessageKind.CALL_BACK || kind == MessageKind.CALL_BACK_WITH_SNAPSHOT) {
+			callBack(message);
+		}
+		else {
+			responded(message);
+		}
 	}
 
-	/** Processes a response. */
-	void received(byte[] message) {
+	private void callBack(byte[] request) {
+		PeerSocket.Target target = this.route.target();
+		if (target == null || !this.peer.allowsCallBacks()) {
+			return;
+		}
+		CallBack callBack = new CallBack(target, request, this.peer);
+		synchronized (this.streams) {
+			if (this.end == null) {
+				this.callBacks.add(callBack);
+				callBack.start();
+			}
+		}
+	}
+
+	private void responded(byte[] message) {
 		Call call = this.calls.remove(PeerMessage.id(message));
 		if (call != null) {
 			this.bytes.addAndGet(-call.bytes);
 			if (call.lane == Lane.CONTROL) {
 				this.metrics.roundTrips().end(call.sinceNanos);
+			}
+			if (call.prompt) {
+				long before = this.roundTripNanos;
+				long now = System.nanoTime();
+				this.roundTripNanos = Math.max(now - call.sinceNanos, before - before / 8);
+				this.route.timeout().responded(now - call.sinceNanos, now);
 			}
 			call.callback.responded(message);
 		}
@@ -204,29 +243,48 @@ final class PeerConnection {
 	}
 
 	/**
-	 * Fails calls that have timed out. Closes the connection if there is no response at
-	 * all on one of its streams, or none to entries.
+	 * Fails calls that have timed out, and sends a probe. Closes the connection if there
+	 * is no response at all on one of its streams. Entries wait as long as there are
+	 * responses to earlier ones, since they would only be sent again.
 	 */
 	void expire(long nowNanos) {
-		boolean stuck = false;
+		long limit = this.route.timeout().nanos();
+		boolean silent = false;
 		for (Map.Entry<Long, Call> entry : this.calls.entrySet()) {
 			Call call = entry.getValue();
-			long answered = call.stream.answeredNanos();
-			if (call.prompt && this.calls.containsKey(entry.getKey())) {
-				call.stream.waiting(Math.max(call.sinceNanos, answered + 1));
+			long silentNanos = call.stream.silentNanos(call.sinceNanos, nowNanos);
+			if (call.lane == Lane.ENTRIES) {
+				silent |= silentNanos > Math.max(call.timeoutNanos, limit);
 			}
-			if (nowNanos - call.deadlineNanos >= 0) {
+			else if (call.callback == this.probe) {
+				silent |= silentNanos > limit || (silentNanos > limit / 2 && isBrokenOneWay(nowNanos - limit / 4));
+			}
+			else if (nowNanos - call.sinceNanos >= call.timeoutNanos) {
 				fail(entry.getKey(), PeerException.timeout());
-				stuck |= call.lane == Lane.ENTRIES;
 			}
 		}
 		List<PeerStream> current;
 		synchronized (this.streams) {
 			current = List.copyOf(this.streams.values());
+			this.callBacks.removeIf((callBack) -> callBack.expire(nowNanos, limit));
 		}
-		if (stuck || current.stream().anyMatch((stream) -> stream.isSilent(nowNanos, this.silenceNanos))) {
-			end("there was no response in time");
+		if (silent || current.stream().anyMatch((stream) -> stream.isSilent(nowNanos))) {
+			this.route.timeout().needed(limit, nowNanos);
+			end(PeerRoute.NO_RESPONSE);
 		}
+		else if (isOpen()) {
+			this.probe.repeat(nowNanos);
+		}
+	}
+
+	/** If probes of the silent member still arrive, it should call back without delay. */
+	private boolean isBrokenOneWay(long sinceNanos) {
+		Callers callers = this.route.callers();
+		boolean running = callers.hasProbed(callers.current(sinceNanos), sinceNanos);
+		if (running) {
+			callers.prefer();
+		}
+		return running;
 	}
 
 	/** Closes the connection. Can be called by any thread, and repeatedly. */
@@ -239,7 +297,8 @@ final class PeerConnection {
 			}
 			this.end = failure;
 			last = List.copyOf(this.streams.values());
-			if (this.open) {
+			this.callBacks.forEach(CallBack::close);
+			if (this.process != null) {
 				this.metrics.disconnected().increment();
 			}
 		}
@@ -248,17 +307,43 @@ final class PeerConnection {
 		this.calls.keySet().forEach((id) -> fail(id, failure));
 	}
 
+	/** Tests the connection, with one request at a time. */
+	private final class Probe implements PeerCallback {
+
+		private volatile boolean answered;
+
+		private volatile long sentNanos;
+
+		void repeat(long nowNanos) {
+			long interval = Math.min(PROBE_NANOS_MAX, PeerConnection.this.peer.electionNanos() / 4);
+			if (this.answered && nowNanos - this.sentNanos >= interval) {
+				send(nowNanos);
+			}
+		}
+
+		void send(long nowNanos) {
+			this.answered = false;
+			this.sentNanos = nowNanos;
+			call(Lane.CONTROL, MessageKind.PROBE, Empty.getDefaultInstance(), Long.MAX_VALUE, this);
+		}
+
+		@Override
+		public void responded(byte[] message) {
+			this.answered = true;
+		}
+
+		@Override
+		public void failed(PeerException failure) {
+			this.answered = true;
+		}
+
+	}
+
 	/** Is notified by any thread, and must not block. */
 	interface Listener {
 
-		/** The other member has accepted a stream, with these headers. */
+		/** The other member has accepted the first stream, with these headers. */
 		void accepted(Metadata headers);
-
-		/** The other member has rejected this one. */
-		void refused(String reason);
-
-		/** No connection was possible for this reason. It ends afterwards. */
-		void failed(Throwable cause);
 
 		/** The connection has ended. */
 		void ended(PeerConnection connection, String reason);
@@ -268,10 +353,10 @@ final class PeerConnection {
 	/**
 	 * A request without a response.
 	 *
-	 * @param prompt whether the response never has to wait for long
+	 * @param prompt whether the time until the response is a round trip
 	 */
 	private record Call(PeerCallback callback, PeerStream stream, Lane lane, boolean prompt, int bytes, long sinceNanos,
-			long deadlineNanos) {
+			long timeoutNanos) {
 	}
 
 }

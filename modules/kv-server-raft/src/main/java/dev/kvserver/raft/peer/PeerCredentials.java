@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -15,9 +17,6 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.TlsChannelCredentials;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ final class PeerCredentials {
 
 	private final @Nullable TlsOptions tls;
 
-	private volatile Loaded loaded;
+	private volatile SSLContext context;
 
 	/**
 	 * Loads keys and certificates. Blocks.
@@ -40,44 +39,35 @@ final class PeerCredentials {
 	 */
 	PeerCredentials(@Nullable TlsOptions tls) {
 		this.tls = tls;
-		this.loaded = load(tls);
+		this.context = load(tls);
 	}
 
 	/** Loads keys and certificates again, for later connections. Blocks. */
 	void reload() {
 		try {
-			this.loaded = load(this.tls);
+			this.context = load(this.tls);
 		}
 		catch (TlsException ex) {
 			logger.warn("The previous certificate is kept for connections to other members", ex);
 		}
 	}
 
-	private static Loaded load(@Nullable TlsOptions tls) {
+	private static SSLContext load(@Nullable TlsOptions tls) {
 		KeyManager @Nullable [] keys = null;
 		TrustManager @Nullable [] trust = null;
-		TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
 		if (tls != null) {
 			TlsMaterial material = tls.source().load();
 			keys = material.clientKeys().getKeyManagers();
-			builder.keyManager(keys);
 			trust = tls.trustInMembers(material);
-			if (trust != null) {
-				builder.trustManager(trust);
-			}
 		}
 		try {
 			SSLContext context = SSLContext.getInstance("TLS");
 			context.init(keys, trust, null);
-			return new Loaded(builder.build(), context);
+			return context;
 		}
 		catch (GeneralSecurityException ex) {
 			throw new IllegalStateException("Each JDK supports TLS", ex);
 		}
-	}
-
-	ChannelCredentials of(URI url) {
-		return isSecure(url) ? this.loaded.channels : InsecureChannelCredentials.create();
 	}
 
 	/**
@@ -91,7 +81,7 @@ final class PeerCredentials {
 			return socket;
 		}
 		String host = EtcdUrl.address(url.toString()).orElseThrow().getHostString();
-		SSLSocket secure = (SSLSocket) this.loaded.sockets.getSocketFactory()
+		SSLSocket secure = (SSLSocket) this.context.getSocketFactory()
 			.createSocket(socket, host, socket.getPort(), true);
 		SSLParameters parameters = secure.getSSLParameters();
 		parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -101,11 +91,25 @@ final class PeerCredentials {
 		return secure;
 	}
 
-	private static boolean isSecure(URI url) {
-		return "https".equalsIgnoreCase(url.getScheme());
+	/**
+	 * Checks the other side of a connection before this member takes requests from it, as
+	 * the peer port would. Blocks. A member with an {@code http} URL has no certificate:
+	 * anyone can send requests to the cluster through its port.
+	 * @throws IOException if its name is not allowed, or its certificate is revoked
+	 */
+	void requireAllowed(Socket socket) throws IOException {
+		if (this.tls != null && socket instanceof SSLSocket secure) {
+			try {
+				this.tls.checkMember(secure.getSession());
+			}
+			catch (CertificateException ex) {
+				throw new SSLException(ex);
+			}
+		}
 	}
 
-	private record Loaded(ChannelCredentials channels, SSLContext sockets) {
+	static boolean isSecure(URI url) {
+		return "https".equalsIgnoreCase(url.getScheme());
 	}
 
 }

@@ -1,9 +1,18 @@
 package dev.kvserver.raft.peer;
 
+import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLException;
+
+import io.grpc.Status;
+
 /** Another member cannot be reached, or has not responded in time. */
 final class PeerException extends Exception {
 
 	private static final long serialVersionUID = 1L;
+
+	private static final Pattern REJECTED = Pattern
+		.compile("Received fatal alert: (bad_certificate|certificate_unknown)");
 
 	private final boolean timeout;
 
@@ -18,6 +27,22 @@ final class PeerException extends Exception {
 
 	static PeerException timeout() {
 		return new PeerException("no response in time", true);
+	}
+
+	/**
+	 * Describes why a call has ended. Uses etcd's text if the other member has rejected
+	 * the certificate of this one.
+	 */
+	static String describe(Status status) {
+		Throwable root = status.getCause();
+		if (root == null) {
+			return (status.getDescription() != null) ? status.getDescription() : status.getCode().toString();
+		}
+		for (Throwable cause = root; cause != null; cause = cause.getCause()) {
+			root = cause;
+		}
+		boolean rejected = root instanceof SSLException && REJECTED.matcher(String.valueOf(root.getMessage())).find();
+		return rejected ? "remote error: tls: bad certificate; the log of that member has the reason" : root.toString();
 	}
 
 	boolean isTimeout() {

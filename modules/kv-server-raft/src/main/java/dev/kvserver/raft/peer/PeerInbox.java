@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * followers. Only a few messages are requested at a time, so that flow control slows down
  * the sender if necessary.
  */
-final class PeerInbox extends ServerCall.Listener<byte[]> {
+final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies {
 
 	private static final int MESSAGES_AT_ONCE = 16;
 
@@ -25,14 +25,30 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 
 	private final ClusterMetrics.Peer metrics;
 
-	/** Guarded by this. */
-	private boolean closed;
+	private final long sender;
 
-	PeerInbox(ServerCall<byte[], byte[]> call, Supplier<@Nullable PeerReceiver> current, ClusterMetrics.Peer metrics) {
+	private final String process;
+
+	/** Only changed while this is locked. */
+	private volatile boolean closed;
+
+	PeerInbox(ServerCall<byte[], byte[]> call, Supplier<@Nullable PeerReceiver> current, long sender, String process,
+			ClusterMetrics.Peer metrics) {
+		this.sender = sender;
+		this.process = process;
 		this.call = call;
 		this.current = current;
 		this.metrics = metrics;
 		call.request(MESSAGES_AT_ONCE);
+	}
+
+	/** The number of the process of the sender. */
+	String process() {
+		return this.process;
+	}
+
+	boolean isClosed() {
+		return this.closed;
 	}
 
 	@Override
@@ -56,7 +72,10 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 	 */
 	private void handle(PeerReceiver receiver, byte[] message) {
 		try {
-			receiver.requests().handle(message, this);
+			if (PeerMessage.kind(message) == MessageKind.PROBE) {
+				receiver.peers().link(this.sender).callers().probed(this, System.nanoTime());
+			}
+			receiver.handle(this.sender, message, this);
 			this.call.request(1);
 		}
 		catch (Throwable ex) {
@@ -64,11 +83,8 @@ final class PeerInbox extends ServerCall.Listener<byte[]> {
 		}
 	}
 
-	/**
-	 * Sends a response. Can be called by any thread. Has no effect if the stream has
-	 * ended.
-	 */
-	void send(MessageKind kind, long id, MessageLite content) {
+	@Override
+	public void send(MessageKind kind, long id, MessageLite content) {
 		send(PeerMessage.encode(kind, id, content));
 	}
 

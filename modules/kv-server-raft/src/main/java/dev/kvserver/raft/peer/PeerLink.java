@@ -1,13 +1,9 @@
 package dev.kvserver.raft.peer;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -20,14 +16,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.MessageLite;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects to another member when necessary. Each connection uses the current URLs of the
@@ -36,31 +29,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerLink implements PeerConnection.Listener {
 
-	private static final long PING_SECONDS = 10;
+	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
 	/** The time before another handshake, which takes much processor time. */
 	private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	private final Supplier<List<String>> urls;
+	private final Settings peer;
 
-	private final Metadata headers;
+	private final Callers callers;
 
-	private final PeerCredentials credentials;
-
-	private final Executor blocking;
-
-	private final long electionNanos;
-
-	private final LongConsumer notTaken;
-
-	private final Consumer<String> refusals;
+	private final PeerTimeout timeout;
 
 	/**
 	 * The last reason that was reported; empty after the member has accepted this one.
 	 */
 	private volatile String refusal = "";
 
-	/** Why there is no connection; empty if there is one. */
+	/** Why there was no connection the last time. */
 	private volatile String failure = "not connected yet";
 
 	/** The last known version of the member; empty if unknown. */
@@ -69,16 +54,14 @@ final class PeerLink implements PeerConnection.Listener {
 	/** The last known number of its process; empty if unknown. */
 	private volatile String process = "";
 
-	private final ClusterMetrics.Peer metrics;
-
 	/** Only changed while this is locked. */
 	private volatile @Nullable PeerConnection connection;
 
-	/** The URL of the last connection; guarded by this. */
-	private @Nullable URI connectedUrl;
-
 	/** The number of closed connections; guarded by this. */
 	private int ended;
+
+	/** When the last connection was started; guarded by this. */
+	private long connectingNanos;
 
 	/** When the next connection may be opened; guarded by this. */
 	private long retryNanos = System.nanoTime();
@@ -94,38 +77,40 @@ final class PeerLink implements PeerConnection.Listener {
 	/** The last committed index for which clients of the member may be waiting. */
 	private volatile long awaitedCommit;
 
-	private volatile Heartbeat heartbeat = new Heartbeat(0, 0);
+	private volatile Heartbeat heartbeat = new Heartbeat(AppendEntriesRequest.getDefaultInstance(), 0);
+
+	/** When the last heartbeat was sent again; only used by one thread. */
+	private long repeatedNanos = System.nanoTime();
 
 	private volatile long respondedNanos;
 
 	private volatile boolean everResponded;
 
-	PeerLink(Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials, Executor blocking,
-			long electionNanos, LongConsumer notTaken, Consumer<String> refusals, ClusterMetrics.Peer metrics) {
-		this.urls = urls;
-		this.headers = headers;
-		this.credentials = credentials;
-		this.blocking = blocking;
-		this.electionNanos = electionNanos;
-		this.notTaken = notTaken;
-		this.refusals = refusals;
-		this.metrics = metrics;
+	PeerLink(Settings peer) {
+		this.peer = peer;
+		this.callers = new Callers(peer::allowsCallBacks, 2 * peer.electionNanos());
+		this.timeout = new PeerTimeout(2 * peer.electionNanos());
 	}
 
+	/**
+	 * Sends a request. Its timeout is at least an election timeout, and is longer in a
+	 * slow network: SOFAJRaft would drop each response to a heartbeat there.
+	 */
 	void call(Lane lane, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
 		PeerConnection current = connection();
 		if (current == null) {
 			callback.failed(
-					PeerException.unreachable(this.urls.get().isEmpty() ? "its address is not known" : this.failure));
+					PeerException.unreachable(this.peer.urls().get().isEmpty() ? PeerRoute.NO_ADDRESS : this.failure));
 			return;
 		}
-		current.call(lane, kind, request, timeoutNanos, callback);
+		current.call(lane, kind, request, Math.max(timeoutNanos, this.peer.electionNanos()) + 2 * roundTripNanos(),
+				callback);
 	}
 
 	void propose(long id, byte[] entry, boolean single) {
 		PeerConnection current = connection();
 		if (current == null) {
-			this.notTaken.accept(id);
+			this.peer.notTaken().accept(id);
 			return;
 		}
 		current.propose(id, entry, single);
@@ -140,8 +125,8 @@ final class PeerLink implements PeerConnection.Listener {
 	private synchronized @Nullable PeerConnection connection() {
 		if (this.connection == null && !this.closed && System.nanoTime() - this.retryNanos >= 0) {
 			URI url = url();
-			if (url != null) {
-				this.connectedUrl = url;
+			if (url != null || this.callers.current(System.nanoTime()) != null) {
+				this.connectingNanos = System.nanoTime();
 				this.connection = connect(url);
 			}
 		}
@@ -150,7 +135,7 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/** The URL for the next connection; {@code null} if there is none. */
 	private synchronized @Nullable URI url() {
-		List<URI> usable = this.urls.get().stream().flatMap(PeerLink::usable).toList();
+		List<URI> usable = this.peer.urls().get().stream().flatMap(PeerLink::usable).toList();
 		return usable.isEmpty() ? null : usable.get(this.ended % usable.size());
 	}
 
@@ -167,51 +152,27 @@ final class PeerLink implements PeerConnection.Listener {
 		}
 	}
 
-	private PeerConnection connect(URI url) {
-		PeerSocket.Target target = new PeerSocket.Target(url, this.headers, this.credentials, 2 * this.electionNanos);
-		return new PeerConnection(target, this.blocking, 2 * this.electionNanos, this.notTaken, this, this.metrics);
+	private PeerConnection connect(@Nullable URI url) {
+		PeerSocket.Target target = (url != null) ? new PeerSocket.Target(url, this.peer.headers(),
+				this.peer.credentials(), 2 * this.peer.electionNanos()) : null;
+		return new PeerConnection(new PeerRoute(target, this.callers, this.timeout, this.peer.blocking(), this::failed),
+				this.peer, this);
 	}
 
-	/**
-	 * Creates a separate connection for large transfers; {@code null} if there is no
-	 * address. Blocks on DNS. The caller must close it.
-	 */
-	@Nullable ManagedChannel separate(EventLoopGroup thread) {
-		URI url = separateUrl();
-		InetSocketAddress address = (url != null) ? withoutName(url) : null;
-		return (url == null || address == null) ? null
-				: NettyChannelBuilder.forAddress(address, this.credentials.of(url))
-					.overrideAuthority(url.getAuthority())
-					.eventLoopGroup(thread)
-					.channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-					.directExecutor()
-					.disableRetry()
-					.proxyDetector((server) -> null)
-					.maxInboundMessageSize(PeerMethods.MESSAGE_BYTES_MAX)
-					.keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-					.keepAliveTimeout(2 * this.electionNanos, TimeUnit.NANOSECONDS)
-					.build();
+	/** How the member was reached; {@code null} if it is not connected yet. */
+	@Nullable PeerRoute route() {
+		PeerConnection current = connection();
+		return (current != null && current.reach()) ? current.route() : null;
 	}
 
-	private synchronized @Nullable URI separateUrl() {
-		return this.closed ? null : (this.connection != null) ? this.connectedUrl : url();
+	Callers callers() {
+		return this.callers;
 	}
 
-	/** gRPC refuses addresses with an underscore in their name. */
-	private static @Nullable InetSocketAddress withoutName(URI url) {
-		InetSocketAddress named = EtcdUrl.address(url.toString()).orElseThrow();
-		try {
-			InetAddress[] all = InetAddress.getAllByName(named.getHostString());
-			InetAddress any = all[ThreadLocalRandom.current().nextInt(all.length)];
-			return new InetSocketAddress(InetAddress.getByName(any.getHostAddress()), named.getPort());
-		}
-		catch (UnknownHostException ex) {
-			return null;
-		}
-	}
-
-	Metadata headers() {
-		return this.headers;
+	/** The recent time for a request and its response, at most an election timeout. */
+	long roundTripNanos() {
+		PeerConnection current = this.connection;
+		return (current != null) ? Math.min(current.roundTripNanos(), this.peer.electionNanos()) : 0;
 	}
 
 	@Override
@@ -223,33 +184,47 @@ final class PeerLink implements PeerConnection.Listener {
 		}
 	}
 
-	@Override
-	public synchronized void failed(Throwable cause) {
-		if (cause instanceof SSLException) {
-			this.retryNanos = System.nanoTime() + HANDSHAKE_NANOS;
+	/** Called when this member could not connect. The other one may still call back. */
+	private void failed(Status status) {
+		String reason = PeerException.describe(status);
+		synchronized (this) {
+			this.failure = reason;
+			if (status.getCause() instanceof SSLException) {
+				this.retryNanos = System.nanoTime() + HANDSHAKE_NANOS;
+			}
+			else if (status.getCause() == null && this.connection != null && !this.connection.isOpen()) {
+				// The member is starting, for example. Handshakes must leave it time for
+				// that.
+				long now = System.nanoTime();
+				this.retryNanos = now + Math.min(HANDSHAKE_NANOS, 2 * (now - this.connectingNanos));
+			}
+		}
+		// Each connection is rejected again, but only the first one is worth a report.
+		if (status.getCode() == Status.Code.FAILED_PRECONDITION && !reason.equals(this.refusal)) {
+			this.refusal = reason;
+			this.peer.refusals().accept(reason);
 		}
 	}
 
 	@Override
 	public void accepted(Metadata response) {
 		this.refusal = "";
-		this.failure = "";
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
 		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
-	}
-
-	/** Each connection is rejected again, but only the first one is worth a report. */
-	@Override
-	public void refused(String reason) {
-		if (!reason.equals(this.refusal)) {
-			this.refusal = reason;
-			this.refusals.accept(reason);
+		if (!this.peer.isSelf()) {
+			// Start scripts wait for this line of etcd.
+			logger.atInfo()
+				.addKeyValue("stream-reader-type", "stream Message")
+				.addKeyValue("local-member-id", this.peer.headers().get(PeerMethods.FROM))
+				.addKeyValue("remote-peer-id", Long.toHexString(this.peer.memberId()))
+				.log("established TCP streaming connection with remote peer");
 		}
 	}
 
 	/** Why the member is not connected; empty if it is. */
 	String failure() {
-		return this.failure;
+		PeerConnection current = this.connection;
+		return (current != null && current.isOpen()) ? "" : this.failure;
 	}
 
 	String version() {
@@ -267,6 +242,21 @@ final class PeerLink implements PeerConnection.Listener {
 		}
 		if (current != null) {
 			current.expire(nowNanos);
+			repeatHeartbeat(current, nowNanos);
+		}
+	}
+
+	/**
+	 * SOFAJRaft only sends a heartbeat after the response to the previous one. In a slow
+	 * network, the member receives copies meanwhile, so that it starts no election.
+	 */
+	private void repeatHeartbeat(PeerConnection current, long nowNanos) {
+		Heartbeat last = this.heartbeat;
+		long interval = this.peer.electionNanos() / 4;
+		long age = nowNanos - last.nanos;
+		if (last.term() > 0 && age > interval && age < roundTripNanos() && nowNanos - this.repeatedNanos > interval) {
+			this.repeatedNanos = nowNanos;
+			current.notify(MessageKind.COMMITTED, last.request);
 		}
 	}
 
@@ -326,14 +316,15 @@ final class PeerLink implements PeerConnection.Listener {
 	}
 
 	/**
-	 * Whether the leader of a term sends a heartbeat much later than planned. A member
+	 * Called for each heartbeat. Returns whether it is much later than planned. A member
 	 * that does not respond gets fewer heartbeats, which is not counted.
 	 */
-	boolean isHeartbeatLate(long term, long limitNanos) {
+	boolean isHeartbeatLate(AppendEntriesRequest request, long limitNanos) {
 		Heartbeat before = this.heartbeat;
-		Heartbeat now = new Heartbeat(term, System.nanoTime());
+		Heartbeat now = new Heartbeat(request, System.nanoTime());
 		this.heartbeat = now;
-		return before.term == term && now.nanos - before.nanos > limitNanos && this.respondedNanos - before.nanos >= 0;
+		return before.term() == now.term() && now.nanos - before.nanos > limitNanos
+				&& this.respondedNanos - before.nanos >= 0;
 	}
 
 	/** Called when the member has responded. */
@@ -344,7 +335,7 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/** Whether the member has responded within the last election timeout. */
 	boolean isActive() {
-		return this.everResponded && System.nanoTime() - this.respondedNanos < this.electionNanos;
+		return this.everResponded && System.nanoTime() - this.respondedNanos < this.peer.electionNanos();
 	}
 
 	void close() {
@@ -365,7 +356,43 @@ final class PeerLink implements PeerConnection.Listener {
 		}
 	}
 
-	private record Heartbeat(long term, long nanos) {
+	/**
+	 * What a link needs.
+	 *
+	 * @param memberId the id of the other member
+	 * @param urls returns its current peer URLs
+	 * @param headers the headers of calls to it
+	 * @param credentials the credentials of this member
+	 * @param blocking runs blocking work without a limit of threads
+	 * @param electionNanos the election timeout
+	 * @param notTaken receives the ids of proposals that were certainly not appended
+	 * @param refusals receives the reasons for which the other member rejects this one
+	 * @param receiver returns the handlers of this member, {@code null} if there are none
+	 * @param metrics the metrics of the other member
+	 */
+	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
+			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<String> refusals,
+			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics) {
+
+		/** Whether the link leads to the address of this member, to find a duplicate. */
+		boolean isSelf() {
+			return Long.toHexString(this.memberId).equals(this.headers.get(PeerMethods.FROM));
+		}
+
+		/** Whether the peer port would accept the member. */
+		boolean allowsCallBacks() {
+			PeerReceiver current = this.receiver.get();
+			return current != null && !isSelf() && !current.removed().test(this.memberId);
+		}
+
+	}
+
+	private record Heartbeat(AppendEntriesRequest request, long nanos) {
+
+		long term() {
+			return this.request.getTerm();
+		}
+
 	}
 
 	private record Matched(long term, long index) {

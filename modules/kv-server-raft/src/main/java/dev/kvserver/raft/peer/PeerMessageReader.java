@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 /** Finds the gRPC messages in the data of a stream. Not thread-safe. */
 final class PeerMessageReader {
 
-	private final PeerSocket.Listener listener;
+	private final PeerCall.Listener listener;
 
 	private final byte[] head = new byte[Http2Frames.MESSAGE_HEAD_BYTES];
 
@@ -16,7 +16,7 @@ final class PeerMessageReader {
 	/** How much of it was read. */
 	private int filled;
 
-	PeerMessageReader(PeerSocket.Listener listener) {
+	PeerMessageReader(PeerCall.Listener listener) {
 		this.listener = listener;
 	}
 

@@ -30,6 +30,12 @@ final class PeerMethods {
 	/** Transfers the whole state of the leader. */
 	static final MethodDescriptor<byte[], byte[]> SNAPSHOT = method(MethodType.SERVER_STREAMING, "Snapshot");
 
+	/** Like the other two methods, but the member that is called is the client. */
+	static final MethodDescriptor<byte[], byte[]> CALL_BACK = method(MethodType.BIDI_STREAMING, "CallBack");
+
+	/** The number of the request to call back. */
+	static final Metadata.Key<String> NUMBER = key("x-kv-call-back");
+
 	/** The cluster of the sender, in the header of etcd. */
 	static final Metadata.Key<String> CLUSTER = key("x-etcd-cluster-id");
 
@@ -38,20 +44,22 @@ final class PeerMethods {
 	/** The receiver, since another member may have the address meanwhile. */
 	static final Metadata.Key<String> TO = key("x-raft-to");
 
-	/** The version of the receiver, in the header of etcd. */
+	/** The version of a member, in the header of etcd. */
 	static final Metadata.Key<String> VERSION = key("x-server-version");
 
-	/** A random number of the receiver, by which a second process is noticed. */
+	/** A random number of a member, by which a second process is noticed. */
 	static final Metadata.Key<String> PROCESS = key("x-kv-process");
 
 	private PeerMethods() {
 	}
 
-	static Metadata headers(MemberIdentity sender, long receiver) {
+	static Metadata headers(MemberIdentity sender, String version, long process, long receiver) {
 		Metadata headers = new Metadata();
 		headers.put(CLUSTER, Long.toHexString(sender.clusterId()));
 		headers.put(FROM, Long.toHexString(sender.memberId()));
 		headers.put(TO, Long.toHexString(receiver));
+		headers.put(VERSION, version);
+		headers.put(PROCESS, Long.toHexString(process));
 		return headers;
 	}
 

@@ -41,4 +41,14 @@ public final class PeerNodeOptions extends NodeOptions {
 		return this.peers;
 	}
 
+	/**
+	 * The time after which a leader without responses of a majority steps down. SOFAJRaft
+	 * counts from the sending of the last heartbeat that has a response, which is up to
+	 * two round trips ago. Reads do not rely on this time.
+	 */
+	@Override
+	public int getLeaderLeaseTimeoutMs() {
+		return Math.min(super.getLeaderLeaseTimeoutMs() + 2 * this.peers.roundTripMillis(), 2 * getElectionTimeoutMs());
+	}
+
 }

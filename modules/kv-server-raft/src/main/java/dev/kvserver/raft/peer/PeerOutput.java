@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,7 @@ final class PeerOutput {
 	/** Many small frames are written at once, for example proposals of a follower. */
 	private synchronized byte @Nullable [] next() {
 		this.busy = !this.waiting.isEmpty();
+		notifyAll();
 		int count = 0;
 		int bytes = 0;
 		for (byte[] next : this.waiting) {
@@ -147,11 +149,29 @@ final class PeerOutput {
 		open.write(frames, written, at - written);
 	}
 
+	/**
+	 * Waits until all frames are being written.
+	 * @return {@code false} if the connection is closed
+	 * @throws IOException if that takes longer than the timeout
+	 */
+	synchronized boolean awaitWritten(long timeoutNanos) throws InterruptedException, IOException {
+		long begin = System.nanoTime();
+		while (!this.waiting.isEmpty()) {
+			long rest = timeoutNanos - (System.nanoTime() - begin);
+			if (rest <= 0) {
+				throw new IOException("the other member does not read");
+			}
+			TimeUnit.NANOSECONDS.timedWait(this, rest);
+		}
+		return !this.closed;
+	}
+
 	/** Drops what was not sent. */
 	synchronized void close() {
 		this.closed = true;
 		this.waiting.clear();
 		this.window.close();
+		notifyAll();
 	}
 
 }

@@ -69,7 +69,7 @@ public final class PeerRequests {
 	 * Processes a message. The response may be sent later. Called by one thread for each
 	 * stream.
 	 */
-	void handle(byte[] message, PeerInbox from) {
+	void handle(byte[] message, PeerReplies from) {
 		MessageKind kind = PeerMessage.kind(message);
 		long id = PeerMessage.id(message);
 		try {
@@ -219,7 +219,7 @@ public final class PeerRequests {
 	}
 
 	/** Sends the response to a request. */
-	private record Reply(PeerInbox to, long id) implements RpcContext, Completion {
+	private record Reply(PeerReplies to, long id) implements RpcContext, Completion {
 
 		@Override
 		public void sendResponse(Object response) {

@@ -74,10 +74,10 @@ final class PeerRpcClient implements RpcClient {
 		Peers all = this.options.peers();
 		PeerLink link = all.link(MemberNames.id(endpoint));
 		Lane lane = lane(request);
-		if (request instanceof AppendEntriesRequest append) {
+		if (prepared instanceof AppendEntriesRequest append) {
 			link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex() + append.getEntriesCount()));
 			if (lane == Lane.CONTROL) {
-				all.heartbeat(link, append.getTerm());
+				all.heartbeat(link, append);
 			}
 		}
 		link.call(lane, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),

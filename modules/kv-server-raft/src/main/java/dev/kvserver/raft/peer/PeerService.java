@@ -59,13 +59,27 @@ public final class PeerService {
 	 */
 	public ServerServiceDefinition definition() {
 		return ServerServiceDefinition.builder(PeerMethods.SERVICE)
-			.addMethod(PeerMethods.MESSAGES,
-					(call, headers) -> start(call, headers,
-							(receiver) -> new PeerInbox(call, this.current, receiver.metrics().peer(sender(headers)))))
+			.addMethod(PeerMethods.MESSAGES, (call, headers) -> start(call, headers, (receiver) -> {
+				// The headers signal that the call is accepted.
+				call.sendHeaders(PeerMethods.accepted(receiver));
+				return new PeerInbox(call, this.current, sender(headers),
+						String.valueOf(headers.get(PeerMethods.PROCESS)),
+						receiver.peers().metrics().peer(sender(headers)));
+			}))
 			.addMethod(PeerMethods.SNAPSHOT, (call, headers) -> start(call, headers, (receiver) -> {
-				SnapshotSink sink = new SnapshotSink(call, sender(headers));
+				call.sendHeaders(PeerMethods.accepted(receiver));
+				SnapshotResponse sink = new SnapshotResponse(call, sender(headers));
 				this.executor.execute(() -> receiver.snapshots().accept(sink));
 				return sink;
+			}))
+			.addMethod(PeerMethods.CALL_BACK, (call, headers) -> start(call, headers, (receiver) -> {
+				CallAttempt attempt = receiver.peers()
+					.link(sender(headers))
+					.callers()
+					.remove(number(headers, PeerMethods.NUMBER));
+				ServerCall.Listener<byte[]> listener = (attempt != null) ? attempt.calledBack(call, headers) : null;
+				return (listener != null) ? listener
+						: reject(call, Status.CANCELLED.withDescription("the call is not needed any more"));
 			}))
 			.build();
 	}
@@ -76,17 +90,29 @@ public final class PeerService {
 		if (receiver == null) {
 			return reject(call, Status.UNAVAILABLE.withDescription("this member is not running"));
 		}
+		if (isFromItselfToAnother(receiver.self(), headers)) {
+			return reject(call, Status.UNAVAILABLE.withDescription("its address is that of this member"));
+		}
 		String reason = refusal(receiver, headers);
 		if (reason != null) {
 			if (this.limit.admit() >= 0) {
+				// Start scripts delete the data of a member that logs the text for the
+				// other one.
 				logger.warn("Rejected a connection of member {} of cluster {}: {}", headers.get(PeerMethods.FROM),
-						headers.get(PeerMethods.CLUSTER), reason);
+						headers.get(PeerMethods.CLUSTER), reason.equals(REMOVED) ? "it was removed" : reason);
 			}
 			return reject(call, Status.FAILED_PRECONDITION.withDescription(reason));
 		}
-		// The headers signal that the call is accepted.
-		call.sendHeaders(PeerMethods.accepted(receiver));
 		return listener.apply(receiver);
+	}
+
+	/**
+	 * A member that replaces another one at the same address tries to reach that one,
+	 * until it has applied its removal. This is no reason for a warning.
+	 */
+	private static boolean isFromItselfToAnother(MemberIdentity self, Metadata headers) {
+		return number(headers, PeerMethods.CLUSTER) == self.clusterId() && sender(headers) == self.memberId()
+				&& number(headers, PeerMethods.TO) != self.memberId();
 	}
 
 	private static ServerCall.Listener<byte[]> reject(ServerCall<byte[], byte[]> call, Status status) {
@@ -97,8 +123,12 @@ public final class PeerService {
 
 	/** The id of the sender; 0 if it is missing. */
 	private static long sender(Metadata headers) {
+		return number(headers, PeerMethods.FROM);
+	}
+
+	private static long number(Metadata headers, Metadata.Key<String> name) {
 		try {
-			return Long.parseUnsignedLong(headers.get(PeerMethods.FROM), 16);
+			return Long.parseUnsignedLong(headers.get(name), 16);
 		}
 		catch (NumberFormatException ex) {
 			return 0;

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.flags.EtcdUrl;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -28,7 +29,7 @@ import io.netty.handler.codec.http2.Http2Headers;
  * also write to it. The channels of grpc-java pass all messages to an event loop, which
  * takes longer than sending them.
  */
-final class PeerSocket {
+final class PeerSocket implements PeerCall {
 
 	/** The flow-control window for messages of the other member. */
 	private static final int WINDOW_BYTES = 2 * PeerMethods.MESSAGE_BYTES_MAX;
@@ -40,6 +41,8 @@ final class PeerSocket {
 	private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(6);
 
 	private final Target target;
+
+	private final MethodDescriptor<byte[], byte[]> method;
 
 	private final Listener listener;
 
@@ -64,17 +67,22 @@ final class PeerSocket {
 	/**
 	 * Creates it without connecting.
 	 * @param target the other member
+	 * @param method the method of the call
 	 * @param blocking runs blocking work without a limit of threads
 	 * @param listener is notified by the thread that reads
 	 */
-	PeerSocket(Target target, Executor blocking, Listener listener) {
+	PeerSocket(Target target, MethodDescriptor<byte[], byte[]> method, Executor blocking, Listener listener) {
+		this.method = method;
 		this.target = target;
 		this.listener = listener;
 		this.output = new PeerOutput(blocking, this.window, this::close);
 		this.messages = new PeerMessageReader(listener);
 	}
 
-	/** Connects and reads until the connection is closed. Blocks. */
+	/**
+	 * Connects and reads until the connection is closed. Blocks. The time for the TLS
+	 * handshake is limited by whoever closes it.
+	 */
 	void run() {
 		Status end;
 		try {
@@ -93,15 +101,20 @@ final class PeerSocket {
 		InetSocketAddress named = EtcdUrl.address(url.toString()).orElseThrow();
 		InetAddress[] addresses = InetAddress.getAllByName(named.getHostString());
 		InetAddress address = addresses[ThreadLocalRandom.current().nextInt(addresses.length)];
-		int timeout = (int) TimeUnit.NANOSECONDS.toMillis(this.target.timeoutNanos());
+		int timeout = (int) TimeUnit.NANOSECONDS.toMillis(this.target.connectNanos());
 		this.socket.connect(new InetSocketAddress(address, named.getPort()), timeout);
 		this.socket.setTcpNoDelay(true);
-		this.socket.setSoTimeout(timeout);
 		Socket secured = this.target.credentials().secure(this.socket, url);
-		this.socket.setSoTimeout(0);
+		if (this.method == PeerMethods.CALL_BACK) {
+			this.target.credentials().requireAllowed(secured);
+		}
 		OutputStream out = secured.getOutputStream();
-		out.write(Http2Frames.start(url.getScheme(), url.getRawAuthority(), PeerMethods.MESSAGES.getFullMethodName(),
+		out.write(Http2Frames.start(url.getScheme(), url.getRawAuthority(), this.method.getFullMethodName(),
 				this.target.headers(), WINDOW_BYTES));
+		if (this.method.getType().clientSendsOneMessage()) {
+			send(new byte[0], false);
+			endRequests();
+		}
 		this.output.open(out);
 		return new DataInputStream(new BufferedInputStream(secured.getInputStream(), Http2Frames.PAYLOAD_BYTES_MAX));
 	}
@@ -204,23 +217,28 @@ final class PeerSocket {
 		this.output.send(Http2Frames.frame(type, flags, Http2Frames.CONNECTION, payload), false);
 	}
 
-	/**
-	 * Sends a message. Any thread; does not block.
-	 * @param message the message
-	 * @param direct whether the calling thread may write it, see {@link PeerOutput#send}
-	 */
-	void send(byte[] message, boolean direct) {
+	@Override
+	public void send(byte[] message, boolean direct) {
 		this.output.send(Http2Frames.message(message), direct);
 	}
 
-	/**
-	 * Sends a ping if nothing was received for a while. Called repeatedly by one thread.
-	 * @return whether there was no response to a ping
-	 */
-	boolean isSilent(long nowNanos) {
+	/** See {@link PeerOutput#awaitWritten}. */
+	boolean awaitWritten(long timeoutNanos) throws InterruptedException, IOException {
+		return this.output.awaitWritten(timeoutNanos);
+	}
+
+	/** Tells the other member that no message follows. */
+	void endRequests() {
+		this.output.send(Http2Frames.frame(Http2Frames.DATA, Http2Frames.END_STREAM, Http2Frames.STREAM, new byte[0]),
+				false);
+	}
+
+	/** Sends a ping if nothing was received for a while, and waits for its response. */
+	@Override
+	public boolean isSilent(long nowNanos, long limitNanos) {
 		long received = this.receivedNanos;
 		if (this.pingedNanos - received > 0) {
-			return nowNanos - this.pingedNanos > this.target.timeoutNanos();
+			return nowNanos - this.pingedNanos > limitNanos;
 		}
 		if (nowNanos - received > PING_NANOS) {
 			this.pingedNanos = nowNanos;
@@ -230,7 +248,8 @@ final class PeerSocket {
 	}
 
 	/** Closes the connection, which also ends the threads that use it. Any thread. */
-	void close() {
+	@Override
+	public void close() {
 		try {
 			this.socket.close();
 		}
@@ -240,29 +259,15 @@ final class PeerSocket {
 		this.output.close();
 	}
 
-	/** Is notified by one thread. */
-	interface Listener {
-
-		/** The other member has accepted the call, with these headers. */
-		void accepted(Metadata headers);
-
-		void received(byte[] message);
-
-		/** Called last, also if no connection was possible. */
-		void ended(Status status);
-
-	}
-
 	/**
 	 * How to connect to a member.
 	 *
 	 * @param url a URL with a host and a port
 	 * @param headers the headers of the call
 	 * @param credentials the credentials of this member
-	 * @param timeoutNanos the maximum time for a connection, a handshake and a response
-	 * to a ping
+	 * @param connectNanos the maximum time to connect, without the TLS handshake
 	 */
-	record Target(URI url, Metadata headers, PeerCredentials credentials, long timeoutNanos) {
+	record Target(URI url, Metadata headers, PeerCredentials credentials, long connectNanos) {
 	}
 
 }

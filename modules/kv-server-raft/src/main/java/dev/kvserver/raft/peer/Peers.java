@@ -11,6 +11,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
@@ -21,13 +22,13 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.PeerOptions;
-import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to all other members. Thread-safe except for the methods of the agent.
@@ -42,6 +43,10 @@ public final class Peers implements Agent, AutoCloseable {
 	private static final long RELOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
 	private final MemberIdentity self;
+
+	private final String version;
+
+	private final long process;
 
 	private final Clock clock;
 
@@ -62,8 +67,8 @@ public final class Peers implements Agent, AutoCloseable {
 	private final BiConsumer<Long, String> refusals;
 
 	/**
-	 * Receives snapshots and sends notices later. It is not one of gRPC's shared threads,
-	 * which the application may block.
+	 * Sends notices later. It is not one of gRPC's shared threads, which the application
+	 * may block.
 	 */
 	private final EventLoopGroup thread;
 
@@ -74,6 +79,8 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private final CommitNotices notices;
 
+	private volatile @Nullable PeerReceiver receiver;
+
 	/** Whether all connections are closed for a test. */
 	private volatile boolean isolated;
 
@@ -83,10 +90,16 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private long connectedNanos = System.nanoTime();
 
+	private long lookedNanos = System.nanoTime();
+
+	/** Whether timeouts were not checked the last time. */
+	private boolean skipped;
+
 	/**
 	 * Creates it without connecting.
 	 * @param self the configuration of this member; its keys are also used for
 	 * connections
+	 * @param process a random number that no other process has
 	 * @param blocking runs blocking work
 	 * @param urls the peer URLs of a member by its id, empty if they are not known
 	 * @param notTaken receives the ids of proposals that were certainly not appended
@@ -94,9 +107,11 @@ public final class Peers implements Agent, AutoCloseable {
 	 * reasons; must not block
 	 * @param metrics the metrics of this member
 	 */
-	public Peers(ClusterMember self, Executor blocking, LongFunction<List<String>> urls, LongConsumer notTaken,
-			BiConsumer<Long, String> refusals, ClusterMetrics metrics) {
+	public Peers(ClusterMember self, long process, Executor blocking, LongFunction<List<String>> urls,
+			LongConsumer notTaken, BiConsumer<Long, String> refusals, ClusterMetrics metrics) {
 		this.self = self.identity();
+		this.version = self.version();
+		this.process = process;
 		this.clock = self.clock();
 		this.blocking = blocking;
 		this.loadedNanos = this.clock.nanoTime();
@@ -118,13 +133,32 @@ public final class Peers implements Agent, AutoCloseable {
 
 	PeerLink link(long memberId) {
 		PeerLink link = this.links.computeIfAbsent(memberId,
-				(id) -> new PeerLink(() -> this.urls.apply(id), PeerMethods.headers(this.self, id), this.credentials,
-						this.blocking, this.electionNanos, this.notTaken, (reason) -> this.refusals.accept(id, reason),
-						this.metrics.peer(id)));
+				(id) -> new PeerLink(new PeerLink.Settings(id, () -> this.urls.apply(id),
+						PeerMethods.headers(this.self, this.version, this.process, id), this.credentials, this.blocking,
+						this.electionNanos, this.notTaken, (reason) -> this.refusals.accept(id, reason),
+						() -> this.receiver, this.metrics.peer(id))));
 		if (this.closed) {
 			link.close();
 		}
 		return link;
+	}
+
+	/**
+	 * Sets the handlers for members that cannot connect to this one, and ask it to call
+	 * back.
+	 * @param handlers the handlers; {@code null} while this member takes no requests
+	 */
+	public void serve(@Nullable PeerReceiver handlers) {
+		this.receiver = handlers;
+	}
+
+	/** The longest recent round trip to another member, at most an election timeout. */
+	int roundTripMillis() {
+		long nanos = 0;
+		for (PeerLink link : this.links.values()) {
+			nanos = Math.max(nanos, link.roundTripNanos());
+		}
+		return (int) TimeUnit.NANOSECONDS.toMillis(nanos);
 	}
 
 	/**
@@ -140,9 +174,9 @@ public final class Peers implements Agent, AutoCloseable {
 		return this.notices;
 	}
 
-	/** Called when SOFAJRaft sends a heartbeat in a term. */
-	void heartbeat(PeerLink link, long term) {
-		if (link.isHeartbeatLate(term, 2 * this.options.heartbeatInterval().toNanos())) {
+	/** Called when SOFAJRaft sends a heartbeat. */
+	void heartbeat(PeerLink link, AppendEntriesRequest request) {
+		if (link.isHeartbeatLate(request, 2 * this.options.heartbeatInterval().toNanos())) {
 			this.metrics.lateHeartbeats().increment();
 		}
 	}
@@ -261,13 +295,12 @@ public final class Peers implements Agent, AutoCloseable {
 	 * @throws IOException if the member is not connected yet
 	 */
 	public SnapshotParts snapshot(long memberId) throws IOException {
-		PeerLink link = link(memberId);
 		// The member has confirmed its id at the address of a connection that is open.
-		ManagedChannel connection = link.isReachable() ? link.separate(this.thread) : null;
-		if (connection == null) {
+		PeerRoute route = link(memberId).route();
+		if (route == null) {
 			throw new IOException("member " + Long.toHexString(memberId) + " is not connected");
 		}
-		return new SnapshotParts(connection, link.headers());
+		return new SnapshotParts(route);
 	}
 
 	/**
@@ -297,7 +330,13 @@ public final class Peers implements Agent, AutoCloseable {
 	@Override
 	public int doWork() {
 		long now = System.nanoTime();
-		this.links.values().forEach((link) -> link.expire(now));
+		// After a pause of this process, responses may only be waiting to be read.
+		boolean paused = now - this.lookedNanos > this.electionNanos + LOOK_NANOS && !this.skipped;
+		this.lookedNanos = now;
+		this.skipped = paused;
+		if (!paused) {
+			this.links.values().forEach((link) -> link.expire(now));
+		}
 		if (now - this.connectedNanos > CONNECT_NANOS) {
 			this.connectedNanos = now;
 			this.links.values().forEach(PeerLink::isReachable);

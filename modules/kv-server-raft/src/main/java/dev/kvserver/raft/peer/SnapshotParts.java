@@ -1,27 +1,32 @@
 package dev.kvserver.raft.peer;
 
-import java.util.Iterator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
 
 /** The parts of another member's snapshot. Not thread-safe, except for closing. */
 public final class SnapshotParts implements AutoCloseable {
 
-	private final ManagedChannel connection;
+	private static final int PARTS_MAX = 2;
 
-	private final Iterator<byte[]> parts;
+	private static final long LOOK_MILLIS = 50;
 
-	SnapshotParts(ManagedChannel connection, Metadata headers) {
-		this.connection = connection;
-		Channel channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(headers));
-		this.parts = ClientCalls.blockingServerStreamingCall(channel, PeerMethods.SNAPSHOT, CallOptions.DEFAULT,
-				new byte[0]);
+	private final CallAttempt call;
+
+	/** Guarded by this. */
+	private final Deque<byte[]> parts = new ArrayDeque<>();
+
+	/** {@code null} while more parts may follow; guarded by this. */
+	private @Nullable Status end;
+
+	SnapshotParts(PeerRoute route) {
+		this.call = new CallAttempt(route, PeerMethods.SNAPSHOT, new Incoming());
+		this.call.start();
 	}
 
 	/**
@@ -31,21 +36,88 @@ public final class SnapshotParts implements AutoCloseable {
 	 * failed, or this is closed
 	 */
 	public boolean hasNext() {
-		return this.parts.hasNext();
+		while (!await()) {
+			if (this.call.isSilent(System.nanoTime())) {
+				end(Status.UNAVAILABLE.withDescription(PeerRoute.NO_RESPONSE));
+			}
+		}
+		synchronized (this) {
+			if (this.parts.isEmpty() && !requireNonNull(this.end).isOk()) {
+				throw this.end.asRuntimeException();
+			}
+			return !this.parts.isEmpty();
+		}
+	}
+
+	/** Waits a moment for a part or the end, and returns whether there is one. */
+	private synchronized boolean await() {
+		if (this.parts.isEmpty() && this.end == null) {
+			pause();
+		}
+		return !this.parts.isEmpty() || this.end != null;
+	}
+
+	@SuppressWarnings("WaitNotInLoop") // the callers have the loops
+	private synchronized void pause() {
+		try {
+			wait(LOOK_MILLIS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			end(Status.CANCELLED.withCause(ex));
+		}
 	}
 
 	/**
-	 * The next part.
+	 * The next part, after {@link #hasNext()} has returned {@code true}.
 	 * @return the part, at most a megabyte
 	 */
-	public byte[] next() {
-		return this.parts.next();
+	public synchronized byte[] next() {
+		notifyAll();
+		return this.parts.remove();
+	}
+
+	private synchronized void add(byte[] part) {
+		while (this.end == null && this.parts.size() >= PARTS_MAX) {
+			pause();
+		}
+		if (this.end == null) {
+			this.parts.add(part);
+			notifyAll();
+		}
+	}
+
+	private synchronized void end(Status status) {
+		if (this.end == null) {
+			this.end = status;
+			notifyAll();
+		}
 	}
 
 	/** Ends the transfer. Can be called by any thread. */
 	@Override
 	public void close() {
-		this.connection.shutdownNow();
+		end(Status.CANCELLED);
+		this.call.close();
+	}
+
+	private final class Incoming implements PeerCall.Listener {
+
+		@Override
+		public void accepted(Metadata headers) {
+			// Only the parts are needed.
+		}
+
+		@Override
+		public void received(byte[] message) {
+			add(message);
+		}
+
+		@Override
+		public void ended(Status status) {
+			end(status);
+		}
+
 	}
 
 }

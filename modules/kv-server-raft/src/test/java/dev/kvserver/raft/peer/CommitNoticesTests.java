@@ -10,8 +10,6 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import io.grpc.Metadata;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -35,12 +33,10 @@ class CommitNoticesTests {
 			TimeUnit.HOURS.toNanos(1));
 
 	private PeerLink link(long id) {
-		return new PeerLink(() -> {
+		return PeerLinkTests.link(() -> {
 			this.notified.add(id);
 			return List.of();
-		}, new Metadata(), new PeerCredentials(null), Runnable::run, TimeUnit.SECONDS.toNanos(1), (proposal) -> {
-		}, (reason) -> {
-		}, new ClusterMetrics(2).peer(id));
+		}, Runnable::run, 1);
 	}
 
 	@AfterEach

@@ -8,16 +8,21 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Empty;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,12 +35,10 @@ class PeerLinkTests {
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			AtomicInteger connections = new AtomicInteger();
-			PeerLink link = new PeerLink(() -> {
+			PeerLink link = link(() -> {
 				connections.incrementAndGet();
 				return List.of("https://localhost:" + server.getLocalPort());
-			}, new Metadata(), new PeerCredentials(null), threads, TimeUnit.SECONDS.toNanos(10), (id) -> {
-			}, (reason) -> {
-			}, new ClusterMetrics(2).peer(1));
+			}, threads, 10);
 			CompletableFuture<Void> plaintext = CompletableFuture.runAsync(() -> answerWithoutTls(server));
 			assertThat(link.isReachable()).isFalse();
 			plaintext.join();
@@ -54,10 +57,7 @@ class PeerLinkTests {
 	void connectionWithoutResponsesIsClosed() throws Exception {
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			PeerLink link = new PeerLink(() -> List.of("http://localhost:" + server.getLocalPort()), new Metadata(),
-					new PeerCredentials(null), threads, TimeUnit.SECONDS.toNanos(1), (id) -> {
-					}, (reason) -> {
-					}, new ClusterMetrics(2).peer(1));
+			PeerLink link = link(() -> List.of("http://localhost:" + server.getLocalPort()), threads, 1);
 			CompletableFuture<PeerException> failure = new CompletableFuture<>();
 			PeerCallback callback = new PeerCallback() {
 
@@ -89,17 +89,58 @@ class PeerLinkTests {
 	/** Otherwise it is late because of an election, or because of the other member. */
 	@Test
 	void heartbeatIsOnlyLateInTheSameTermAndAfterAResponse() {
-		PeerLink link = new PeerLink(List::of, new Metadata(), new PeerCredentials(null), Runnable::run, 1, (id) -> {
-		}, (reason) -> {
-		}, new ClusterMetrics(2).peer(1));
-		link.isHeartbeatLate(1, -1);
+		PeerLink link = link(List::of, Runnable::run, 1);
+		link.isHeartbeatLate(heartbeat(1), -1);
 		link.responded();
-		assertThat(link.isHeartbeatLate(1, -1)).isTrue();
-		assertThat(link.isHeartbeatLate(1, -1)).isFalse();
+		assertThat(link.isHeartbeatLate(heartbeat(1), -1)).isTrue();
+		assertThat(link.isHeartbeatLate(heartbeat(1), -1)).isFalse();
 		link.responded();
-		assertThat(link.isHeartbeatLate(1, Long.MAX_VALUE)).isFalse();
+		assertThat(link.isHeartbeatLate(heartbeat(1), Long.MAX_VALUE)).isFalse();
 		link.responded();
-		assertThat(link.isHeartbeatLate(2, -1)).isFalse();
+		assertThat(link.isHeartbeatLate(heartbeat(2), -1)).isFalse();
+	}
+
+	/** The member lacks processor time, for example. */
+	@ParameterizedTest
+	@CsvSource({ "http, 21, 21, 41", "https, 321, 100, 321" })
+	@Timeout(60)
+	void attemptsGetMoreTimeAfterATimeoutAndForTheFirstHandshake(String scheme, int first, int allowed, int second)
+			throws Exception {
+		ExecutorService threads = Executors.newCachedThreadPool();
+		try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+			AtomicInteger connections = new AtomicInteger();
+			PeerLink link = link(() -> {
+				connections.incrementAndGet();
+				return List.of(scheme + "://localhost:" + server.getLocalPort());
+			}, threads, 10);
+			link.isReachable();
+			link.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(first));
+			link.isReachable();
+			assertThat(connections).hasValue(2);
+
+			link.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(allowed));
+			link.isReachable();
+			assertThat(connections).hasValue(2);
+
+			link.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(second));
+			link.isReachable();
+			assertThat(connections).hasValue(3);
+			link.close();
+		}
+		finally {
+			threads.shutdownNow();
+		}
+	}
+
+	static PeerLink link(Supplier<List<String>> urls, Executor blocking, int electionSeconds) {
+		return new PeerLink(new PeerLink.Settings(1, urls, new Metadata(), new PeerCredentials(null), blocking,
+				TimeUnit.SECONDS.toNanos(electionSeconds), (id) -> {
+				}, (reason) -> {
+				}, () -> null, new ClusterMetrics(2).peer(1)));
+	}
+
+	private static AppendEntriesRequest heartbeat(long term) {
+		return AppendEntriesRequest.newBuilder().setTerm(term).buildPartial();
 	}
 
 	private static void answerWithoutTls(ServerSocket server) {

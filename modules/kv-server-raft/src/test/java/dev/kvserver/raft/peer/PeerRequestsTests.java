@@ -14,11 +14,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The responses to requests that cannot be processed. */
 class PeerRequestsTests {
 
-	private final RecordedCall call = new RecordedCall();
+	private final List<byte[]> sent = new ArrayList<>();
+
+	private final PeerReplies replies = (kind, id, content) -> this.sent.add(PeerMessage.encode(kind, id, content));
 
 	@Test
 	void failureOfBlockingWorkIsSentToTheCaller() {
@@ -37,28 +34,26 @@ class PeerRequestsTests {
 		PeerRequests requests = new PeerRequests(() -> stopping, () -> 0, new Removed(),
 				// As in a pool of threads, exceptions do not reach the caller.
 				(task) -> CompletableFuture.runAsync(task).handle((done, failure) -> true).join());
-		PeerInbox inbox = new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1));
 		TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
 			.setGroupId("group")
 			.setServerId("1:1")
 			.setPeerId("2:1")
 			.setTerm(1)
 			.build();
-		requests.handle(PeerMessage.encode(MessageKind.TIMEOUT_NOW, 7, request), inbox);
-		assertThat(this.call.sent).hasSize(1);
-		assertThat(PeerMessage.kind(this.call.sent.get(0))).isEqualTo(MessageKind.ERROR);
-		assertThat(PeerMessage.id(this.call.sent.get(0))).isEqualTo(7);
+		requests.handle(PeerMessage.encode(MessageKind.TIMEOUT_NOW, 7, request), this.replies);
+		assertThat(this.sent).hasSize(1);
+		assertThat(PeerMessage.kind(this.sent.get(0))).isEqualTo(MessageKind.ERROR);
+		assertThat(PeerMessage.id(this.sent.get(0))).isEqualTo(7);
 	}
 
 	/** SOFAJRaft would count such a leader for the majority. */
 	@Test
 	void leaderThatDoesNotVoteRefusesTheReadsOfOtherMembers() throws InvalidProtocolBufferException {
 		ReadIndexRequest request = ReadIndexRequest.newBuilder().setGroupId("group").setServerId("1:1").build();
-		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run).handle(
-				PeerMessage.encode(MessageKind.READ_INDEX, 7, request),
-				new PeerInbox(this.call, () -> null, new ClusterMetrics(2).peer(1)));
-		assertThat(this.call.sent).hasSize(1);
-		assertThat(PeerMessage.content(this.call.sent.get(0), ErrorResponse.parser()).getErrorMsg())
+		new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), Runnable::run)
+			.handle(PeerMessage.encode(MessageKind.READ_INDEX, 7, request), this.replies);
+		assertThat(this.sent).hasSize(1);
+		assertThat(PeerMessage.content(this.sent.get(0), ErrorResponse.parser()).getErrorMsg())
 			.isEqualTo("this member does not vote");
 	}
 
@@ -83,42 +78,6 @@ class PeerRequestsTests {
 		@Override
 		public void handle(LeaderCall call, Message request, Completion response) {
 			throw new UnsupportedOperationException();
-		}
-
-	}
-
-	private static final class RecordedCall extends ServerCall<byte[], byte[]> {
-
-		private final List<byte[]> sent = new ArrayList<>();
-
-		@Override
-		public void request(int messages) {
-			// All requests come from the test.
-		}
-
-		@Override
-		public void sendHeaders(Metadata headers) {
-			// Not checked.
-		}
-
-		@Override
-		public void sendMessage(byte[] message) {
-			this.sent.add(message);
-		}
-
-		@Override
-		public void close(Status status, Metadata trailers) {
-			throw new IllegalStateException(status.toString());
-		}
-
-		@Override
-		public boolean isCancelled() {
-			return false;
-		}
-
-		@Override
-		public MethodDescriptor<byte[], byte[]> getMethodDescriptor() {
-			return PeerMethods.MESSAGES;
 		}
 
 	}

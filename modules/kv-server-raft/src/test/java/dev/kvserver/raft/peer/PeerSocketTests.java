@@ -124,10 +124,10 @@ class PeerSocketTests {
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			PeerSocket socket = connect(server.getLocalPort(), new Received());
 			long now = System.nanoTime();
-			assertThat(socket.isSilent(now + 5 * SECOND)).isFalse();
-			assertThat(socket.isSilent(now + 7 * SECOND)).isFalse();
-			assertThat(socket.isSilent(now + 8 * SECOND)).isFalse();
-			assertThat(socket.isSilent(now + 13 * SECOND)).isTrue();
+			assertThat(socket.isSilent(now + 5 * SECOND, 5 * SECOND)).isFalse();
+			assertThat(socket.isSilent(now + 7 * SECOND, 5 * SECOND)).isFalse();
+			assertThat(socket.isSilent(now + 8 * SECOND, 5 * SECOND)).isFalse();
+			assertThat(socket.isSilent(now + 13 * SECOND, 5 * SECOND)).isTrue();
 			socket.close();
 		}
 	}
@@ -154,12 +154,12 @@ class PeerSocketTests {
 	private PeerSocket connect(int port, Received received) {
 		PeerSocket.Target target = new PeerSocket.Target(URI.create("http://localhost:" + port), new Metadata(),
 				new PeerCredentials(null), 5 * SECOND);
-		PeerSocket socket = new PeerSocket(target, this.threads, received);
+		PeerSocket socket = new PeerSocket(target, PeerMethods.MESSAGES, this.threads, received);
 		this.threads.execute(socket::run);
 		return socket;
 	}
 
-	private static final class Received implements PeerSocket.Listener {
+	private static final class Received implements PeerCall.Listener {
 
 		final CompletableFuture<Metadata> accepted = new CompletableFuture<>();
 

@@ -1,0 +1,32 @@
+package dev.kvserver.raft.peer;
+
+import com.alipay.sofa.jraft.option.RaftOptions;
+
+/** The options of SOFAJRaft that grow with the delay of the network. Thread-safe. */
+public final class PeerRaftOptions extends RaftOptions {
+
+	private static final int MORE_MESSAGES_MAX = 112;
+
+	private final Peers peers;
+
+	/**
+	 * Creates the default options.
+	 * @param peers the connections, which measure the delay
+	 */
+	public PeerRaftOptions(Peers peers) {
+		this.peers = peers;
+	}
+
+	/** Members that start an election within a round trip split the votes. */
+	@Override
+	public int getMaxElectionDelayMs() {
+		return super.getMaxElectionDelayMs() + this.peers.roundTripMillis();
+	}
+
+	/** One more for each millisecond, so that entries do not wait for responses. */
+	@Override
+	public int getMaxReplicatorInflightMsgs() {
+		return super.getMaxReplicatorInflightMsgs() + Math.min(this.peers.roundTripMillis(), MORE_MESSAGES_MAX);
+	}
+
+}

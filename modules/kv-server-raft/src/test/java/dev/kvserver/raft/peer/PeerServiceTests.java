@@ -1,0 +1,169 @@
+package dev.kvserver.raft.peer;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.LogLimits;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.ProgressFiles;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.options.PeerOptions;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Which connections a member accepts, and which of them it asks to call back. */
+class PeerServiceTests {
+
+	private static final MemberIdentity SELF = new MemberIdentity(7, 1);
+
+	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+	private final Peers peers = new Peers(
+			new ClusterMember(SELF, "3.7.0", PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).build(), null,
+					Path.of("log"), Path.of("snapshots"), new ProgressFiles(List.of(), SELF, List.of(), () -> {
+					}), new FileDisk(), LogLimits.DEFAULTS, System::nanoTime),
+			1, Runnable::run, (id) -> List.of(), (id) -> {
+			}, (id, reason) -> {
+			}, new ClusterMetrics(1));
+
+	private final Set<Long> removed = ConcurrentHashMap.newKeySet();
+
+	private final PeerReceiver receiver = new PeerReceiver(SELF, "3.7.0", 1, this.removed::contains,
+			new PeerRequests(() -> null, () -> 0, new NotLeading(), Runnable::run), (sink) -> sink.end(null),
+			this.peers);
+
+	private final Callers callers = this.peers.link(2).callers();
+
+	PeerServiceTests() {
+		this.peers.serve(this.receiver);
+	}
+
+	@AfterEach
+	void close() {
+		this.peers.close();
+	}
+
+	@Test
+	void memberOfAnEarlierVersionIsNotAskedToCallBack() {
+		open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
+
+		assertThat(this.callers.current(System.nanoTime())).isNull();
+	}
+
+	/** Otherwise the copies could vote for different members. */
+	@Test
+	void copiesOfAMemberAreNotAskedToCallBackUntilOneIsGone() {
+		long now = System.nanoTime();
+		PeerInbox first = probe(10, now);
+		assertThat(this.callers.current(now)).isSameAs(first);
+
+		PeerInbox second = probe(11, now);
+		assertThat(this.callers.current(now)).isNull();
+		assertThat(this.callers.isOnly(first, now)).isFalse();
+
+		this.callers.probed(second, now + 5 * SECOND);
+		assertThat(this.callers.current(now + 5 * SECOND)).isSameAs(second);
+	}
+
+	@Test
+	void removedMemberIsNotAskedToCallBack() {
+		probe(10, System.nanoTime());
+
+		this.removed.add(2L);
+
+		assertThat(this.callers.current(System.nanoTime())).isNull();
+	}
+
+	/** It tries that until it has applied the removal. Only a rejection is logged. */
+	@Test
+	void replacementThatConnectsToItsPredecessorDoesNotRejectItself() {
+		IncomingCall call = new IncomingCall();
+
+		open(call, SELF, 1, 2);
+
+		assertThat(call.status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+	}
+
+	private PeerInbox probe(long process, long nowNanos) {
+		PeerInbox inbox = (PeerInbox) open(new IncomingCall(), new MemberIdentity(7, 2), process, 1);
+		this.callers.probed(inbox, nowNanos);
+		return inbox;
+	}
+
+	@SuppressWarnings("unchecked") // all methods have byte arrays
+	private ServerCall.Listener<byte[]> open(IncomingCall call, MemberIdentity from, long process, long to) {
+		ServerMethodDefinition<?, ?> method = new PeerService(() -> this.receiver, Runnable::run).definition()
+			.getMethod(PeerMethods.MESSAGES.getFullMethodName());
+		return ((ServerMethodDefinition<byte[], byte[]>) method).getServerCallHandler()
+			.startCall(call, PeerMethods.headers(from, "3.7.0", process, to));
+	}
+
+	private static final class NotLeading implements PeerRequests.Leading {
+
+		@Override
+		public void log(ByteBuffer entry, Runnable notTaken) {
+			notTaken.run();
+		}
+
+		@Override
+		public void handle(LeaderCall call, Message request, Completion response) {
+			response.failed(EtcdError.NO_LEADER.exception());
+		}
+
+	}
+
+	private static final class IncomingCall extends ServerCall<byte[], byte[]> {
+
+		private Status status = Status.OK;
+
+		@Override
+		public void request(int messages) {
+			// All requests come from the test.
+		}
+
+		@Override
+		public void sendHeaders(Metadata headers) {
+			// Not checked.
+		}
+
+		@Override
+		public void sendMessage(byte[] message) {
+			// Not checked.
+		}
+
+		@Override
+		public void close(Status end, Metadata trailers) {
+			this.status = end;
+		}
+
+		@Override
+		public boolean isCancelled() {
+			return false;
+		}
+
+		@Override
+		public MethodDescriptor<byte[], byte[]> getMethodDescriptor() {
+			return PeerMethods.MESSAGES;
+		}
+
+	}
+
+}
