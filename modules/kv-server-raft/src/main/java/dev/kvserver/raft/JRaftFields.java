@@ -1,9 +1,7 @@
 package dev.kvserver.raft;
 
 import java.lang.reflect.Field;
-import java.util.concurrent.locks.Lock;
 
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
@@ -19,10 +17,6 @@ final class JRaftFields {
 
 	/** The version of SOFAJRaft for which the workarounds were checked. */
 	static final String VERSION = "1.4.1";
-
-	private final Field writeLock = resolve(NodeImpl.class, "writeLock", Lock.class);
-
-	private final Field conf = resolve(NodeImpl.class, "conf", ConfigurationEntry.class);
 
 	private final Field electionTimer = resolve(NodeImpl.class, "electionTimer", RepeatedTimer.class);
 
@@ -50,16 +44,6 @@ final class JRaftFields {
 		}
 		throw new IllegalStateException("%s has no accessible field '%s %s' (expected: SOFAJRaft %s)"
 			.formatted(owner.getName(), type.getSimpleName(), name, VERSION));
-	}
-
-	/** The lock that the node holds while it changes its state. */
-	Lock writeLock() {
-		return (Lock) get(this.writeLock, this.node);
-	}
-
-	/** The members, and during a change also the previous ones. Needs the lock. */
-	ConfigurationEntry configuration() {
-		return (ConfigurationEntry) get(this.conf, this.node);
 	}
 
 	/** The timer that checks whether the leader is lost. */

@@ -2,10 +2,7 @@ package dev.kvserver.raft;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
@@ -18,7 +15,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
@@ -26,6 +22,7 @@ import com.alipay.sofa.jraft.util.Utils;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerNodeOptions;
+import dev.kvserver.raft.peer.RequestFilter;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +57,7 @@ final class JRaftNode {
 
 	private final PeerId name;
 
-	private final NodeOptions options;
+	private final PeerNodeOptions options;
 
 	private final int heartbeatMillis;
 
@@ -89,6 +86,11 @@ final class JRaftNode {
 	/** The node, which must be running when it is used. */
 	NodeImpl jraft() {
 		return this.node;
+	}
+
+	/** The filter for the requests of the node to other members. */
+	RequestFilter requests() {
+		return this.options.filter();
 	}
 
 	/**
@@ -170,31 +172,6 @@ final class JRaftNode {
 	}
 
 	/**
-	 * Completes the removal of the only other voting member if that has left too early,
-	 * so that there is no leader. This is safe, since each majority of two includes this
-	 * member: it has all committed entries, and the other one cannot commit without it.
-	 * Blocks on the disk in this case.
-	 * @param removed whether the removal of a member is committed
-	 */
-	void continueWithoutRemoved(LongPredicate removed) {
-		// The leader could append other voting members after the check.
-		Lock lock = this.fields.writeLock();
-		lock.lock();
-		try {
-			Set<PeerId> others = this.fields.configuration().listPeers();
-			if (others.remove(this.name) && others.size() == 1 && this.node.getLeaderId() == null
-					&& !removed.test(MemberNames.id(this.name))
-					&& removed.test(MemberNames.id(others.iterator().next()))) {
-				logger.info("The other member was removed, so this one continues alone");
-				resetToSingleMember();
-			}
-		}
-		finally {
-			lock.unlock();
-		}
-	}
-
-	/**
 	 * Whether this member belongs to the voting members. A leader that removes itself
 	 * does not, but SOFAJRaft still counts it for the majority that confirms reads.
 	 */
@@ -220,9 +197,10 @@ final class JRaftNode {
 	 */
 	boolean mayLead(RequestVoteRequest candidate) {
 		LogEntry last = this.log.getEntry(this.log.getLastLogIndex());
-		return last != null && this.node.getLeaderId() == null
+		LogId own = (last != null) ? last.getId() : new LogId();
+		return this.node.getLeaderId() == null
 				&& !this.node.getCurrentConf().contains(PeerId.parsePeer(candidate.getServerId()))
-				&& new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm()).compareTo(last.getId()) >= 0;
+				&& new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm()).compareTo(own) >= 0;
 	}
 
 	/**
@@ -241,8 +219,13 @@ final class JRaftNode {
 				notTaken.run();
 			}
 		};
+		log(new Task(entry, done, term));
+	}
+
+	/** Appends an entry if this member leads. The node must have been started. */
+	void log(Task task) {
 		try {
-			this.node.apply(new Task(entry, done, term));
+			this.node.apply(task);
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("The Raft node is stopping, and has reported that", ex);
@@ -258,6 +241,11 @@ final class JRaftNode {
 		String text = String.valueOf(status.getErrorMsg());
 		return error == RaftError.EBUSY || error == RaftError.ENODESHUTDOWN
 				|| (error == RaftError.EPERM && (text.equals(NOT_LEADER) || text.startsWith(OTHER_TERM)));
+	}
+
+	/** The index of the first entry in the log. */
+	long firstIndex() {
+		return this.log.getFirstLogIndex();
 	}
 
 	/** The index of the last committed entry; 0 if the node is not running. */

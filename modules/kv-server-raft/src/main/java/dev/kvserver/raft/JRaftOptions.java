@@ -72,6 +72,8 @@ final class JRaftOptions {
 		node.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
 		node.setRpcConnectTimeoutMs(electionMillis);
 		node.setDisableCli(true);
+		// Voters decides when a new member has the log.
+		node.setCatchupMargin(Integer.MAX_VALUE);
 		// Timers that are not shared wake up a thousand times per second each.
 		node.setSharedElectionTimer(true);
 		node.setSharedVoteTimer(true);

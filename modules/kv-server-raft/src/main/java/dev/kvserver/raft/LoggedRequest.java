@@ -44,9 +44,9 @@ final class LoggedRequest {
 	 * Rejects entries that cannot be parsed, since all members must be able to apply the
 	 * log.
 	 */
-	static void requireReadable(ByteBuffer entry) {
+	static InternalRaftRequest requireReadable(ByteBuffer entry) {
 		try {
-			request(entry);
+			return request(entry);
 		}
 		catch (InvalidProtocolBufferException | IndexOutOfBoundsException ex) {
 			throw new IllegalArgumentException("the proposal is not a request", ex);

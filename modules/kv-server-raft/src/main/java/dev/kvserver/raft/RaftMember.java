@@ -4,11 +4,9 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -18,7 +16,6 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.log.RaftLog;
-import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
 import dev.kvserver.raft.peer.Peers;
@@ -147,8 +144,7 @@ final class RaftMember implements Consensus {
 		NodeImpl jraft = this.node.jraft();
 		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);
-		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers,
-				() -> this.log.getLastLogIndex() - this.log.getFirstLogIndex());
+		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers, this::membersChanged);
 		this.transfers = new Transfers(jraft, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
 				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
@@ -167,7 +163,6 @@ final class RaftMember implements Consensus {
 		this.leadership.onChange(() -> {
 			timeouts.leaderChanged();
 			this.proposals.leaderChanged();
-			this.voters.changed();
 			this.loop.wakeUp();
 		});
 	}
@@ -296,7 +291,7 @@ final class RaftMember implements Consensus {
 					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
 		}
 		else if (this.node.leads()) {
-			this.node.log(ByteBuffer.wrap(entry), JRaftNode.ANY_TERM, () -> notTaken(id));
+			this.voters.log(request, ByteBuffer.wrap(entry), () -> notTaken(id));
 		}
 		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
 			notTaken(id);
@@ -367,25 +362,18 @@ final class RaftMember implements Consensus {
 	}
 
 	@Override
-	public Set<Long> voters() {
-		return (this.node.running() == null) ? Set.of()
-				: this.node.jraft()
-					.getCurrentConf()
-					.listPeers()
-					.stream()
-					.map(MemberNames::id)
-					.collect(Collectors.toUnmodifiableSet());
-	}
-
-	@Override
 	public String failure(long id) {
 		return this.peers.failure(id);
 	}
 
 	@Override
 	public void membersChanged() {
-		this.voters.changed();
 		this.loop.wakeUp();
+	}
+
+	@Override
+	public void awaitVoters(Completion response) {
+		this.voters.await(response);
 	}
 
 	@Override
@@ -455,6 +443,11 @@ final class RaftMember implements Consensus {
 			return (RaftMember.this.node.running() != null) ? this.agent.doWork() : 0;
 		}
 
+		@Override
+		public long idleNanos() {
+			return this.agent.idleNanos();
+		}
+
 	}
 
 	/** The requests of other members to this one as the leader. */
@@ -462,8 +455,7 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
-			LoggedRequest.requireReadable(entry);
-			RaftMember.this.node.log(entry, JRaftNode.ANY_TERM, notTaken);
+			RaftMember.this.voters.log(LoggedRequest.requireReadable(entry), entry, notTaken);
 		}
 
 		@Override

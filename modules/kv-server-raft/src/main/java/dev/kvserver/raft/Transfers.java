@@ -2,9 +2,11 @@ package dev.kvserver.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.google.protobuf.Empty;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -36,19 +38,33 @@ final class Transfers implements Agent {
 
 	void begin(long memberId, Completion response) {
 		Status status = this.node.transferLeadershipTo(MemberNames.of(memberId));
-		if (!status.isOk()) {
+		if (!status.isOk() && status.getRaftError() != RaftError.EBUSY) {
 			response.failed(EtcdError.TIMEOUT_LEADER_TRANSFER.exception());
 			return;
 		}
 		synchronized (this.waiting) {
-			this.waiting.add(new Transfer(memberId, response, this.clock.nanoTime()));
+			this.waiting.add(new Transfer(memberId, response, this.clock.nanoTime(), new AtomicBoolean(status.isOk())));
 		}
 		doWork();
+	}
+
+	/** SOFAJRaft refuses a transfer while it changes its configuration. */
+	private void beginRefused() {
+		List<Transfer> refused;
+		synchronized (this.waiting) {
+			refused = this.waiting.stream().filter((transfer) -> !transfer.begun.get()).toList();
+		}
+		for (Transfer transfer : refused) {
+			if (this.node.transferLeadershipTo(MemberNames.of(transfer.memberId)).isOk()) {
+				transfer.begun.set(true);
+			}
+		}
 	}
 
 	/** Also called when the leader has changed. */
 	@Override
 	public int doWork() {
+		beginRefused();
 		List<Transfer> ended = new ArrayList<>();
 		long now = this.clock.nanoTime();
 		synchronized (this.waiting) {
@@ -77,7 +93,7 @@ final class Transfers implements Agent {
 		pending.forEach((transfer) -> transfer.response.failed(EtcdError.STOPPED.exception()));
 	}
 
-	private record Transfer(long memberId, Completion response, long sinceNanos) {
+	private record Transfer(long memberId, Completion response, long sinceNanos, AtomicBoolean begun) {
 	}
 
 }

@@ -1,50 +1,54 @@
 package dev.kvserver.raft;
 
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.TaskClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
-import com.alipay.sofa.jraft.util.Utils;
+import com.google.protobuf.Empty;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.VoterPlan.Step;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes SOFAJRaft's configuration to the voting members of the state. The state may
- * contain members that have not been started yet. Therefore, the leader changes the
- * configuration in steps that do not depend on such members:
- *
- * <pre>
- *   a removed member        is removed; the leader itself last
- *   a new learner           is added and receives the log
- *   a new voting member     is added when it is reachable, and votes when it has the log
- * </pre>
- *
- * Runs on one thread, except for {@link #changed()}.
+ * Keeps the configuration of Raft and the members of the state together, in the order of
+ * {@link VoterPlan}. On the leader, proposals that add, promote or remove a member wait
+ * here, and are appended one at a time when Raft is ready for them. If this member stops
+ * leading before, they are returned, and sent to the next leader.
+ * <p>
+ * The methods of the agent run on one thread, the others on any.
  */
 final class Voters implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(Voters.class);
 
-	/** A new member votes when it is this close to the end of the log. */
+	/** A member has the log when it is this close to the committed index. */
 	private static final int LAG_MAX = 1_000;
+
+	/** The time for which a proposal waits before it is returned. */
+	private static final long WAITING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
 	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -62,16 +66,29 @@ final class Voters implements Agent {
 
 	private final Peers peers;
 
-	private final LongSupplier keptEntries;
+	private final Runnable wakeUp;
 
-	private final AtomicBoolean stepping = new AtomicBoolean();
+	private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
-	private volatile boolean changed = true;
+	/** Wait until there is no further step. */
+	private final Queue<Completion> waiting = new ConcurrentLinkedQueue<>();
 
-	private long steppedMillis = Utils.monotonicMs();
+	/** Whether a step or a proposal is being committed. */
+	private volatile boolean busy;
 
-	/** The member that receives the log before it votes. */
-	private @Nullable PeerId added;
+	/** The state has the last proposal when this index is applied. */
+	private volatile long committedIndex;
+
+	/** The proposal for which Raft is being changed. */
+	private @Nullable Change current;
+
+	/** The members that were ready for the last plan. */
+	private Set<Long> ready = Set.of();
+
+	/** The last member whose removal was appended, and when. */
+	private long removedId;
+
+	private long removedNanos;
 
 	/**
 	 * Creates it.
@@ -80,36 +97,54 @@ final class Voters implements Agent {
 	 * @param state the state machine, which has the members
 	 * @param leadership the leadership
 	 * @param peers the connections to other members
-	 * @param keptEntries returns the number of entries after the first one in the log
+	 * @param wakeUp wakes up the thread of the agent
 	 */
-	Voters(JRaftNode node, long memberId, StateMachine state, Leadership leadership, Peers peers,
-			LongSupplier keptEntries) {
+	Voters(JRaftNode node, long memberId, StateMachine state, Leadership leadership, Peers peers, Runnable wakeUp) {
 		this.node = node;
 		this.jraft = node.jraft();
 		this.memberId = memberId;
 		this.state = state;
 		this.leadership = leadership;
 		this.peers = peers;
-		this.keptEntries = keptEntries;
+		this.wakeUp = wakeUp;
 	}
 
-	/** Called when the members or the leader have changed. */
-	void changed() {
-		this.changed = true;
+	/**
+	 * Appends a proposal, as {@link JRaftNode#log} in any term. Does not block.
+	 * @param request the request in the entry
+	 */
+	void log(InternalRaftRequest request, ByteBuffer entry, Runnable notTaken) {
+		if (!request.hasMemberAdd() && !request.hasMemberRemove()) {
+			this.node.log(entry, JRaftNode.ANY_TERM, notTaken);
+		}
+		else if (this.leadership.isLeading()) {
+			this.changes.add(new Change(request, entry, notTaken, System.nanoTime()));
+			this.wakeUp.run();
+		}
+		else {
+			notTaken.run();
+		}
+	}
+
+	/** Completes when all possible steps for the members of the state are committed. */
+	void await(Completion response) {
+		this.waiting.add(response);
+		this.wakeUp.run();
 	}
 
 	/** Whether a change of the configuration is in progress. */
 	boolean isChanging() {
-		return this.stepping.get();
+		return this.busy;
 	}
 
 	/**
-	 * If this member was removed, blocks until SOFAJRaft has removed it as well, which
-	 * needs a majority that can include this member. It has no leader afterwards.
+	 * If this member was removed, blocks until it is a learner or has no leader. Leaders
+	 * of earlier versions need its vote for the change.
 	 */
 	void awaitRemoval() {
 		long begin = System.nanoTime();
 		while (this.state.isRemoved(this.memberId) && this.leadership.hasLeader()
+				&& !ids(this.jraft.getCurrentConf().getLearners()).contains(this.memberId)
 				&& System.nanoTime() - begin < REMOVAL_NANOS && !Thread.currentThread().isInterrupted()) {
 			LockSupport.parkNanos(LOOK_NANOS);
 		}
@@ -117,137 +152,196 @@ final class Voters implements Agent {
 
 	@Override
 	public int doWork() {
-		// A member that needs the whole state must receive it before its vote counts,
-		// since it is opened again then.
-		long margin = Math.max(0, Math.min(this.keptEntries.getAsLong(), LAG_MAX));
-		this.jraft.getOptions().setCatchupMargin((int) margin);
-		if (!this.leadership.hasLeader()) {
-			this.node.continueWithoutRemoved(this.state::isRemoved);
-		}
-		if (this.stepping.get()) {
-			appendEntry();
-			return 0;
-		}
-		if (!this.changed || !this.leadership.isLeading() || !this.stepping.compareAndSet(false, true)) {
-			return 0;
-		}
-		this.steppedMillis = Utils.monotonicMs();
-		this.added = null;
-		// Reset before the members are read, so that no later change is missed.
-		this.changed = false;
-		boolean stepped = false;
-		try {
-			Configuration current = this.jraft.getCurrentConf();
-			Set<PeerId> voting = members(false);
-			Set<PeerId> learning = members(true);
-			if (!current.getPeerSet().equals(voting) || !current.getLearners().equals(learning)) {
-				this.changed = true;
+		long term = this.leadership.leadingTerm();
+		returnChanges(term == 0);
+		if (term == 0) {
+			for (Completion response = this.waiting.poll(); response != null; response = this.waiting.poll()) {
+				response.failed(EtcdError.LEADER_CHANGED.exception());
 			}
-			stepped = !voting.isEmpty() && (shrink(current, voting, learning) || grow(current, voting, learning));
 		}
-		catch (IllegalArgumentException ex) {
-			// SOFAJRaft's configuration has changed since it was read.
-			logger.debug("The configuration has changed and is compared again", ex);
-		}
-		finally {
-			if (!stepped) {
-				this.stepping.set(false);
-			}
+		else if (!this.busy && this.node.appliedIndex() >= this.committedIndex) {
+			lead(term);
 		}
 		return 0;
 	}
 
-	/**
-	 * SOFAJRaft only checks whether a new member has the log when that responds to
-	 * entries. Without any, a member that was faster than SOFAJRaft expects would never
-	 * vote. If the member was removed meanwhile, it gets no snapshot any more. SOFAJRaft
-	 * waits for it as long as it is connected.
-	 */
-	private void appendEntry() {
-		long now = Utils.monotonicMs();
-		if (now - this.steppedMillis >= this.jraft.getOptions().getElectionTimeoutMs()) {
-			this.steppedMillis = now;
-			PeerId waiting = this.added;
-			if (waiting != null && !members(false).contains(waiting)) {
-				this.peers.disconnect(MemberNames.id(waiting), "the member was removed");
-			}
-			this.jraft.apply(new Task(
-					ByteBuffer.wrap(LoggedRequest.encode(0, 0, InternalRaftRequest.getDefaultInstance())), null));
+	@Override
+	public long idleNanos() {
+		return (this.changes.isEmpty() && this.waiting.isEmpty()) ? Long.MAX_VALUE : LOOK_NANOS;
+	}
+
+	private void returnChanges(boolean all) {
+		Change first = this.changes.peek();
+		while (first != null && (all || System.nanoTime() - first.sinceNanos > WAITING_NANOS)) {
+			this.changes.remove();
+			this.current = null;
+			first.notTaken.run();
+			first = this.changes.peek();
 		}
 	}
 
-	private Set<PeerId> members(boolean learners) {
-		return this.state.members()
-			.stream()
-			.filter((member) -> member.getIsLearner() == learners)
+	/** Raft first gets the members of the state, and then those of the next proposal. */
+	private void lead(long term) {
+		// Counted before the members are read, which then have their changes.
+		int settled = this.waiting.size();
+		Collection<Member> members = this.state.members();
+		Set<Long> listed = members.stream()
+			.filter((member) -> !member.getIsLearner())
 			.map(Member::getID)
-			.map(MemberNames::of)
 			.collect(Collectors.toSet());
+		Set<Long> receivers = receivers(members);
+		VoterPlan plan = plan(term, receivers);
+		if (this.current == null) {
+			if (!listed.isEmpty() && take(plan.next(listed, receivers))) {
+				return;
+			}
+			for (int i = 0; i < settled; i++) {
+				this.waiting.remove().done(Empty.getDefaultInstance());
+			}
+			this.current = this.changes.peek();
+		}
+		Change change = this.current;
+		if (change == null) {
+			return;
+		}
+		Set<Long> changed = change.applyTo(listed);
+		if (plan.mayList(listed, changed)
+				|| (!take(plan.next(changed, receivers)) && plan.onlyChangesNewMembers(listed, changed))) {
+			append(change, term);
+		}
 	}
 
-	private boolean shrink(Configuration current, Set<PeerId> voting, Set<PeerId> learning) {
-		List<PeerId> learners = current.getLearners()
-			.stream()
-			.filter((member) -> !learning.contains(member) && (!voting.contains(member) || isReachable(member)))
-			.toList();
-		if (!learners.isEmpty()) {
-			this.jraft.removeLearners(learners, this::stepped);
-			return true;
+	/** A removed member gets the log for an election timeout, to learn of its removal. */
+	private Set<Long> receivers(Collection<Member> members) {
+		Set<Long> receivers = members.stream().map(Member::getID).collect(Collectors.toCollection(HashSet::new));
+		long electionNanos = TimeUnit.MILLISECONDS.toNanos(this.jraft.getOptions().getElectionTimeoutMs());
+		if (this.removedId != 0 && System.nanoTime() - this.removedNanos < electionNanos) {
+			receivers.add(this.removedId);
 		}
-		PeerId self = MemberNames.of(this.memberId);
-		List<PeerId> voters = current.getPeers().stream().filter((member) -> !voting.contains(member)).toList();
-		if (voters.isEmpty()) {
+		return receivers;
+	}
+
+	/**
+	 * A member that needs the whole state is not ready, since it is opened again then.
+	 */
+	private VoterPlan plan(long term, Set<Long> members) {
+		Configuration configuration = this.jraft.getCurrentConf();
+		Set<Long> voters = ids(configuration.getPeers());
+		Set<Long> learners = ids(configuration.getLearners());
+		long needed = Math.max(Math.max(1, this.node.firstIndex() - 1), this.node.committedIndex() - LAG_MAX);
+		// A learner gets no entries between the two steps of its promotion.
+		Set<Long> promoted = new HashSet<>(this.ready);
+		promoted.removeAll(voters);
+		promoted.removeAll(learners);
+		this.ready = members.stream()
+			.filter((id) -> id == this.memberId || (this.peers.isActive(id)
+					&& (this.peers.matchIndex(id, term) >= needed || promoted.contains(id))))
+			.collect(Collectors.toSet());
+		return new VoterPlan(this.memberId, voters, learners, this.ready);
+	}
+
+	private static Set<Long> ids(Collection<PeerId> names) {
+		return names.stream().map(MemberNames::id).collect(Collectors.toSet());
+	}
+
+	/** Returns whether there is a step. */
+	private boolean take(@Nullable Step step) {
+		if (step == null) {
 			return false;
 		}
-		PeerId removed = voters.stream().filter((member) -> !member.equals(self)).findFirst().orElse(self);
-		if (!canContinueWithout(removed, current)) {
-			return false;
+		this.busy = true;
+		try {
+			begin(step);
 		}
-		logger.info("Member {} is being removed from the voting members", removed.getIp());
-		this.jraft.removePeer(removed, this::stepped);
+		catch (IllegalArgumentException ex) {
+			// Another leader has changed the configuration since it was read.
+			stepped(new Status(-1, "%s", ex.getMessage()));
+		}
 		return true;
 	}
 
-	private boolean grow(Configuration current, Set<PeerId> voting, Set<PeerId> learning) {
-		List<PeerId> learners = learning.stream().filter((member) -> !current.getLearners().contains(member)).toList();
-		if (!learners.isEmpty()) {
-			this.jraft.addLearners(learners, this::stepped);
-			return true;
+	private void begin(Step step) {
+		if (step instanceof Step.Transfer transfer) {
+			this.jraft.transferLeadershipTo(MemberNames.of(transfer.member()));
+			this.busy = false;
 		}
-		for (PeerId member : voting) {
-			boolean learns = current.getLearners().contains(member);
-			if (!current.getPeers().contains(member) && !learns && isReachable(member)) {
-				logger.info("Member {} votes as soon as it has the log", member.getIp());
-				this.added = member;
-				this.jraft.addPeer(member, this::stepped);
-				return true;
-			}
+		else if (step instanceof Step.Add add) {
+			logger.info("Member {} is being added to the voting members", Long.toHexString(add.member()));
+			this.node.requests().withoutCatchUp(() -> this.jraft.addPeer(MemberNames.of(add.member()), this::stepped));
 		}
-		return false;
+		else if (step instanceof Step.Remove remove) {
+			logger.info("Member {} is being removed from the voting members", Long.toHexString(remove.member()));
+			this.jraft.removePeer(MemberNames.of(remove.member()), this::stepped);
+		}
+		else if (step instanceof Step.Learners learners) {
+			replaceLearners(learners.members().stream().map(MemberNames::of).toList());
+		}
 	}
 
-	/**
-	 * Otherwise, the change would not be committed, and a new member could not be added
-	 * any more.
-	 */
-	private boolean canContinueWithout(PeerId removed, Configuration current) {
-		List<PeerId> left = current.getPeers().stream().filter((member) -> !member.equals(removed)).toList();
-		long reachable = left.stream()
-			.filter((member) -> MemberNames.id(member) == this.memberId || isReachable(member))
-			.count();
-		return reachable > left.size() / 2;
+	/** SOFAJRaft does not accept an empty list. */
+	private void replaceLearners(List<PeerId> learners) {
+		if (learners.isEmpty()) {
+			this.jraft.removeLearners(this.jraft.getCurrentConf().listLearners(), this::stepped);
+		}
+		else {
+			this.jraft.resetLearners(learners, this::stepped);
+		}
 	}
 
-	private boolean isReachable(PeerId member) {
-		return this.peers.isReachable(MemberNames.id(member));
-	}
-
+	/** After a failure, the next regular turn tries again. */
 	private void stepped(Status status) {
-		if (!status.isOk()) {
-			logger.info("The voting members could not be changed yet: {}", status.getErrorMsg());
+		this.busy = false;
+		if (status.isOk()) {
+			this.wakeUp.run();
 		}
-		this.changed = true;
-		this.stepping.set(false);
+		else {
+			logger.debug("The configuration could not be changed yet: {}", status.getErrorMsg());
+		}
+	}
+
+	private void append(Change change, long term) {
+		this.changes.remove();
+		this.current = null;
+		long removed = change.request.getMemberRemove().getID();
+		if (this.state.members().stream().anyMatch((member) -> member.getID() == removed)) {
+			this.removedId = removed;
+			this.removedNanos = System.nanoTime();
+		}
+		this.busy = true;
+		this.node.log(new Task(change.entry, new TaskClosure() {
+
+			@Override
+			public void onCommitted() {
+				Voters.this.committedIndex = Voters.this.node.committedIndex();
+				Voters.this.busy = false;
+			}
+
+			@Override
+			public void run(Status status) {
+				Voters.this.busy = false;
+				if (JRaftNode.isNotTaken(status)) {
+					change.notTaken.run();
+				}
+			}
+
+		}, term));
+	}
+
+	/** A proposal that adds, promotes or removes a member. */
+	private record Change(InternalRaftRequest request, ByteBuffer entry, Runnable notTaken, long sinceNanos) {
+
+		/** The listed voters if the state accepts it. The last one cannot be removed. */
+		Set<Long> applyTo(Set<Long> listed) {
+			Set<Long> changed = new HashSet<>(listed);
+			if (this.request.hasMemberRemove()) {
+				changed.remove(this.request.getMemberRemove().getID());
+			}
+			else if (!this.request.getMemberAdd().getIsLearner()) {
+				changed.add(this.request.getMemberAdd().getID());
+			}
+			return changed.isEmpty() ? listed : changed;
+		}
+
 	}
 
 }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,6 +44,8 @@ final class ToyCluster implements AutoCloseable {
 	/** The members of the cluster according to the states. */
 	private volatile List<Member> agreed = List.of();
 
+	private final Set<Long> former = ConcurrentHashMap.newKeySet();
+
 	ToyCluster(Path directory, int size) {
 		this.directory = directory;
 		for (int i = 0; i < size; i++) {
@@ -62,8 +66,21 @@ final class ToyCluster implements AutoCloseable {
 
 	/** Changes the members of the cluster in all states. */
 	void agree(List<Member> next) {
+		this.agreed.forEach((member) -> this.former.add(member.getID()));
 		this.agreed = next;
 		running().forEach((member) -> member.consensus().membersChanged());
+	}
+
+	/** Whether a member belongs to the cluster, or has never been agreed on. */
+	boolean isKnown(long id) {
+		return !this.former.contains(id) || this.agreed.stream().anyMatch((member) -> member.getID() == id);
+	}
+
+	/** Proposes a change of the members, which each state applies by itself. */
+	static CompletableFuture<Message> change(ToyMember member, InternalRaftRequest.Builder request) {
+		Answer answer = new Answer();
+		member.consensus().proposer().propose(request.build(), answer);
+		return answer.future;
 	}
 
 	Collection<Member> members() {

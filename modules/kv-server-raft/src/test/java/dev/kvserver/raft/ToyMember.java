@@ -8,13 +8,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyState.Applied;
 import dev.kvserver.raft.peer.DroppedEntries;
+import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
@@ -147,7 +151,7 @@ final class ToyMember implements AutoCloseable {
 				.snapshotEntries(SNAPSHOT_ENTRIES)
 				.catchUpEntries(SNAPSHOT_ENTRIES))
 			.build();
-		ToyState opened = new ToyState(this.directory, this::members);
+		ToyState opened = new ToyState(this.directory, this::members, this.cluster::isKnown);
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
@@ -196,7 +200,17 @@ final class ToyMember implements AutoCloseable {
 	/** The ids of the voting members, as far as this member knows. */
 	Set<Long> voters() {
 		RaftMember member = (RaftMember) consensus();
-		return member.isChangingVoters() ? Set.of() : member.voters();
+		return member.isChangingVoters() ? Set.of() : configuredVoters();
+	}
+
+	/** The ids of the voting members in the last configuration of its log. */
+	Set<Long> configuredVoters() {
+		return node().jraft().getCurrentConf().listPeers().stream().map(MemberNames::id).collect(Collectors.toSet());
+	}
+
+	/** The lock that its Raft node holds while it changes its state. */
+	Lock lock() throws IllegalAccessException {
+		return (Lock) JRaftFields.resolve(NodeImpl.class, "writeLock", Lock.class).get(node().jraft());
 	}
 
 	long snapshotIndex() {

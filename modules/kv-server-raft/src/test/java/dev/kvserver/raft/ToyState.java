@@ -8,13 +8,19 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -41,7 +47,15 @@ final class ToyState implements StateMachine {
 
 	private volatile boolean damaged;
 
-	ToyState(Path directory, Supplier<Collection<Member>> members) {
+	private final LongPredicate known;
+
+	/**
+	 * The changes of members in the log by their ids, empty for a removal. Not stored.
+	 */
+	private final Map<Long, Optional<Member>> changed = new ConcurrentHashMap<>();
+
+	ToyState(Path directory, Supplier<Collection<Member>> members, LongPredicate known) {
+		this.known = known;
 		this.directory = directory;
 		this.members = members;
 		this.applied = read(directory.resolve(FILE));
@@ -79,6 +93,7 @@ final class ToyState implements StateMachine {
 		Applied next = this.applied;
 		for (LogEntry entry : batch) {
 			if (entry.index() > next.index) {
+				changeMembers(entry.request());
 				next = entry.request().hasPut()
 						? next.with(entry.index(), entry.term(),
 								Integer.parseInt(entry.request().getPut().getKey().toStringUtf8()))
@@ -91,6 +106,15 @@ final class ToyState implements StateMachine {
 			if (completion != null) {
 				completion.done(Empty.getDefaultInstance());
 			}
+		}
+	}
+
+	private void changeMembers(InternalRaftRequest request) {
+		if (request.hasMemberAdd()) {
+			this.changed.put(request.getMemberAdd().getID(), Optional.of(request.getMemberAdd()));
+		}
+		else if (request.hasMemberRemove()) {
+			this.changed.put(request.getMemberRemove().getID(), Optional.empty());
 		}
 	}
 
@@ -159,7 +183,10 @@ final class ToyState implements StateMachine {
 
 	@Override
 	public Collection<Member> members() {
-		return this.members.get();
+		Map<Long, Optional<Member>> all = new TreeMap<>();
+		this.members.get().forEach((member) -> all.put(member.getID(), Optional.of(member)));
+		all.putAll(this.changed);
+		return all.values().stream().flatMap(Optional::stream).toList();
 	}
 
 	@Override
@@ -169,7 +196,7 @@ final class ToyState implements StateMachine {
 
 	@Override
 	public boolean isRemoved(long memberId) {
-		return this.members.get().stream().noneMatch((member) -> member.getID() == memberId);
+		return !this.known.test(memberId) || Optional.empty().equals(this.changed.get(memberId));
 	}
 
 	@Override

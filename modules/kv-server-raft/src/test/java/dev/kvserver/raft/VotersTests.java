@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantReadWriteLock.WriteLock;
 import java.util.stream.Stream;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.raft.ToyCluster.Answer;
+import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,49 +82,13 @@ class VotersTests {
 		removed.stop();
 		ToyMember first = this.cluster.leader();
 		ToyMember other = this.cluster.follower();
-		other.isolate(true);
+		other.dropEntries((request) -> true);
 		this.cluster.agree(List.of(first.member(false)));
-		await("the entry without the other member").until(() -> first.voters().equals(Set.of(first.id())));
+		await("the entry without the other member").until(() -> first.configuredVoters().equals(Set.of(first.id())));
 		other.stop();
 		first.stop();
 		first.start((options) -> options.forceNewCluster(true));
 		this.cluster.proposeAll(this.cluster.leader(), 1);
-	}
-
-	/**
-	 * The removal is committed, but the Raft nodes cannot change their voting members.
-	 */
-	@ParameterizedTest
-	@ValueSource(booleans = { false, true })
-	void oneOfTwoContinuesIfTheRemovedOneIsUnreachable(boolean leaderRemains) {
-		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
-			ToyMember remaining = leaderRemains ? two.leader() : two.follower();
-			ToyMember removed = leaderRemains ? two.follower() : two.leader();
-			two.proposeAll(remaining, 10);
-			removed.isolate(true);
-			two.agree(List.of(remaining.member(false)));
-			removed.stop();
-			assertThat(two.leader()).isSameAs(remaining);
-			two.proposeAll(remaining, 10);
-			assertThat(remaining.applied().count()).isEqualTo(20);
-		}
-	}
-
-	/** The other one may still lead, and append other voting members. */
-	@Test
-	void votersCannotChangeWhileAMemberDecidesToContinueAlone() {
-		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
-			ToyMember remaining = two.leader();
-			two.follower().stop();
-			await("no leader").until(() -> remaining.node().jraft().getLeaderId() == null);
-			WriteLock lock = (WriteLock) remaining.fields().writeLock();
-			List<Boolean> locked = new ArrayList<>();
-			remaining.node().continueWithoutRemoved((id) -> {
-				locked.add(lock.isHeldByCurrentThread());
-				return false;
-			});
-			assertThat(locked).containsOnly(true);
-		}
 	}
 
 	/** The second one lacks the entry that adds it, so only the first one can lead. */
@@ -148,34 +113,22 @@ class VotersTests {
 		}
 	}
 
-	/** SOFAJRaft only notices that a member has the log when that responds to entries. */
-	@Test
-	void leaderAppendsEntriesWhileItWaitsForANewMember() {
-		ToyMember added = this.cluster.add();
-		// Heartbeats have no data.
-		added.dropEntries(AppendEntriesRequest::hasData);
-		this.cluster.agree(with(added.member(false)));
-		added.start(true);
-		ToyMember member = this.cluster.member(0);
-		// The state only receives entries with requests, and nobody proposes any.
-		await("an entry").until(() -> member.state().appliedIndex() > 0);
-	}
-
 	/** The other one may already lead alone, and have further writes. */
 	@Test
-	void leaderDoesNotConfirmReadsWhileItRemovesItself() {
+	void leaderDoesNotConfirmReadsWhileItRemovesItself() throws IllegalAccessException {
 		try (ToyCluster two = new ToyCluster(this.directory.resolve("two"), 2)) {
 			ToyMember leader = two.leader();
 			ToyMember other = two.follower();
 			two.proposeAll(other, 1);
 			AtomicBoolean confirmed = new AtomicBoolean();
 			// The other one remains connected, but does not respond.
-			Lock lock = other.fields().writeLock();
+			Lock lock = other.lock();
 			lock.lock();
 			try {
-				two.agree(List.of(other.member(false)));
-				await("the entry without the leader").until(
-						() -> leader.consensus().voters().size() == 1 || !leader.consensus().leadership().isLeading());
+				// As one that is elected while it is being removed.
+				leader.node().jraft().removePeer(MemberNames.of(leader.id()), null);
+				await("the entry without the leader")
+					.until(() -> leader.configuredVoters().size() == 1 || !leader.consensus().leadership().isLeading());
 				leader.consensus().readIndex(new ReadBarrier.Reader() {
 
 					@Override
@@ -205,7 +158,7 @@ class VotersTests {
 		added.start(true);
 		this.cluster.proposeAll(this.cluster.leader(), 10);
 		this.cluster.awaitSameState();
-		assertThat(this.cluster.leader().voters()).hasSize(3);
+		assertThat(this.cluster.leader().configuredVoters()).hasSize(3);
 		this.cluster.agree(with(added.member(false)));
 		awaitVoters(1L, 2L, 3L, 4L);
 		this.cluster.proposeAll(added, 10);
@@ -272,7 +225,6 @@ class VotersTests {
 		this.cluster.awaitSameState();
 	}
 
-	/** The other one needs its confirmation to continue alone. */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void oneOfTwoContinuesWithoutTheOtherOneThatStopsAtOnce(boolean leaderStops) {
@@ -281,11 +233,15 @@ class VotersTests {
 			ToyMember removed = leaderStops ? leader : two.follower();
 			ToyMember other = leaderStops ? two.follower() : leader;
 			two.proposeAll(leader, 10);
-			two.agree(List.of(other.member(false)));
+			ToyCluster
+				.change(removed,
+						InternalRaftRequest.newBuilder()
+							.setMemberRemove(MemberRemoveRequest.newBuilder().setID(removed.id())))
+				.join();
 			removed.stop();
 			assertThat(two.leader()).isSameAs(other);
 			two.proposeAll(other, 10);
-			assertThat(other.voters()).containsExactly(other.id());
+			assertThat(other.configuredVoters()).containsExactly(other.id());
 		}
 	}
 

@@ -16,6 +16,8 @@ public final class PeerNodeOptions extends NodeOptions {
 
 	private Function<Message, @Nullable Message> outgoing = (request) -> request;
 
+	private final RequestFilter filter = new RequestFilter();
+
 	/**
 	 * Creates options with SOFAJRaft's defaults.
 	 * @param peers the connections to other members
@@ -35,6 +37,14 @@ public final class PeerNodeOptions extends NodeOptions {
 
 	@Nullable Message outgoing(Message request) {
 		return this.outgoing.apply(request);
+	}
+
+	/**
+	 * Returns the filter for the requests of the node.
+	 * @return the filter
+	 */
+	public RequestFilter filter() {
+		return this.filter;
 	}
 
 	Peers peers() {

@@ -67,7 +67,11 @@ final class PeerRpcClient implements RpcClient {
 	@Override
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) {
-		Message prepared = requireNonNull(this.options).outgoing((Message) request);
+		RequestFilter requests = requireNonNull(this.options).filter();
+		if (requests.takes(request, callback)) {
+			return;
+		}
+		Message prepared = this.options.outgoing((Message) request);
 		if (prepared == null) {
 			return;
 		}
@@ -81,7 +85,7 @@ final class PeerRpcClient implements RpcClient {
 			}
 		}
 		link.call(lane, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
-				new JRaftCallback(all, link, request, callback));
+				new JRaftCallback(all, link, request, requests.callback(request, callback)));
 	}
 
 	/** Heartbeats do not have the field for data. */

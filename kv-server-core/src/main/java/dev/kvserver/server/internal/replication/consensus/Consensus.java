@@ -1,7 +1,5 @@
 package dev.kvserver.server.internal.replication.consensus;
 
-import java.util.Set;
-
 import com.google.protobuf.Message;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -78,13 +76,6 @@ public interface Consensus extends AutoCloseable {
 	Peer peer(long memberId);
 
 	/**
-	 * Returns the members whose votes count now, as seen by the leader. A new member
-	 * first receives the log, and a removed one can still be needed for a majority.
-	 * @return their ids; empty for a single server
-	 */
-	Set<Long> voters();
-
-	/**
 	 * Returns why this member is not connected to another one.
 	 * @param memberId the id of the other member
 	 * @return the last failure; empty if they are connected
@@ -92,11 +83,18 @@ public interface Consensus extends AutoCloseable {
 	String failure(long memberId);
 
 	/**
-	 * Notifies the consensus that {@link StateMachine#members()} has changed. The leader
-	 * then changes the voting members and learners step by step, so that there is always
-	 * a majority: a new voting member is a learner until it has caught up.
+	 * Notifies the consensus that {@link StateMachine#members()} has changed. Each
+	 * majority of its voting members can elect a leader at any time.
 	 */
 	void membersChanged();
+
+	/**
+	 * Waits until the votes that count are those of {@link StateMachine#members()},
+	 * except for members that would make the majority larger and do not have the log yet.
+	 * Only called while this member is the leader.
+	 * @param response completed with {@code Empty}, or with {@code LEADER_CHANGED}
+	 */
+	void awaitVoters(Completion response);
 
 	/**
 	 * Disconnects this member from all others, to simulate a failure of the network in

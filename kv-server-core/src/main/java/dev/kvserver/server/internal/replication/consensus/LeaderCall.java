@@ -33,6 +33,11 @@ public enum LeaderCall {
 	 */
 	MAY_CHANGE_MEMBERS(InternalRaftRequest.getDefaultInstance(), EmptyResponse.getDefaultInstance()),
 	/**
+	 * Responds when a change of members is complete, see {@link Consensus#awaitVoters}.
+	 */
+	AWAIT_VOTERS(Empty.getDefaultInstance(), Empty.getDefaultInstance()),
+
+	/**
 	 * Compares the hash of a member's data with that of the leader. The leader raises the
 	 * CORRUPT alarm if they differ. The header contains the id of the member.
 	 */

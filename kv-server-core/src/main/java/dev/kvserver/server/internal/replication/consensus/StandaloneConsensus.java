@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.replication.consensus;
 
-import java.util.Set;
-
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
@@ -126,8 +125,8 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	@Override
-	public Set<Long> voters() {
-		return Set.of();
+	public void awaitVoters(Completion response) {
+		response.done(Empty.getDefaultInstance());
 	}
 
 	@Override

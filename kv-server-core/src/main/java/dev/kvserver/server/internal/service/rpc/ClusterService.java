@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -163,8 +164,23 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	/** Changes the members if the leader allows it. */
 	private void change(InternalRaftRequest request, Completion completion, Supplier<Message> response) {
 		this.consensus.callLeader(LeaderCall.MAY_CHANGE_MEMBERS, request,
-				Completion.of((allowed) -> propose(request, completion, response),
+				Completion.of((allowed) -> propose(request, whenInForce(request, completion), response),
 						(failure) -> completion.failed(error(request, failure))));
+	}
+
+	/**
+	 * Delays the response until the leader has also changed the votes that count. The
+	 * change is committed, so a failure is ignored: the next leader completes it. A
+	 * member that is removed stops, and cannot wait.
+	 */
+	private Completion whenInForce(InternalRaftRequest request, Completion completion) {
+		if (request.hasMemberRemove() && request.getMemberRemove().getID() == this.membership.memberId()) {
+			return completion;
+		}
+		return Completion.of(
+				(response) -> this.consensus.callLeader(LeaderCall.AWAIT_VOTERS, Empty.getDefaultInstance(),
+						Completion.of((done) -> completion.done(response), (failure) -> completion.done(response))),
+				completion::failed);
 	}
 
 	/** In etcd, only a promotion requires the leader itself, others a healthy cluster. */

@@ -82,6 +82,7 @@ public final class LeaderCalls implements LeaderCallHandler {
 					this.members.check((InternalRaftRequest) request);
 					completion.done(EmptyResponse.getDefaultInstance());
 				}
+				case AWAIT_VOTERS -> this.consensus.awaitVoters(completion);
 				case MAY_START -> {
 					if (this.membership.hasRun(((Member) request).getID())) {
 						throw EtcdError.MEMBER_EXIST.exception();

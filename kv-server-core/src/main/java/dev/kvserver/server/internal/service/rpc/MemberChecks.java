@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.rpc;
 
 import java.util.List;
-import java.util.Set;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -90,23 +89,6 @@ final class MemberChecks {
 		// A stopped member does not count for the current majority.
 		boolean active = member != null && isActive(member);
 		if (active && active(voters) - 1 < majority(voters.size() - 1)) {
-			throw EtcdError.UNHEALTHY.exception();
-		}
-		Set<Long> votes = this.consensus.voters();
-		if (votes.contains(id)) {
-			checkVotes(left, votes);
-		}
-	}
-
-	/**
-	 * New members that are still receiving the log cannot replace a removed one yet. If
-	 * another removal is not complete, the votes of both are needed for it.
-	 */
-	private void checkVotes(List<Member> left, Set<Long> votes) {
-		List<Member> voting = left.stream().filter((member) -> votes.contains(member.getID())).toList();
-		boolean removing = voting.size() + 1 < votes.size();
-		if (voting.size() < majority(left.size())
-				|| active(voting) < majority(removing ? votes.size() : voting.size())) {
 			throw EtcdError.UNHEALTHY.exception();
 		}
 	}
