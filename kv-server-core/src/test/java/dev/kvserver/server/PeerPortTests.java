@@ -169,7 +169,7 @@ class PeerPortTests {
 			assertThatExceptionOfType(StatusRuntimeException.class)
 				.isThrownBy(() -> stub.check(HealthCheckRequest.getDefaultInstance()))
 				.satisfies((ex) -> assertThat(ex.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
-			port.serve(() -> null, List.of(new GrpcHealth().bindService()));
+			port.serve(() -> null, List.of(new GrpcHealth(() -> false).bindService()));
 			assertThat(stub.check(HealthCheckRequest.getDefaultInstance()).getStatusValue()).isEqualTo(1);
 			channel.shutdownNow();
 		}

@@ -6,7 +6,8 @@ import dev.kvserver.server.options.FailurePolicy;
  * The health of a server.
  *
  * @param up {@code false} after a failure of a thread or the disk, until the server was
- * reopened; all writes are rejected meanwhile
+ * reopened; all writes are rejected meanwhile. Also while a write to the disk or the
+ * apply thread hangs
  * @param readable whether reads are possible, which is also the case if only the disk has
  * failed
  * @param live {@code false} if the server has been down for longer than its

@@ -24,6 +24,7 @@ import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.PendingProposals;
+import dev.kvserver.server.internal.support.loop.Progress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	private final int batchBytesMax;
 
 	private final Executor executor;
+
+	private final Progress applying = new Progress("applying entries");
 
 	private volatile boolean broken;
 
@@ -111,6 +114,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 			// Other members can apply the entries at the same time as this one.
 			this.peers.committed(batch);
 		}
+		this.applying.begin();
 		try {
 			this.progress.confirm();
 			this.state.committed(batch);
@@ -122,6 +126,14 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 			this.broken = true;
 			throw ex;
 		}
+		finally {
+			this.applying.end();
+		}
+	}
+
+	/** The progress of the thread that applies entries. */
+	Progress progress() {
+		return this.applying;
 	}
 
 	/**

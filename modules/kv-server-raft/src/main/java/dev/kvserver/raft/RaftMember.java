@@ -33,6 +33,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.Progress;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
@@ -103,6 +104,10 @@ final class RaftMember implements Consensus {
 
 	private final IdentityCheck identityCheck;
 
+	private final StallCheck stalls;
+
+	private final Progress voting;
+
 	/**
 	 * Opens the member. Blocks on the disk.
 	 * @param member the identity and the options of the member
@@ -152,6 +157,10 @@ final class RaftMember implements Consensus {
 		this.receivers = receivers.andThen(this.peers::serve);
 		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
 				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
+		this.voting = files.votes().progress();
+		this.stalls = new StallCheck(this.memberId, this.node, state, this.leadership, this.peers,
+				List.of(this.log.progress(), this.voting, machine.progress()), blocking,
+				this.options.electionTimeout());
 		this.firstStart = newFirstStart();
 		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
 				electionNanos, this::leave);
@@ -221,6 +230,7 @@ final class RaftMember implements Consensus {
 		}
 		this.receivers.accept(this.receiver);
 		this.loop.start();
+		this.stalls.start();
 	}
 
 	private boolean hasLog() {
@@ -384,12 +394,22 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public long committedIndex() {
-		return Math.max(this.node.committedIndex(), this.state.appliedIndex());
+		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), this.state.appliedIndex());
+	}
+
+	/** Whether a call of the node would wait for the disk. */
+	private boolean isLocked() {
+		return this.voting.busyNanos() > 0;
+	}
+
+	@Override
+	public String hang() {
+		return this.stalls.hang();
 	}
 
 	@Override
 	public long appliedIndex(long stateIndex) {
-		return Math.max(this.node.appliedIndex(), stateIndex);
+		return isLocked() ? stateIndex : Math.max(this.node.appliedIndex(), stateIndex);
 	}
 
 	@Override
@@ -411,6 +431,7 @@ final class RaftMember implements Consensus {
 	public void stop() {
 		this.proposals.stop();
 		this.reads.stop();
+		this.stalls.failed();
 	}
 
 	@Override
@@ -420,6 +441,7 @@ final class RaftMember implements Consensus {
 			new HandOver(this.node, this.peers, this.memberId, this.options.electionTimeout())
 				.run(this.leadership.term());
 		}
+		this.stalls.close();
 		stop();
 		this.receivers.accept(null);
 		this.node.close();
@@ -440,7 +462,7 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public int doWork() throws Exception {
-			return (RaftMember.this.node.running() != null) ? this.agent.doWork() : 0;
+			return (RaftMember.this.node.running() != null && !isLocked()) ? this.agent.doWork() : 0;
 		}
 
 		@Override
@@ -475,7 +497,10 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public void handle(LeaderCall call, Message request, Completion response) {
-			if (RaftMember.this.leadership.isLeading()) {
+			if (call == LeaderCall.WORKS_WELL) {
+				response.done(BoolValue.of(RaftMember.this.stalls.worksWell()));
+			}
+			else if (RaftMember.this.leadership.isLeading()) {
 				RaftMember.this.state.handle(call, request, response);
 			}
 			else if (call != LeaderCall.MAY_START) {

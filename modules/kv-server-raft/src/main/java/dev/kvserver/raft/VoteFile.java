@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.support.loop.Progress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,8 @@ final class VoteFile implements RaftMetaStorage {
 	private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
 	private final Path file;
+
+	private final Progress writing = new Progress("writing the vote");
 
 	private long term;
 
@@ -107,6 +110,11 @@ final class VoteFile implements RaftMetaStorage {
 		return content.putInt(checksum(content)).flip();
 	}
 
+	/** SOFAJRaft holds the lock of its node while the file is written. */
+	Progress progress() {
+		return this.writing;
+	}
+
 	private void write() {
 		try (DiskFile open = DISK.open(this.file)) {
 			open.write(content(), 0);
@@ -162,6 +170,7 @@ final class VoteFile implements RaftMetaStorage {
 	private boolean set(long value, long member) {
 		this.term = value;
 		this.votedFor = member;
+		this.writing.begin();
 		try {
 			write();
 			if (this.keeper != null) {
@@ -178,6 +187,9 @@ final class VoteFile implements RaftMetaStorage {
 				running.onError(failure);
 			}
 			throw ex;
+		}
+		finally {
+			this.writing.end();
 		}
 	}
 

@@ -19,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyState.Applied;
 import dev.kvserver.raft.peer.DroppedEntries;
 import dev.kvserver.raft.peer.MemberNames;
+import dev.kvserver.server.HangingDisk;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
@@ -59,6 +60,8 @@ final class ToyMember implements AutoCloseable {
 	private final RaftProvider provider = new RaftProvider();
 
 	private final DroppedEntries dropped = new DroppedEntries();
+
+	private final HangingDisk disk = new HangingDisk();
 
 	private final KvPort port;
 
@@ -155,7 +158,7 @@ final class ToyMember implements AutoCloseable {
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
-				}), new FileDisk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
+				}), this.disk.disk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
 		this.consensus = next;
 		next.start();
 	}
@@ -187,6 +190,10 @@ final class ToyMember implements AutoCloseable {
 
 	JRaftFields fields() {
 		return new JRaftFields(node().jraft());
+	}
+
+	HangingDisk disk() {
+		return this.disk;
 	}
 
 	ToyState state() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -46,6 +47,8 @@ final class ToyState implements StateMachine {
 	private volatile @Nullable Throwable failure;
 
 	private volatile boolean damaged;
+
+	private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(true);
 
 	private final LongPredicate known;
 
@@ -90,6 +93,7 @@ final class ToyState implements StateMachine {
 
 	@Override
 	public void committed(List<LogEntry> batch) {
+		this.resumed.join();
 		Applied next = this.applied;
 		for (LogEntry entry : batch) {
 			if (entry.index() > next.index) {
@@ -107,6 +111,11 @@ final class ToyState implements StateMachine {
 				completion.done(Empty.getDefaultInstance());
 			}
 		}
+	}
+
+	/** Blocks the thread that applies entries until a future is complete. */
+	void applyAfter(CompletableFuture<?> future) {
+		this.resumed = future;
 	}
 
 	private void changeMembers(InternalRaftRequest request) {

@@ -22,6 +22,7 @@ import dev.kvserver.server.internal.replication.log.RecordReader;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.support.loop.Progress;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,8 @@ public final class RaftLog implements LogStorage {
 	private final Executor executor;
 
 	private final AtomicBoolean preparing = new AtomicBoolean();
+
+	private final Progress progress = new Progress("writing the log");
 
 	/** Guarded by this. */
 	private final LogPositions positions = new LogPositions();
@@ -197,6 +200,14 @@ public final class RaftLog implements LogStorage {
 	}
 
 	/**
+	 * The progress of the thread that appends.
+	 * @return the progress
+	 */
+	public Progress progress() {
+		return this.progress;
+	}
+
+	/**
 	 * The number of files, which have up to 64 MB each.
 	 * @return the number
 	 */
@@ -300,7 +311,8 @@ public final class RaftLog implements LogStorage {
 		return write(() -> this.listener.appended(entries.get(entries.size() - 1).getId())) ? entries.size() : 0;
 	}
 
-	private static boolean write(Runnable step) {
+	private boolean write(Runnable step) {
+		this.progress.begin();
 		try {
 			step.run();
 			return true;
@@ -308,6 +320,9 @@ public final class RaftLog implements LogStorage {
 		catch (StorageException ex) {
 			logger.error("The log of the cluster cannot be written", ex);
 			return false;
+		}
+		finally {
+			this.progress.end();
 		}
 	}
 
@@ -363,6 +378,7 @@ public final class RaftLog implements LogStorage {
 	}
 
 	private boolean deleteBefore(long firstRecordKept) {
+		this.progress.begin();
 		try {
 			if (this.ownerRecord > 0 && this.ownerRecord < firstRecordKept && fileCount() > 1) {
 				appendOwner();
@@ -374,6 +390,9 @@ public final class RaftLog implements LogStorage {
 		catch (StorageException ex) {
 			logger.error("The log of the cluster cannot be shortened", ex);
 			return false;
+		}
+		finally {
+			this.progress.end();
 		}
 	}
 

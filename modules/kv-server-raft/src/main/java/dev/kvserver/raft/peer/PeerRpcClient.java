@@ -77,6 +77,10 @@ final class PeerRpcClient implements RpcClient {
 		}
 		Peers all = this.options.peers();
 		PeerLink link = all.link(MemberNames.id(endpoint));
+		if (requests.refuses(request)) {
+			new JRaftCallback(all, link, request, callback).failed(PeerException.unreachable("this member is stalled"));
+			return;
+		}
 		Lane lane = lane(request);
 		if (prepared instanceof AppendEntriesRequest append) {
 			link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex() + append.getEntriesCount()));

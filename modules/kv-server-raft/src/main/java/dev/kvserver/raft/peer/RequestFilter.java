@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,29 @@ public final class RequestFilter {
 
 	/** Responds to the first request for the new member. Only used by that thread. */
 	private @Nullable Runnable caughtUp;
+
+	private volatile boolean muted;
+
+	/**
+	 * Sets whether this member neither sends entries and heartbeats nor asks for votes.
+	 * @param value whether those requests fail
+	 */
+	public void mute(boolean value) {
+		this.muted = value;
+	}
+
+	/**
+	 * Whether this member is muted.
+	 * @return the value of {@link #mute}
+	 */
+	public boolean isMuted() {
+		return this.muted;
+	}
+
+	/** Whether a request must fail without being sent. */
+	boolean refuses(Object request) {
+		return this.muted && (request instanceof AppendEntriesRequest || request instanceof RequestVoteRequest);
+	}
 
 	/**
 	 * Adds a voting member without waiting for it. SOFAJRaft would wait for a successful

@@ -39,7 +39,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private final Engine engine;
 
-	private final GrpcHealth grpcHealth = new GrpcHealth();
+	private final GrpcHealth grpcHealth;
 
 	private final Services etcd;
 
@@ -58,6 +58,7 @@ public final class ClientPort implements AutoCloseable {
 	public ClientPort(KvServerOptions options, PortOptions portOptions, Engine engine, KvServerExtensions added) {
 		this.options = options;
 		this.engine = engine;
+		this.grpcHealth = new GrpcHealth(() -> !engine.consensus().hang().isEmpty());
 		this.etcd = new Services(options, engine, this::advertisedUrls);
 		List<ServerServiceDefinition> services = services();
 		List<ServerInterceptor> interceptors = new ArrayList<>(added.interceptors());

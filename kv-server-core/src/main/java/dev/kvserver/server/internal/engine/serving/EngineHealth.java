@@ -63,12 +63,16 @@ final class EngineHealth implements HealthCheck {
 
 	/**
 	 * A server that rejects writes is not healthy, even if reads still work. It is live
-	 * unless the application should be restarted.
+	 * unless the application should be restarted, or its work hangs.
 	 */
 	@Override
 	public CompletionStage<String> readError(boolean serializable) {
 		if (!this.engine.isUp() && !(serializable && !this.engine.failure().isRestartNeeded())) {
 			return CompletableFuture.completedFuture(EtcdError.STOPPED.text());
+		}
+		String hang = this.engine.consensus().hang();
+		if (!hang.isEmpty()) {
+			return CompletableFuture.completedFuture(hang);
 		}
 		CompletableFuture<String> error = new CompletableFuture<>();
 		this.engine.requests()

@@ -274,7 +274,9 @@ public final class CurrentEngine implements AutoCloseable {
 			return KvServerHealth.down(this.liveness.isLive(), this.supervisor.reason());
 		}
 		if (current.isUp()) {
-			return KvServerHealth.running(this.missingLeader.reason(current));
+			String hang = current.consensus().hang();
+			return hang.isEmpty() ? KvServerHealth.running(this.missingLeader.reason(current))
+					: KvServerHealth.readOnly(this.liveness.isLive(), hang);
 		}
 		EngineFailure failure = current.failure();
 		return failure.isBroken() ? KvServerHealth.down(this.liveness.isLive(), failure.toString())

@@ -119,6 +119,12 @@ public interface Consensus extends AutoCloseable {
 		return stateIndex;
 	}
 
+	/**
+	 * Describes a write to the disk, or a batch of entries, that does not finish.
+	 * @return a reason for users; empty if nothing hangs
+	 */
+	String hang();
+
 	/** Returns the metrics about proposals. */
 	ProposalMetrics proposals();
 

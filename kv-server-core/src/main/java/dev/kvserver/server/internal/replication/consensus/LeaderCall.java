@@ -48,6 +48,12 @@ public enum LeaderCall {
 	 * returns {@code true} if it has no log either.
 	 */
 	MAY_START(Member.getDefaultInstance(), BoolValue.getDefaultInstance()),
+	/**
+	 * Asks any member whether it could take over from one that is stalled. The consensus
+	 * responds itself.
+	 */
+	WORKS_WELL(Empty.getDefaultInstance(), BoolValue.getDefaultInstance()),
+
 	/** Returns the time of day on the leader. */
 	TIME(Empty.getDefaultInstance(), Timestamp.getDefaultInstance());
 

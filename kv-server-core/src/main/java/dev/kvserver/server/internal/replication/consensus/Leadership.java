@@ -133,6 +133,16 @@ public final class Leadership {
 		change(State.following(term, leaderId));
 	}
 
+	/**
+	 * Ends the leadership of this member, unless that is known already.
+	 * @param term the term in which it was the leader
+	 */
+	public synchronized void resign(long term) {
+		if (leadingTerm() == term) {
+			follow(term, NO_LEADER);
+		}
+	}
+
 	private synchronized void change(State next) {
 		State before = this.state;
 		if (next.term < before.term) {

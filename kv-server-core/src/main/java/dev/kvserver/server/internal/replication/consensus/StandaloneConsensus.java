@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.loop.Progress;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
@@ -49,6 +50,8 @@ public final class StandaloneConsensus implements Consensus {
 
 	private final LoopThreads threads;
 
+	private final Progress progress = new Progress("writing the log or applying entries");
+
 	/**
 	 * Creates the consensus.
 	 * @param log the log, after its replay; closed by the caller
@@ -77,7 +80,7 @@ public final class StandaloneConsensus implements Consensus {
 
 	@Override
 	public void start() {
-		LoopThread thread = this.threads.make("kv-apply", new TurnAgent(this.writer, this.apply));
+		LoopThread thread = this.threads.make("kv-apply", this.progress.of(new TurnAgent(this.writer, this.apply)));
 		this.loop.onProposed(thread::wakeUp);
 		this.apply.onCompacting(thread::wakeUp);
 		thread.start();
@@ -147,6 +150,11 @@ public final class StandaloneConsensus implements Consensus {
 	@Override
 	public long committedIndex() {
 		return this.loop.committedIndex();
+	}
+
+	@Override
+	public String hang() {
+		return this.progress.hang();
 	}
 
 	@Override

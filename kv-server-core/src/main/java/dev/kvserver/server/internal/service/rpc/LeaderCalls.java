@@ -89,6 +89,7 @@ public final class LeaderCalls implements LeaderCallHandler {
 					}
 					completion.done(BoolValue.getDefaultInstance());
 				}
+				case WORKS_WELL -> throw new IllegalArgumentException("the consensus responds to " + call);
 				case TIME -> {
 					Instant now = this.clock.now();
 					completion

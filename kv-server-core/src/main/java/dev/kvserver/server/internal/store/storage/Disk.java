@@ -88,6 +88,14 @@ public interface Disk {
 	 */
 	@Nullable Lock tryLock(Path file);
 
+	/**
+	 * Returns this disk for files that must be durable even if others need not.
+	 * @return a disk that does not ignore syncs
+	 */
+	default Disk synced() {
+		return this;
+	}
+
 	/** A held lock. */
 	interface Lock extends AutoCloseable {
 

@@ -23,6 +23,11 @@ public final class UnsyncedDisk implements Disk {
 	}
 
 	@Override
+	public Disk synced() {
+		return this.disk;
+	}
+
+	@Override
 	public DiskFile open(Path file) {
 		return new UnsyncedFile(this.disk.open(file));
 	}

@@ -2,6 +2,10 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import dev.kvserver.api.EtcdError;
 import io.grpc.Status;
@@ -14,14 +18,19 @@ import io.grpc.stub.StreamObserver;
 
 /**
  * {@code grpc.health.v1.Health} for the only service "", as in etcd (etcd-contract
- * section 2.15): SERVING at first, NOT_SERVING after {@link #fail()} or {@link #drain()}.
- * Thread-safe. The responses of a watch are sent while a lock is held, which preserves
- * their order.
+ * section 2.15): SERVING at first, NOT_SERVING after {@link #fail()} or {@link #drain()},
+ * and while the server hangs. Thread-safe. The responses of a watch are sent while a lock
+ * is held, which preserves their order.
  */
 public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 
 	/** The error of Check, as in grpc-go; Watch reports SERVICE_UNKNOWN instead. */
 	private static final Status UNKNOWN_SERVICE = Status.NOT_FOUND.withDescription("unknown service");
+
+	/** A thread that hangs cannot report that, so it is checked for watchers. */
+	private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
+	private final BooleanSupplier hanging;
 
 	private final Object lock = new Object();
 
@@ -34,11 +43,18 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	/** Guarded by the lock. */
 	private boolean closed;
 
+	/** Guarded by the lock. */
+	private boolean failed;
+
+	/** Whether the next check for watchers is scheduled; guarded by the lock. */
+	private boolean scheduled;
+
 	/**
 	 * Creates the service in the state SERVING.
+	 * @param hanging whether the server hangs; called by any thread, and must not block
 	 */
-	public GrpcHealth() {
-		// Nothing to set.
+	public GrpcHealth(BooleanSupplier hanging) {
+		this.hanging = hanging;
 	}
 
 	@Override
@@ -59,7 +75,9 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 				responses.onError(EtcdError.STOPPED.status().asException());
 				return;
 			}
+			update();
 			this.watchers.put(responses, request.getService());
+			schedule();
 			responses.onNext(request.getService().isEmpty() ? of(this.status) : of(ServingStatus.SERVICE_UNKNOWN));
 		}
 	}
@@ -69,14 +87,36 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	 */
 	public void fail() {
 		synchronized (this.lock) {
-			if (this.status == ServingStatus.SERVING) {
-				this.status = ServingStatus.NOT_SERVING;
-				this.watchers.forEach((watcher, service) -> {
-					if (service.isEmpty()) {
-						watcher.onNext(of(this.status));
-					}
-				});
-			}
+			this.failed = true;
+			update();
+		}
+	}
+
+	/** Under the lock. */
+	private void update() {
+		ServingStatus next = (this.failed || this.closed || this.hanging.getAsBoolean()) ? ServingStatus.NOT_SERVING
+				: ServingStatus.SERVING;
+		if (next != this.status) {
+			this.status = next;
+			this.watchers.forEach((watcher, service) -> {
+				if (service.isEmpty()) {
+					watcher.onNext(of(next));
+				}
+			});
+		}
+	}
+
+	/** Under the lock. */
+	private void schedule() {
+		if (!this.scheduled && !this.watchers.isEmpty()) {
+			this.scheduled = true;
+			LATER.execute(() -> {
+				synchronized (this.lock) {
+					this.scheduled = false;
+					update();
+					schedule();
+				}
+			});
 		}
 	}
 
@@ -86,15 +126,9 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	 */
 	public void drain() {
 		synchronized (this.lock) {
-			boolean wasServing = this.status == ServingStatus.SERVING;
-			this.status = ServingStatus.NOT_SERVING;
 			this.closed = true;
-			this.watchers.forEach((watcher, service) -> {
-				if (service.isEmpty() && wasServing) {
-					watcher.onNext(of(this.status));
-				}
-				watcher.onError(EtcdError.STOPPED.status().asException());
-			});
+			update();
+			this.watchers.keySet().forEach((watcher) -> watcher.onError(EtcdError.STOPPED.status().asException()));
 			this.watchers.clear();
 		}
 	}
@@ -114,6 +148,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 
 	private HealthCheckResponse respond() {
 		synchronized (this.lock) {
+			update();
 			return of(this.status);
 		}
 	}

@@ -55,7 +55,7 @@ final class OpenPort implements AutoCloseable {
 
 	final TestServices services = new TestServices();
 
-	final GrpcHealth health = new GrpcHealth();
+	final GrpcHealth health = new GrpcHealth(() -> false);
 
 	/** The response of {@code GET /later}. */
 	final CompletableFuture<HttpReply> later = new CompletableFuture<>();
