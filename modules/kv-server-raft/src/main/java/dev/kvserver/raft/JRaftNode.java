@@ -20,9 +20,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
 import dev.kvserver.raft.log.RaftLog;
+import dev.kvserver.raft.peer.JRaftFilter;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerNodeOptions;
-import dev.kvserver.raft.peer.RequestFilter;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,7 @@ final class JRaftNode {
 	}
 
 	/** The filter for the requests of the node to other members. */
-	RequestFilter requests() {
+	JRaftFilter requests() {
 		return this.options.filter();
 	}
 

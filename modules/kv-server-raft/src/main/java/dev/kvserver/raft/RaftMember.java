@@ -4,9 +4,11 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -16,6 +18,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.log.RaftLog;
+import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerRequests;
 import dev.kvserver.raft.peer.Peers;
@@ -369,6 +372,17 @@ final class RaftMember implements Consensus {
 		}
 		return (id == this.memberId) ? new Peer(true, this.state.appliedIndex(), this.version) : new Peer(
 				this.peers.isActive(id), this.peers.matchIndex(id, this.leadership.term()), this.peers.version(id));
+	}
+
+	@Override
+	public Set<Long> voters() {
+		return (this.node.running() == null) ? Set.of()
+				: this.node.jraft()
+					.getCurrentConf()
+					.listPeers()
+					.stream()
+					.map(MemberNames::id)
+					.collect(Collectors.toUnmodifiableSet());
 	}
 
 	@Override

@@ -234,7 +234,7 @@ final class Voters implements Agent {
 		promoted.removeAll(voters);
 		promoted.removeAll(learners);
 		this.ready = members.stream()
-			.filter((id) -> id == this.memberId || (this.peers.isActive(id)
+			.filter((id) -> id == this.memberId || (this.peers.isActive(id) && this.peers.isReachable(id)
 					&& (this.peers.matchIndex(id, term) >= needed || promoted.contains(id))))
 			.collect(Collectors.toSet());
 		return new VoterPlan(this.memberId, voters, learners, this.ready);

@@ -11,14 +11,12 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.raft.ToyState.Applied;
 import dev.kvserver.raft.peer.DroppedEntries;
-import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.HangingDisk;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
@@ -212,7 +210,7 @@ final class ToyMember implements AutoCloseable {
 
 	/** The ids of the voting members in the last configuration of its log. */
 	Set<Long> configuredVoters() {
-		return node().jraft().getCurrentConf().listPeers().stream().map(MemberNames::id).collect(Collectors.toSet());
+		return consensus().voters();
 	}
 
 	/** The lock that its Raft node holds while it changes its state. */

@@ -16,7 +16,7 @@ public final class PeerNodeOptions extends NodeOptions {
 
 	private Function<Message, @Nullable Message> outgoing = (request) -> request;
 
-	private final RequestFilter filter = new RequestFilter();
+	private final JRaftFilter filter = new JRaftFilter();
 
 	/**
 	 * Creates options with SOFAJRaft's defaults.
@@ -43,7 +43,7 @@ public final class PeerNodeOptions extends NodeOptions {
 	 * Returns the filter for the requests of the node.
 	 * @return the filter
 	 */
-	public RequestFilter filter() {
+	public JRaftFilter filter() {
 		return this.filter;
 	}
 

@@ -67,7 +67,7 @@ final class PeerRpcClient implements RpcClient {
 	@Override
 	public void invokeAsync(Endpoint endpoint, Object request, @Nullable InvokeContext context, InvokeCallback callback,
 			long timeoutMillis) {
-		RequestFilter requests = requireNonNull(this.options).filter();
+		JRaftFilter requests = requireNonNull(this.options).filter();
 		if (requests.takes(request, callback)) {
 			return;
 		}

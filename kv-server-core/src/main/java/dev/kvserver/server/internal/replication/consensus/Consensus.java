@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.replication.consensus;
 
+import java.util.Set;
+
 import com.google.protobuf.Message;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -74,6 +76,13 @@ public interface Consensus extends AutoCloseable {
 	 * @return the state; {@link Peer#UNCONNECTED} if this member is not the leader
 	 */
 	Peer peer(long memberId);
+
+	/**
+	 * Returns the members whose votes count now, as seen by the leader. A new member can
+	 * be missing until it has the log.
+	 * @return their ids; empty for a single server
+	 */
+	Set<Long> voters();
 
 	/**
 	 * Returns why this member is not connected to another one.

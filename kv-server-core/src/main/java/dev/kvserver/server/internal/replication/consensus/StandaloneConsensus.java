@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.replication.consensus;
 
+import java.util.Set;
+
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.Clock;
@@ -125,6 +127,11 @@ public final class StandaloneConsensus implements Consensus {
 	@Override
 	public Peer peer(long memberId) {
 		return Peer.UNCONNECTED;
+	}
+
+	@Override
+	public Set<Long> voters() {
+		return Set.of();
 	}
 
 	@Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Changes the behavior of SOFAJRaft through its requests and their responses, see
  * docs/sofajraft.md. Thread-safe; does not use the lock of the Raft node.
  */
-public final class RequestFilter {
+public final class JRaftFilter {
 
 	/** Confirmations of heartbeats share it, and a refusal has it alone. */
 	private final ReadWriteLock heartbeats = new ReentrantReadWriteLock();
