@@ -1,74 +1,99 @@
 package dev.kvserver.conformance.cluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.MemberProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Clusters of three processes that are partitioned, killed, suspended and replaced at
- * random while clients use all members. The histories must be linearizable, which the
- * checker of etcd's robustness tests confirms if it was built ({@link EtcdChecker}).
- * {@code -Dkv.faults.rounds} sets the number of faults, {@code -Dkv.seed} repeats the
- * choices of a run, but not its timing.
+ * Clusters of processes that suffer random {@link Fault faults} while clients use all
+ * members. A majority that could work must serve during each fault, and no member's
+ * revision may go back. The histories must be linearizable, which the checker of etcd's
+ * robustness tests confirms if it was built ({@link EtcdChecker}).
+ * <p>
+ * By default, there is one short fault. With {@code -Dkv.faults.clusters}, that many
+ * clusters suffer each kind of fault once; they have three and five members in turn.
+ * {@code -Dkv.faults=KILL,KILL,HUNG_DISK} names other faults for each cluster.
+ * {@code -Dkv.seed} repeats the choices of a run, but not its timing.
  */
 class ClusterFaultsTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(ClusterFaultsTests.class);
 
-	private static final int ROUNDS = Integer.getInteger("kv.faults.rounds", 1);
+	private static final int CLUSTERS = Integer.getInteger("kv.faults.clusters", 0);
 
-	/** Short histories are checked faster, and new clusters are a case of their own. */
-	private static final int ROUNDS_PER_CLUSTER = 20;
+	private static final String NAMED_FAULTS = System.getProperty("kv.faults", "");
 
-	private static final int ROUNDS_WITH_CLOCKS = Math.min(ROUNDS, ROUNDS_PER_CLUSTER);
+	private static final long SEED = Long.getLong("kv.seed", System.nanoTime());
 
-	@Test
-	void historyIsLinearizable(@TempDir Path directory) throws IOException {
-		Set<Fault> faults = EnumSet.complementOf(EnumSet.of(Fault.CLOCK_JUMP));
-		verify(directory, List.copyOf(faults), ROUNDS);
+	private static final int CLOCK_JUMPS = 8;
+
+	@TempDir
+	@SuppressWarnings("NullAway.Init")
+	private Path directory;
+
+	static IntStream clusters() {
+		return IntStream.range(0, Math.max(1, CLUSTERS));
+	}
+
+	@ParameterizedTest
+	@MethodSource("clusters")
+	void historyIsLinearizable(int cluster) throws IOException {
+		Dice dice = new Dice(SEED + cluster);
+		verify((cluster % 2 == 0) ? 3 : 5, dice, faults(dice));
 	}
 
 	/** Leases must not expire early, either. */
 	@Test
-	void historyIsLinearizableWhileClocksJump(@TempDir Path directory) throws IOException {
+	void historyIsLinearizableWhileClocksJump() throws IOException {
 		assumeTrue(MemberProcess.canMoveClock());
-		verify(directory, List.of(Fault.CLOCK_JUMP), ROUNDS_WITH_CLOCKS);
+		verify(3, new Dice(SEED), Collections.nCopies((CLUSTERS > 0) ? CLOCK_JUMPS : 1, Fault.CLOCK_JUMP));
 	}
 
-	private static void verify(Path directory, List<Fault> faults, int rounds) throws IOException {
-		long seed = Long.getLong("kv.seed", System.nanoTime());
-		LOGGER.info("Seed {} (-Dkv.seed={})", seed, seed);
-		Dice dice = new Dice(seed);
-		Map<String, Integer> counts = new TreeMap<>();
-		int operations = 0;
-		for (int round = 0; round < rounds; round += ROUNDS_PER_CLUSTER) {
-			try (FaultRounds cluster = new FaultRounds(dice, faults, counts)) {
-				try {
-					RecordedHistory history = cluster.run(Math.min(ROUNDS_PER_CLUSTER, rounds - round));
-					history.verify();
-					EtcdChecker.verifyIfBuilt(Files.createDirectory(directory.resolve("report" + round)), history);
-					operations += history.operations().size();
-					LOGGER.info("{} operations are linearizable during {}{}", operations, counts,
-							EtcdChecker.isBuilt() ? ", as etcd's checker confirms" : "");
-				}
-				catch (AssertionError | RuntimeException ex) {
-					throw new AssertionError(
-							"With seed " + seed + " after " + counts + ": " + ex.getMessage() + cluster.output(), ex);
-				}
+	private static List<Fault> faults(Dice dice) {
+		if (!NAMED_FAULTS.isEmpty()) {
+			return Stream.of(NAMED_FAULTS.split(",", -1)).map(Fault::valueOf).toList();
+		}
+		List<Fault> rest = new ArrayList<>(EnumSet.complementOf(EnumSet.of(Fault.CLOCK_JUMP)));
+		if (CLUSTERS == 0) {
+			rest.removeAll(Fault.LONG);
+			return List.of(dice.pick(rest));
+		}
+		List<Fault> shuffled = new ArrayList<>();
+		while (!rest.isEmpty()) {
+			shuffled.add(rest.remove(dice.below(rest.size())));
+		}
+		return shuffled;
+	}
+
+	private void verify(int members, Dice dice, List<Fault> faults) throws IOException {
+		LOGGER.info("{} members with -Dkv.seed={} suffer {}", members, SEED, faults);
+		try (FaultRounds cluster = new FaultRounds(members, dice, faults)) {
+			try {
+				RecordedHistory history = cluster.run();
+				history.verify();
+				EtcdChecker.verifyIfBuilt(this.directory, history);
+				LOGGER.info("{} operations are linearizable{}", history.operations().size(),
+						EtcdChecker.isBuilt() ? ", as etcd's checker confirms" : "");
+			}
+			catch (AssertionError | RuntimeException ex) {
+				throw new AssertionError("With %d members and seed %d, after the start of %s: %s%s".formatted(members,
+						SEED, cluster.begun(), ex.getMessage(), cluster.output()), ex);
 			}
 		}
 	}

@@ -2,19 +2,26 @@ package dev.kvserver.conformance.cluster;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
+import dev.kvserver.conformance.cluster.Replacement.Step;
 import dev.kvserver.conformance.history.Dice;
+import dev.kvserver.conformance.process.HungDisk;
+import dev.kvserver.testing.Waiting;
+
+import static dev.kvserver.testing.Waiting.await;
 
 /** Faults of the members of a cluster. */
 enum Fault {
 
-	/** The leader is disconnected from the others. */
+	/** The largest minority with the leader is disconnected from the others. */
 	PARTITION_OF_LEADER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			cluster.network().isolate(cluster.leader());
-			pause.run();
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			cluster.network().separate(cluster.group(cluster.leader(), cluster.majority() - 1, dice));
+			meanwhile.run();
 			cluster.network().heal();
 		}
 
@@ -24,9 +31,9 @@ enum Fault {
 	PARTITION_OF_FOLLOWER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			cluster.network().isolate(other(cluster.leader(), dice));
-			pause.run();
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			cluster.network().isolate(dice.pick(cluster.others(cluster.leader())));
+			meanwhile.run();
 			cluster.network().heal();
 		}
 
@@ -38,57 +45,81 @@ enum Fault {
 	ONE_WAY_PARTITION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
 			int leader = cluster.leader();
-			int follower = other(leader, dice);
+			int follower = dice.pick(cluster.others(leader));
 			boolean fromLeader = dice.chance(50);
 			cluster.network().cut(fromLeader ? leader : follower, fromLeader ? follower : leader);
-			pause.run();
+			meanwhile.run();
 			cluster.network().heal();
 		}
 
 	},
 
-	/** Two members cannot reach each other, but both reach the third one. */
+	/** All messages that a member sends are lost, or all that it should receive. */
+	ONE_WAY_ISOLATION {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			inOneDirection(cluster, dice, cluster.network()::cut);
+			meanwhile.run();
+			cluster.network().heal();
+		}
+
+	},
+
+	/** A member accepts no connections, or cannot open any. */
+	REFUSED_CONNECTIONS {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			inOneDirection(cluster, dice, cluster.network()::refuse);
+			meanwhile.run();
+			cluster.network().heal();
+		}
+
+	},
+
+	/** Two members cannot reach each other, but both reach the others. */
 	BRIDGE_PARTITION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int member = dice.below(ProcessCluster.MEMBERS);
-			int other = other(member, dice);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = dice.pick(cluster.all());
+			int other = dice.pick(cluster.others(member));
 			cluster.network().cut(member, other);
 			cluster.network().cut(other, member);
-			pause.run();
+			meanwhile.run();
 			cluster.network().heal();
 		}
 
 	},
 
-	/** Messages between all members are delayed. */
+	/** All messages are delayed. A round trip takes up to 0.6 election timeouts. */
 	SLOW_NETWORK {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			cluster.network().delay(Duration.ofMillis(dice.between(5, 100)));
-			pause.run();
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			cluster.network().delay(Duration.ofMillis(dice.between(5, 150)));
+			meanwhile.run();
 			cluster.network().heal();
 		}
 
 	},
 
-	/** One, two or all members are killed at once. */
+	/**
+	 * Any number of members is killed at once. Those return first that a majority needs.
+	 */
 	KILL {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int first = dice.below(ProcessCluster.MEMBERS);
-			List<Integer> killed = ProcessCluster.all()
-				.subList(0, 1 + dice.below(ProcessCluster.MEMBERS))
-				.stream()
-				.map((member) -> (first + member) % ProcessCluster.MEMBERS)
-				.toList();
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			List<Integer> killed = cluster.group(mostlyLeader(cluster, dice), 1 + dice.pick(cluster.all()), dice);
 			killed.forEach((member) -> cluster.member(member).kill());
-			cluster.start(killed);
+			int late = Math.min(killed.size(), cluster.majority() - 1);
+			cluster.start(killed.subList(late, killed.size()));
+			meanwhile.run();
+			cluster.start(killed.subList(0, late));
 		}
 
 	},
@@ -97,9 +128,10 @@ enum Fault {
 	RESTART {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int member = dice.below(ProcessCluster.MEMBERS);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = dice.pick(cluster.all());
 			cluster.member(member).terminate();
+			meanwhile.run();
 			cluster.start(List.of(member));
 		}
 
@@ -109,11 +141,10 @@ enum Fault {
 	SUSPENSION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int leader = cluster.leader();
-			int member = dice.chance(60) ? leader : other(leader, dice);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = mostlyLeader(cluster, dice);
 			cluster.member(member).suspend();
-			pause.run();
+			meanwhile.run();
 			cluster.member(member).resume();
 		}
 
@@ -123,10 +154,10 @@ enum Fault {
 	CLOCK_JUMP {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int member = dice.below(ProcessCluster.MEMBERS);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = dice.pick(cluster.all());
 			cluster.member(member).moveClock(Duration.ofMinutes(dice.between(-60, 60)));
-			pause.run();
+			meanwhile.run();
 		}
 
 	},
@@ -135,11 +166,38 @@ enum Fault {
 	FULL_DISK {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			int member = dice.below(ProcessCluster.MEMBERS);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = dice.pick(cluster.all());
 			cluster.member(member).fillDisk(true);
-			pause.run();
+			meanwhile.run();
 			cluster.member(member).fillDisk(false);
+		}
+
+	},
+
+	/** The syncs of a member hang, while more is written than its queues hold. */
+	HUNG_DISK {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int member = mostlyLeader(cluster, dice);
+			try (HungDisk disk = cluster.member(member).hangDisk()) {
+				disk.awaitSync();
+				for (int i = 0; i < MEGABYTES_DURING_HUNG_DISK; i++) {
+					await("a large write").until(() -> cluster.write(dice.pick(cluster.others(member)), 1 << 20));
+				}
+				meanwhile.run();
+			}
+		}
+
+	},
+
+	/** A part of a data directory is deleted, emptied or put back from an older copy. */
+	LOST_FILES {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			new FileLoss(cluster, dice).run(meanwhile);
 		}
 
 	},
@@ -148,8 +206,8 @@ enum Fault {
 	REPLACEMENT {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			new Replacement(cluster, dice).add(false);
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			new Replacement(cluster, dice, dice.pick(cluster.all())).run(false);
 		}
 
 	},
@@ -158,10 +216,39 @@ enum Fault {
 	PROMOTION {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
-			Replacement replacement = new Replacement(cluster, dice);
-			replacement.add(true);
-			replacement.promote();
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			new Replacement(cluster, dice, dice.pick(cluster.all())).run(true);
+		}
+
+	},
+
+	/** Another member is killed during a step of a replacement, or right after it. */
+	KILL_DURING_CHANGE {
+
+		@Override
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
+			int killed = mostlyLeader(cluster, dice);
+			Step disturbed = dice.pick(List.of(Step.values()));
+			boolean learner = disturbed == Step.PROMOTION || dice.chance(50);
+			new Replacement(cluster, dice, dice.pick(cluster.others(killed))).run(learner, (step, change) -> {
+				CompletableFuture<Void> changed = ProcessCluster.inBackground(change);
+				if (step == disturbed) {
+					if (dice.chance(50)) {
+						changed.join();
+					}
+					else {
+						Waiting.pause(Duration.ofMillis(dice.below(CHANGE_MILLIS)));
+					}
+					// One of two voters is not a majority.
+					boolean hasMajority = cluster.all().size() > 3 || (step == Step.PROMOTION && changed.isDone());
+					cluster.member(killed).kill();
+					if (hasMajority) {
+						meanwhile.run();
+					}
+					cluster.start(List.of(killed));
+				}
+				changed.join();
+			});
 		}
 
 	},
@@ -170,10 +257,10 @@ enum Fault {
 	MOVE_OF_LEADER {
 
 		@Override
-		void run(ProcessCluster cluster, Dice dice, Runnable pause) {
+		void run(ProcessCluster cluster, Dice dice, Runnable meanwhile) {
 			int leader = cluster.leader();
-			cluster.moveLeader(leader, other(leader, dice));
-			pause.run();
+			cluster.moveLeader(leader, dice.pick(cluster.others(leader)));
+			meanwhile.run();
 		}
 
 	};
@@ -182,18 +269,35 @@ enum Fault {
 	 * The faults that only concern the network. One can happen during any other fault.
 	 */
 	static final List<Fault> OF_NETWORK = List.of(PARTITION_OF_LEADER, PARTITION_OF_FOLLOWER, ONE_WAY_PARTITION,
-			BRIDGE_PARTITION, SLOW_NETWORK);
+			ONE_WAY_ISOLATION, REFUSED_CONNECTIONS, BRIDGE_PARTITION, SLOW_NETWORK);
+
+	/** The faults that take several times as long as the others. */
+	static final List<Fault> LONG = List.of(HUNG_DISK, LOST_FILES, KILL_DURING_CHANGE);
+
+	private static final int MEGABYTES_DURING_HUNG_DISK = 40;
+
+	/** About as long as a change of the members takes. */
+	private static final int CHANGE_MILLIS = 60;
 
 	/**
 	 * Runs the fault from the beginning to the end. Blocks.
 	 * @param cluster the cluster
 	 * @param dice the random choices
-	 * @param pause blocks for as long as the fault lasts
+	 * @param meanwhile is run while the fault lasts, if a majority is connected and has
+	 * intact data and working disks; it blocks
 	 */
-	abstract void run(ProcessCluster cluster, Dice dice, Runnable pause);
+	abstract void run(ProcessCluster cluster, Dice dice, Runnable meanwhile);
 
-	static int other(int member, Dice dice) {
-		return (member + 1 + dice.below(ProcessCluster.MEMBERS - 1)) % ProcessCluster.MEMBERS;
+	private static int mostlyLeader(ProcessCluster cluster, Dice dice) {
+		int leader = cluster.leader();
+		return dice.chance(60) ? leader : dice.pick(cluster.others(leader));
+	}
+
+	/** Disturbs all paths from a member, or all paths to it. */
+	private static void inOneDirection(ProcessCluster cluster, Dice dice, BiConsumer<Integer, Integer> path) {
+		int member = mostlyLeader(cluster, dice);
+		boolean outgoing = dice.chance(50);
+		cluster.others(member).forEach((other) -> path.accept(outgoing ? member : other, outgoing ? other : member));
 	}
 
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -25,14 +24,16 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.testing.Waiting;
+import io.grpc.StatusRuntimeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import static dev.kvserver.testing.Waiting.await;
 
 /**
- * Applies faults to a new cluster while clients use it, and checks that all members have
- * the same data afterwards.
+ * Applies faults to a new cluster while clients use it, and checks that a majority serves
+ * during each fault, that no member's revision goes back, and that all members have the
+ * same data afterwards.
  */
 final class FaultRounds implements AutoCloseable {
 
@@ -46,13 +47,15 @@ final class FaultRounds implements AutoCloseable {
 
 	private static final int SECOND_FAULT_DELAY_MILLIS = 500;
 
-	private final ProcessCluster cluster = new ProcessCluster();
+	private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+	private final ProcessCluster cluster;
 
 	private final Dice dice;
 
 	private final List<Fault> faults;
 
-	private final Map<String, Integer> counts;
+	private final List<Fault> begun = new ArrayList<>();
 
 	private final List<Operation> operations = Collections.synchronizedList(new ArrayList<>());
 
@@ -64,39 +67,40 @@ final class FaultRounds implements AutoCloseable {
 
 	/**
 	 * Creates a cluster that is not started.
+	 * @param members the number of members
 	 * @param dice the random choices
-	 * @param faults the faults to choose from
-	 * @param counts receives how often each fault has happened
+	 * @param faults the faults, in their order
 	 */
-	FaultRounds(Dice dice, List<Fault> faults, Map<String, Integer> counts) {
+	FaultRounds(int members, Dice dice, List<Fault> faults) {
+		this.cluster = new ProcessCluster(members);
 		this.dice = dice;
 		this.faults = faults;
-		this.counts = counts;
 	}
 
 	/**
-	 * Runs rounds with one or two faults each, and verifies everything but the
-	 * linearizability.
-	 * @param rounds the number of rounds
+	 * Runs a round for each fault, and verifies everything but the linearizability.
 	 * @return the history
 	 */
-	RecordedHistory run(int rounds) {
+	RecordedHistory run() {
 		if (this.faults.contains(Fault.CLOCK_JUMP)) {
-			ProcessCluster.all().forEach((member) -> this.cluster.member(member).moveClock(Duration.ofHours(member)));
+			this.cluster.all().forEach((member) -> this.cluster.member(member).moveClock(Duration.ofHours(member)));
 		}
-		this.cluster.start(ProcessCluster.all());
+		if (this.faults.contains(Fault.HUNG_DISK)) {
+			this.cluster.all().forEach((member) -> this.cluster.member(member).allowHungDisk());
+		}
+		this.cluster.start(this.cluster.all());
 		this.cluster.awaitReads();
 		LoadClient first = client();
 		first.read(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key0")).build());
-		for (int member : ProcessCluster.all()) {
+		for (int member : this.cluster.all()) {
 			this.followers.add(new Follower(1));
 			this.followers.get(member).resume(this.cluster.connection(member));
 		}
 		ExecutorService threads = Executors.newCachedThreadPool();
 		try {
 			List<CompletableFuture<Void>> load = load(threads);
-			for (int i = 0; i < rounds; i++) {
-				disturb(threads);
+			for (Fault fault : this.faults) {
+				disturb(fault, threads);
 				load.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
 			}
 			this.over = true;
@@ -112,7 +116,7 @@ final class FaultRounds implements AutoCloseable {
 		List<Event> events = verifyMembers(first);
 		if (this.faults.contains(Fault.CLOCK_JUMP)) {
 			// The library only deletes its shared memory then.
-			ProcessCluster.all().forEach((member) -> this.cluster.member(member).terminate());
+			this.cluster.all().forEach((member) -> this.cluster.member(member).terminate());
 		}
 		return new RecordedHistory(List.copyOf(this.operations), events);
 	}
@@ -132,20 +136,46 @@ final class FaultRounds implements AutoCloseable {
 			load.add(CompletableFuture.runAsync(new LeaseHolder(this.cluster, client(), choices, () -> this.over),
 					threads));
 		}
+		for (int member : this.cluster.all()) {
+			load.add(CompletableFuture.runAsync(() -> pollRevision(member), threads));
+		}
 		return load;
 	}
 
-	private void disturb(ExecutorService threads) {
-		Fault fault = this.dice.pick(this.faults);
-		this.counts.merge(fault.name(), 1, Integer::sum);
+	/**
+	 * Serializable reads need no leader, so they reach a member right after its start.
+	 */
+	private void pollRevision(int member) {
+		RangeRequest read = RangeRequest.newBuilder()
+			.setKey(ByteString.copyFromUtf8("key0"))
+			.setSerializable(true)
+			.build();
+		while (!this.over) {
+			try {
+				this.cluster.revisions()
+					.check(() -> ProcessCluster.kv(this.cluster.connection(member).channel()).range(read),
+							RangeResponse::getHeader);
+			}
+			catch (StatusRuntimeException ex) {
+				LoadClient.requireExpected(ex);
+			}
+			Waiting.pause(POLL_INTERVAL);
+		}
+	}
+
+	private void disturb(Fault fault, ExecutorService threads) {
+		this.begun.add(fault);
 		long start = System.nanoTime();
 		CompletableFuture<Void> second = CompletableFuture.completedFuture(null);
 		if (!Fault.OF_NETWORK.contains(fault) && this.dice.chance(50)) {
 			Dice choices = new Dice(this.dice.below(1 << 30));
-			this.counts.merge("with a second fault in the network", 1, Integer::sum);
 			second = CompletableFuture.runAsync(() -> disturbNetwork(choices), threads);
 		}
-		fault.run(this.cluster, this.dice, () -> pause(this.dice));
+		// The second fault may leave no majority, but it ends by itself.
+		fault.run(this.cluster, this.dice, () -> {
+			pause(this.dice);
+			this.cluster.awaitService();
+		});
 		second.join();
 		long end = System.nanoTime();
 		this.cluster.awaitReads();
@@ -153,7 +183,7 @@ final class FaultRounds implements AutoCloseable {
 				Duration.ofNanos(System.nanoTime() - end));
 		// Watches continue on any member, which may be behind.
 		for (Follower follower : this.followers) {
-			follower.resume(this.cluster.connection(this.dice.below(ProcessCluster.MEMBERS)));
+			follower.resume(this.cluster.connection(this.dice.pick(this.cluster.all())));
 		}
 	}
 
@@ -180,7 +210,7 @@ final class FaultRounds implements AutoCloseable {
 		long revision = range(leases).getHeader().getRevision();
 		List<Event> events = List.of();
 		long hash = 0;
-		for (int member : ProcessCluster.all()) {
+		for (int member : this.cluster.all()) {
 			Connection connection = this.cluster.connection(member);
 			List<Event> found = eventsOf(connection, revision);
 			List<Event> followed = eventsOf(this.followers.get(member), revision);
@@ -224,6 +254,11 @@ final class FaultRounds implements AutoCloseable {
 	private static List<Event> eventsOf(Follower follower, long revision) {
 		follower.awaitRevision(revision);
 		return follower.takeEvents().stream().filter((event) -> event.getKv().getModRevision() <= revision).toList();
+	}
+
+	/** Returns the faults that have begun, in their order. */
+	List<Fault> begun() {
+		return List.copyOf(this.begun);
 	}
 
 	/** Returns the newest output of the members. */

@@ -99,7 +99,7 @@ final class LeaseHolder implements Runnable {
 	}
 
 	private Connection connection() {
-		return this.cluster.connection(this.dice.below(ProcessCluster.MEMBERS));
+		return this.cluster.connection(this.dice.pick(this.cluster.all()));
 	}
 
 }

@@ -22,6 +22,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.testing.Waiting;
 import io.grpc.Status;
@@ -140,7 +141,8 @@ final class LoadClient implements Runnable {
 	void read(RangeRequest request) {
 		long called = System.nanoTime();
 		try {
-			RangeResponse response = stub().range(request);
+			RangeResponse response = this.cluster.revisions()
+				.check(() -> stub().range(request), RangeResponse::getHeader);
 			record(called, request, response);
 			for (KeyValue found : response.getKvsList()) {
 				this.seenRevisions.put(found.getKey(), found.getModRevision());
@@ -163,7 +165,7 @@ final class LoadClient implements Runnable {
 	private boolean write(TxnRequest request) {
 		long called = System.nanoTime();
 		try {
-			record(called, request, stub().txn(request));
+			record(called, request, this.cluster.revisions().check(() -> stub().txn(request), TxnResponse::getHeader));
 			return true;
 		}
 		catch (StatusRuntimeException ex) {
@@ -182,7 +184,7 @@ final class LoadClient implements Runnable {
 	}
 
 	private KVBlockingStub stub() {
-		return KVGrpc.newBlockingStub(this.cluster.connection(this.dice.below(ProcessCluster.MEMBERS)).channel())
+		return KVGrpc.newBlockingStub(this.cluster.connection(this.dice.pick(this.cluster.all())).channel())
 			.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
 	}
 

@@ -1,31 +1,27 @@
 package dev.kvserver.conformance.cluster;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.testing.Waiting;
 
 /**
- * The network between the members of a cluster, which can lose and delay messages in each
- * direction. There is a proxy for each pair of members; a hosts file leads each member to
- * its own proxies. Members have numbers from 0.
+ * The network between the members of a cluster, which can lose and delay messages, and
+ * refuse connections, in each direction. There is a proxy for each pair of members; a
+ * hosts file leads each member to its own proxies. Members have numbers from 0.
  */
 public final class PeerNetwork implements AutoCloseable {
 
 	/** The port of all members and proxies. */
 	public static final int PORT = 2380;
-
-	private static final int BUFFER_BYTES = 1 << 16;
 
 	private static final int ATTEMPTS = 20;
 
@@ -34,41 +30,33 @@ public final class PeerNetwork implements AutoCloseable {
 	/** The first three numbers of all addresses. */
 	private final String prefix;
 
-	private final List<ServerSocket> proxies = new ArrayList<>();
+	/** By the members from and to which they lead. Guarded by this. */
+	private final Map<List<Integer>, PeerProxy> proxies = new HashMap<>();
 
 	/** Guarded by this. */
 	private final boolean[][] cut;
 
 	private volatile Duration delay = Duration.ZERO;
 
-	private PeerNetwork(int members, String prefix) throws IOException {
+	private PeerNetwork(int members, String prefix) {
 		this.members = members;
 		this.prefix = prefix;
 		this.cut = new boolean[members][members];
-		try {
-			for (int from = 0; from < members; from++) {
-				for (int to = 0; to < members; to++) {
-					if (from != to) {
-						open(from, to);
-					}
-				}
-			}
-		}
-		catch (IOException ex) {
-			close();
-			throw ex;
-		}
 	}
 
 	public static PeerNetwork open(int members) {
 		for (int attempt = 1;; attempt++) {
 			ThreadLocalRandom random = ThreadLocalRandom.current();
+			PeerNetwork network = new PeerNetwork(members,
+					"127." + random.nextInt(1, 255) + "." + random.nextInt(255) + ".");
 			try {
-				return new PeerNetwork(members, "127." + random.nextInt(1, 255) + "." + random.nextInt(255) + ".");
+				network.heal();
+				return network;
 			}
-			catch (IOException ex) {
+			catch (UncheckedIOException ex) {
+				network.close();
 				if (attempt == ATTEMPTS) {
-					throw new UncheckedIOException(ex);
+					throw ex;
 				}
 			}
 		}
@@ -110,42 +98,18 @@ public final class PeerNetwork implements AutoCloseable {
 		return hosts.toString();
 	}
 
-	private void open(int from, int to) throws IOException {
-		ServerSocket proxy = new ServerSocket();
-		this.proxies.add(proxy);
-		proxy.bind(new InetSocketAddress(InetAddress.getByName(proxy(from, to)), PORT));
-		start(() -> {
-			while (true) {
-				Socket client = proxy.accept();
-				start(() -> forward(client, from, to));
-			}
-		});
-	}
-
-	private void forward(Socket client, int from, int to) throws IOException {
-		try (client; Socket server = new Socket()) {
-			awaitPath(from, to);
-			server.connect(new InetSocketAddress(InetAddress.getByName(host(to)), PORT));
-			server.setTcpNoDelay(true);
-			client.setTcpNoDelay(true);
-			start(() -> copy(server, client, to, from));
-			copy(client, server, from, to);
+	private PeerProxy openProxy(int from, int to) {
+		try {
+			return new PeerProxy(new InetSocketAddress(proxy(from, to), PORT), new InetSocketAddress(host(to), PORT),
+					(sentNanos) -> awaitPath(from, to, sentNanos), (sentNanos) -> awaitPath(to, from, sentNanos));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
 		}
 	}
 
-	private void copy(Socket source, Socket target, int from, int to) throws IOException {
-		byte[] buffer = new byte[BUFFER_BYTES];
-		try (source; target) {
-			InputStream input = source.getInputStream();
-			for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
-				awaitPath(from, to);
-				target.getOutputStream().write(buffer, 0, count);
-			}
-		}
-	}
-
-	private void awaitPath(int from, int to) {
-		Waiting.pause(this.delay);
+	private void awaitPath(int from, int to, long sentNanos) {
+		Waiting.pause(this.delay.minusNanos(System.nanoTime() - sentNanos));
 		synchronized (this) {
 			while (this.cut[from][to]) {
 				try {
@@ -158,19 +122,6 @@ public final class PeerNetwork implements AutoCloseable {
 		}
 	}
 
-	private static void start(Task task) {
-		Thread thread = new Thread(() -> {
-			try {
-				task.run();
-			}
-			catch (IOException ex) {
-				// One side has closed its connection. The other side is closed as well.
-			}
-		}, "peer-network");
-		thread.setDaemon(true);
-		thread.start();
-	}
-
 	/**
 	 * Holds back the data that one member sends to another, in requests and responses. It
 	 * is delivered after {@link #heal()}, as with TCP.
@@ -179,21 +130,52 @@ public final class PeerNetwork implements AutoCloseable {
 		this.cut[from][to] = true;
 	}
 
-	/** Disconnects a member from all others, in both directions. */
-	public void isolate(int member) {
-		for (int i = 0; i < this.members; i++) {
-			cut(i, member);
-			cut(member, i);
+	/**
+	 * Closes the connections that one member has opened to another, and refuses new ones.
+	 * Those that the other member opens remain.
+	 */
+	synchronized void refuse(int from, int to) {
+		PeerProxy proxy = this.proxies.remove(List.of(from, to));
+		if (proxy != null) {
+			proxy.close();
 		}
 	}
 
-	/** Delays all messages. */
+	/** Disconnects a member from all others, in both directions. */
+	public void isolate(int member) {
+		separate(List.of(member));
+	}
+
+	/** Disconnects a group of members from all others, in both directions. */
+	synchronized void separate(List<Integer> group) {
+		for (int other = 0; other < this.members; other++) {
+			if (!group.contains(other)) {
+				for (int member : group) {
+					cut(other, member);
+					cut(member, other);
+				}
+			}
+		}
+	}
+
+	/** Delays all messages by a time in each direction. */
 	void delay(Duration delay) {
 		this.delay = delay;
 	}
 
 	/** Ends all disturbances. */
 	public synchronized void heal() {
+		release();
+		for (int from = 0; from < this.members; from++) {
+			for (int to = 0; to < this.members; to++) {
+				if (from != to && !this.proxies.containsKey(List.of(from, to))) {
+					this.proxies.put(List.of(from, to), openProxy(from, to));
+				}
+			}
+		}
+	}
+
+	private synchronized void release() {
 		this.delay = Duration.ZERO;
 		for (boolean[] targets : this.cut) {
 			Arrays.fill(targets, false);
@@ -202,24 +184,9 @@ public final class PeerNetwork implements AutoCloseable {
 	}
 
 	@Override
-	public void close() {
-		heal();
-		for (ServerSocket proxy : this.proxies) {
-			try {
-				proxy.close();
-			}
-			catch (IOException ex) {
-				throw new UncheckedIOException(ex);
-			}
-		}
-	}
-
-	/** A task of a thread of the network. */
-	@FunctionalInterface
-	private interface Task {
-
-		void run() throws IOException;
-
+	public synchronized void close() {
+		release();
+		this.proxies.values().forEach(PeerProxy::close);
 	}
 
 }

@@ -3,6 +3,7 @@ package dev.kvserver.conformance.cluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import dev.kvserver.conformance.history.Dice;
@@ -16,7 +17,7 @@ import io.grpc.StatusRuntimeException;
 
 import static dev.kvserver.testing.Waiting.await;
 
-/** Replaces a random member by a new one with the same address. All methods block. */
+/** Replaces a member by a new one with the same address. All methods block. */
 final class Replacement {
 
 	private final ProcessCluster cluster;
@@ -26,28 +27,50 @@ final class Replacement {
 	/** The member that receives the requests. */
 	private final int helper;
 
-	Replacement(ProcessCluster cluster, Dice dice) {
+	Replacement(ProcessCluster cluster, Dice dice, int member) {
 		this.cluster = cluster;
-		this.member = dice.below(ProcessCluster.MEMBERS);
-		this.helper = Fault.other(this.member, dice);
+		this.member = member;
+		this.helper = dice.pick(cluster.others(member));
 	}
 
-	/** Removes the old member, and adds and starts the new one. */
-	void add(boolean learner) {
-		change("the removal", (listed) -> listed
-			.ifPresent((old) -> stub().memberRemove(MemberRemoveRequest.newBuilder().setID(old.getID()).build())));
+	/**
+	 * Removes the old member, and adds and starts the new one.
+	 * @param learner whether it is added as a learner, and promoted as soon as possible
+	 */
+	void run(boolean learner) {
+		run(learner, (step, change) -> change.run());
+	}
+
+	/**
+	 * Like {@link #run(boolean)}, and lets the caller disturb the steps.
+	 * @param learner whether the member is added as a learner
+	 * @param runner must run each change, which blocks until it has succeeded
+	 */
+	void run(boolean learner, BiConsumer<Step, Runnable> runner) {
+		runner.accept(Step.REMOVAL, this::remove);
 		this.cluster.member(this.member).kill();
 		this.cluster.member(this.member).loseData();
+		runner.accept(Step.ADDITION, () -> add(learner));
+		this.cluster.start(List.of(this.member));
+		if (learner) {
+			runner.accept(Step.PROMOTION, this::promote);
+		}
+	}
+
+	private void remove() {
+		change("the removal", (listed) -> listed
+			.ifPresent((old) -> stub().memberRemove(MemberRemoveRequest.newBuilder().setID(old.getID()).build())));
+	}
+
+	private void add(boolean learner) {
 		change("the addition", (listed) -> {
 			if (listed.isEmpty()) {
 				stub().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(url()).setIsLearner(learner).build());
 			}
 		});
-		this.cluster.start(List.of(this.member));
 	}
 
-	/** Promotes the new member. */
-	void promote() {
+	private void promote() {
 		change("the promotion", (listed) -> {
 			Member learner = listed.orElseThrow();
 			if (learner.getIsLearner()) {
@@ -83,6 +106,13 @@ final class Replacement {
 	private ClusterGrpc.ClusterBlockingStub stub() {
 		return ClusterGrpc.newBlockingStub(this.cluster.connection(this.helper).channel())
 			.withDeadlineAfter(10, TimeUnit.SECONDS);
+	}
+
+	/** The changes of the members, in their order. */
+	enum Step {
+
+		REMOVAL, ADDITION, PROMOTION
+
 	}
 
 }

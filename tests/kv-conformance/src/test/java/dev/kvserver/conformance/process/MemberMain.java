@@ -33,6 +33,10 @@ final class MemberMain {
 	}
 
 	public static void main(String[] args) throws Exception {
+		Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+			LOGGER.error("The member does not start", failure);
+			Runtime.getRuntime().halt(1);
+		});
 		Map<String, List<String>> members = Arrays.stream(args[3].split(",", -1))
 			.map((member) -> member.split("=", 2))
 			.collect(Collectors.toMap((member) -> member[0], (member) -> List.of(member[1])));

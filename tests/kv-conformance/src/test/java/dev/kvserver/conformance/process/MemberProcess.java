@@ -36,6 +36,8 @@ public final class MemberProcess extends RestartableProcess {
 
 	private boolean joining;
 
+	private boolean debuggable;
+
 	/**
 	 * Prepares a member without starting it.
 	 * @param name the name of the member
@@ -106,10 +108,18 @@ public final class MemberProcess extends RestartableProcess {
 		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
 				"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
 				"-Djdk.net.hosts.file=" + hostsFile()));
+		if (this.debuggable) {
+			command.add(HungDisk.option(this.listenHost));
+		}
 		command.addAll(classes);
-		command.addAll(List.of(MemberMain.class.getName(), this.name, directory().resolve("data").toString(),
-				this.listenHost, this.initialCluster, Boolean.toString(this.joining)));
+		command.addAll(List.of(MemberMain.class.getName(), this.name, dataDirectory().toString(), this.listenHost,
+				this.initialCluster, Boolean.toString(this.joining)));
 		servesOn(Integer.parseInt(run(command, READY, START_TIMEOUT).group(1)));
+	}
+
+	/** Returns the data directory. Tests may create files beside it. */
+	public Path dataDirectory() {
+		return directory().resolve("data");
 	}
 
 	/** Lets the member join an existing cluster when it is started without data. */
@@ -122,7 +132,7 @@ public final class MemberProcess extends RestartableProcess {
 	 * must not be running.
 	 */
 	public void loseData() {
-		TemporaryDirectory.delete(directory().resolve("data"));
+		TemporaryDirectory.delete(dataDirectory());
 		join();
 	}
 
@@ -152,6 +162,19 @@ public final class MemberProcess extends RestartableProcess {
 	 */
 	public void fillDisk(boolean full) {
 		execute("prlimit", "--pid", pid(), "--fsize=" + (full ? "0" : "unlimited") + ":unlimited");
+	}
+
+	/** Allows {@link #hangDisk()} from the next start on. */
+	public void allowHungDisk() {
+		this.debuggable = true;
+	}
+
+	/**
+	 * Lets the syncs of the process hang.
+	 * @return what ends this when it is closed
+	 */
+	public HungDisk hangDisk() {
+		return new HungDisk(this.listenHost);
 	}
 
 	private String pid() {
