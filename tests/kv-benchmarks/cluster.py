@@ -1,95 +1,16 @@
 """The speed of clusters of three members, and how they recover from failures."""
-import os
-import shutil
 import signal
 import statistics
-import subprocess
 import sys
-import tempfile
 import time
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 
-from common import COMMAND, ETCD, ONE_KEY, PUT, TARGET, build_command, cpu_seconds, free_port, grpc, pin, post
+import outages
+from common import COMMAND, ETCD, ONE_KEY, PUT, build_command, grpc, pin
+from members import ALL_PROCESSORS, Cluster
 
 AWAY_WRITES = 100_000
 LOADS = {256: (32, 8), 64: (8, 8), 1: (1, 1)}  # calls at once: streams, connections
-ALL_PROCESSORS = sorted(os.sched_getaffinity(0))
-ENTRY = {'key': 'a2V5', 'value': 'dmFsdWU='}
-
-
-class Member:
-    """A member on free ports. It can be started again with the same data."""
-
-    def __init__(self, cluster, number):
-        self.cluster, self.name = cluster, f'm{number}'
-        self.address, self.peer = f'127.0.0.1:{free_port()}', f'127.0.0.1:{free_port()}'
-        self.process = None
-
-    def start(self, processors=ALL_PROCESSORS):
-        with open(f'{self.cluster.directory}/{self.name}.log', 'ab') as log:
-            self.process = subprocess.Popen(
-                [self.cluster.program, f'--name={self.name}', f'--data-dir={self.cluster.directory}/{self.name}',
-                 f'--listen-client-urls=http://{self.address}', f'--advertise-client-urls=http://{self.address}',
-                 f'--listen-peer-urls=http://{self.peer}', f'--initial-advertise-peer-urls=http://{self.peer}',
-                 '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members),
-                 '--quota-backend-bytes=8589934592', '--log-level=warn'], stdout=log, stderr=log,
-                preexec_fn=lambda: os.sched_setaffinity(0, processors))
-
-    def stop(self, with_signal=signal.SIGTERM):
-        self.process.send_signal(with_signal)
-        self.process.wait()
-
-    def status(self):
-        return post(self.address, '/v3/maintenance/status', {}, 5)
-
-    def h2load_target(self, path):
-        return [f'http://{self.address}{path}']
-
-    def await_read(self):
-        """Waits for a linearizable read, so until the member has all writes that were acknowledged before."""
-        for _ in range(3000):
-            try:
-                return post(self.address, '/v3/kv/range', {'key': ENTRY['key']}, 10)
-            except OSError:
-                time.sleep(0.02)
-        sys.exit(f'{self.name} does not respond, see {self.cluster.directory}')
-
-
-class Cluster:
-    def __init__(self, name, program):
-        self.name, self.program = name, str(program)
-        self.directory = tempfile.mkdtemp(prefix='cluster-', dir=TARGET)
-        self.members = [Member(self, number) for number in range(3)]
-
-    def start(self):
-        for member in self.members:
-            member.start()
-        for member in self.members:
-            member.await_read()
-
-    def leader_first(self):
-        """All members, beginning with the leader."""
-        for _ in range(600):
-            try:
-                states = {int(state['header']['member_id']): (state, member)
-                          for member in self.members for state in [member.status()]}
-                leader = int(next(iter(states.values()))[0].get('leader', 0))
-                if leader in states:
-                    return [states[leader][1]] + [member for id, (_, member) in states.items() if id != leader]
-            except OSError:
-                pass
-            time.sleep(0.1)
-        sys.exit(f'{self.name} has no leader, see {self.directory}')
-
-    def cpu_seconds(self):
-        return sum(cpu_seconds(member.process) for member in self.members)
-
-    def close(self):
-        for member in self.members:
-            if member.process and member.process.poll() is None:
-                member.stop(signal.SIGKILL)
-        shutil.rmtree(self.directory)
 
 
 def revision(member):
@@ -104,32 +25,6 @@ def calls(cluster, member, what, seconds):
     if b'Put' in what.path.encode() and revision(member) - written < done:
         sys.exit(f'{cluster.name} has acknowledged {done} puts, but has {revision(member) - written}')
     return rate, p99, cpu
-
-
-def interruption(cluster, with_signal):
-    """The longest time in ms without an acknowledged put after a signal to the leader, through another member."""
-    leader, follower, _ = cluster.leader_first()
-    acknowledged = []
-
-    def put():
-        try:
-            post(follower.address, '/v3/kv/put', ENTRY, 20)
-            acknowledged.append(time.monotonic())
-        except OSError:
-            pass  # the next one may succeed
-
-    with ThreadPoolExecutor(100) as threads:
-        for number in range(200):
-            if number == 50:
-                leader.process.send_signal(with_signal)
-                acknowledged.append(time.monotonic())
-            threads.submit(put)
-            time.sleep(0.02)
-    leader.process.wait()
-    leader.start()
-    leader.await_read()
-    acknowledged.sort()
-    return max(later - earlier for earlier, later in zip(acknowledged, acknowledged[1:])) * 1000
 
 
 def rate_during(leader, step):
@@ -199,16 +94,13 @@ def compare_calls(clusters, given):
     return results
 
 
-def failures(cluster, given):
+def returns(cluster, given):
     """The results by their names."""
     cluster.start()
     for member in cluster.leader_first():
         grpc('Put', PUT, *LOADS[64]).run(member, given.warm_up / 10)
     cost = statistics.median(cost_of_third_member(cluster) for _ in range(given.rounds))
     results = {'a third member that is up to date lowers the rate of puts by': f'{cost:.0%}'}
-    for name in 'SIGKILL', 'SIGTERM':
-        millis = statistics.median(interruption(cluster, getattr(signal, name)) for _ in range(given.rounds))
-        results[f'no put is acknowledged after {name} of the leader for'] = f'{millis:,.0f} ms'
     for own_processor, place in (True, 'with its own processor'), (False, 'on the processors of the others'):
         grpc('Put', PUT, *LOADS[64]).run(cluster.leader_first()[0], given.warm_up / 10)
         rounds = [catch_up(cluster, given.away_writes, own_processor) for _ in range(given.rounds)]
@@ -225,23 +117,26 @@ def add_options(options):
     options.add_argument('--warm-up', type=int, default=20, help='seconds of the same calls before them (20)')
     options.add_argument('--away-writes', type=int, default=AWAY_WRITES,
                          help=f'how many writes a member misses ({AWAY_WRITES:,})')
-    options.add_argument('--only', choices=['calls', 'failures'], help='only one of the tables')
+    options.add_argument('--only', choices=['calls', 'failures', 'returns'], help='only one of the tables')
+    options.add_argument('--fault', default='', help='only the failures that match this expression')
     options.add_argument('--cluster', choices=['etcd', 'here'], help='only one of the clusters')
 
 
 def run(given):
     build_command()
     programs = {name: program for name, program in (('etcd', ETCD), ('here', COMMAND)) if given.cluster in (None, name)}
-    if given.only != 'failures':
+    if given.only in (None, 'calls'):
         with ExitStack() as opened:
             report_calls(compare_calls([opened.enter_context(closing(Cluster(name, program)))
                                         for name, program in programs.items()], given))
-    if given.only != 'calls':
+    if given.only in (None, 'failures'):
+        outages.report(programs, given)
+    if given.only in (None, 'returns'):
         results = {}
         for name, program in programs.items():
             with closing(Cluster(name, program)) as cluster:
-                results[name] = failures(cluster, given)
-        report_failures(results)
+                results[name] = returns(cluster, given)
+        report_returns(results)
 
 
 def report_calls(columns):
@@ -254,7 +149,7 @@ def report_calls(columns):
                                         + [f'{cpu:,.0f} ms' for _, _, cpu in results]), '|', flush=True)
 
 
-def report_failures(columns):
-    print('\n| Failures |', ' | '.join(columns), '|\n|' + '---|' * (len(columns) + 1))
+def report_returns(columns):
+    print('\n| A member returns |', ' | '.join(columns), '|\n|' + '---|' * (len(columns) + 1))
     for name in next(iter(columns.values())):
         print(f'| {name} |', ' | '.join(results[name] for results in columns.values()), '|')
