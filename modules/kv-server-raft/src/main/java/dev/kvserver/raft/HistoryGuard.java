@@ -21,6 +21,7 @@ import com.google.protobuf.Message;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.MemberProgress.History;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,13 +144,15 @@ final class HistoryGuard implements RaftServerService {
 			return refusal;
 		}
 		long replaced = firstReplaced(request);
-		if (replaced > 0) {
-			this.leave.accept(MembershipException.ofOtherHistory(("the leader %s lacks the committed entry %d of this "
-					+ "member, so the others have lost data, or were started with older copies of it")
-				.formatted(id(request.getServerId()), replaced)));
-			return error("committed entries are never replaced");
-		}
-		return this.node.handleAppendEntriesRequest(request, done);
+		return (replaced > 0) ? keep(replaced, request.getServerId())
+				: this.node.handleAppendEntriesRequest(request, done);
+	}
+
+	private Message keep(long committedIndex, String leader) {
+		this.leave.accept(MembershipException.ofOtherHistory(("the leader %s lacks the committed entry %d of this "
+				+ "member, so the others have lost data, or were started with older copies of it")
+			.formatted(id(leader), committedIndex)));
+		return error("committed entries are never replaced");
 	}
 
 	/** Returns the first committed entry that a request would replace, 0 for none. */
@@ -175,6 +178,12 @@ final class HistoryGuard implements RaftServerService {
 		Message refusal = refusal(request.getGroupId(), request.getServerId(), request.getTerm());
 		if (refusal != null) {
 			return refusal;
+		}
+		// Terms never decrease along a log.
+		MemberProgress progress = this.keeper.progress();
+		long index = Math.min(progress.committedIndex(), request.getMeta().getLastIncludedIndex());
+		if (request.getTerm() >= progress.term() && this.log.termOf(index) > request.getMeta().getLastIncludedTerm()) {
+			return keep(index, request.getServerId());
 		}
 		this.keeper.storeHistory();
 		return this.node.handleInstallSnapshot(request, done);

@@ -68,6 +68,15 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		}
 		MemberProgress progress = member.progress().read();
 		boolean fresh = !Files.exists(vote(directory));
+		long memberId = member.identity().memberId();
+		if (progress != null) {
+			// A received store has no copy, which is only accepted until it is discarded
+			// below.
+			member.progress().create(progress);
+		}
+		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberFiles::hasRun)) {
+			throw Damage.ofMember(vote(directory) + " is missing, although the store belongs to a cluster");
+		}
 		Disk disk = new FileDisk();
 		disk.createDirectories(log(directory));
 		disk.createDirectories(snapshots);
@@ -78,7 +87,6 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		long term = state.appliedTerm();
 		boolean restored = progress != null && progress.history().isRestored();
 		if (state.appliedIndex() > 0) {
-			long memberId = member.identity().memberId();
 			List<PeerId> voters = voters(
 					state.members().stream().filter((known) -> restored || known.getID() == memberId || hasRun(known)));
 			SnapshotStore.begin(snapshots, voters, state.appliedIndex(), term);

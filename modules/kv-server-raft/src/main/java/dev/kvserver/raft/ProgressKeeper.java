@@ -10,6 +10,8 @@ import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.MemberProgress.History;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Keeps the {@link MemberProgress} of a running member up to date with its log and its
  * vote.
@@ -50,7 +52,8 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 		this.last = last;
 		this.history = new AtomicReference<>(progress.history());
 		// An older log can have entries that were later replaced by committed ones.
-		this.progress = progress.isAfter(last.getIndex(), last.getTerm()) ? progress.withCommitted(0) : progress;
+		this.progress = progress.isAfter(last.getIndex(), last.getTerm()) ? progress.withCommitted(0)
+				: progress.withLast(last.getIndex(), last.getTerm());
 		files.begin(this.progress);
 	}
 
@@ -66,7 +69,7 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 
 	/** Does not block. */
 	History history() {
-		return this.history.get();
+		return requireNonNull(this.history.get());
 	}
 
 	/**

@@ -501,7 +501,7 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public boolean hasData() {
-			return hasLog() || isRestored();
+			return hasLog();
 		}
 
 		@Override

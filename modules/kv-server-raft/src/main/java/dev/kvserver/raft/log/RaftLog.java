@@ -363,14 +363,13 @@ public final class RaftLog implements LogStorage {
 	 */
 	@Override
 	public boolean truncatePrefix(long firstIndexKept) {
+		if (firstIndexKept > getLastLogIndex() + 1) {
+			return reset(firstIndexKept);
+		}
 		long obsolete;
-		long next;
 		synchronized (this) {
-			if (firstIndexKept > this.positions.lastIndex() + 1) {
-				return reset(firstIndexKept);
-			}
 			obsolete = this.firstKeptRecord;
-			next = this.positions.record(firstIndexKept);
+			long next = this.positions.record(firstIndexKept);
 			this.firstKeptRecord = (next != LogPositions.NONE) ? next : this.records.lastIndex() + 1;
 			this.positions.forget(firstIndexKept);
 		}

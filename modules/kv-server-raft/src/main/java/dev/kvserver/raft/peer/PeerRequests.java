@@ -190,7 +190,7 @@ public final class PeerRequests {
 		 */
 		void log(ByteBuffer entry, Runnable notTaken);
 
-		/** Whether this member has data, or has taken part in a cluster. */
+		/** Whether this member has taken part in a cluster, or was a single server. */
 		default boolean hasData() {
 			return true;
 		}

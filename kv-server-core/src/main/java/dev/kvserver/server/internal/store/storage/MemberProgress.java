@@ -96,7 +96,7 @@ public record MemberProgress(long owner, History history, long term, long votedF
 		/**
 		 * The history of all clusters that have formed with data directories of format 2.
 		 */
-		public static final History UNNAMED = new History(EMPTY, 0, true);
+		public static final History UNNAMED = new History(EMPTY, 0, false);
 
 		public boolean isRestored() {
 			return this.origin != EMPTY;

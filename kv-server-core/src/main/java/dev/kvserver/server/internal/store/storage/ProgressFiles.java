@@ -134,7 +134,7 @@ public final class ProgressFiles implements AutoCloseable {
 
 	private static int checksum(ByteBuffer content) {
 		CRC32C crc = new CRC32C();
-		crc.update(content.array(), 0, CHECKED_BYTES);
+		crc.update(content.slice(0, CHECKED_BYTES));
 		return (int) crc.getValue();
 	}
 
