@@ -27,6 +27,9 @@ public final class StartGate {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(StartGate.class));
 
+	/** Clients that keep calling must not hold the thread that opens the gate. */
+	private static final int LATER_CALLS_MAX = 100;
+
 	private final Leadership leadership;
 
 	private final Consumer<Reader> readIndex;
@@ -36,6 +39,11 @@ public final class StartGate {
 
 	/** Whether a thread runs the waiting calls; guarded by this. */
 	private boolean opening;
+
+	/**
+	 * The calls that this thread runs until others may overtake them; guarded by this.
+	 */
+	private int ordered;
 
 	/** Guarded by this. */
 	private boolean closed;
@@ -126,6 +134,7 @@ public final class StartGate {
 				return;
 			}
 			this.opening = true;
+			this.ordered = this.waiting.size() + LATER_CALLS_MAX;
 		}
 		runAll(Reader::ready);
 	}
@@ -152,10 +161,11 @@ public final class StartGate {
 		}
 	}
 
-	/** The gate only opens after the last call, so that no later one overtakes it. */
+	/** The gate opens after the waiting calls, so that no later one overtakes them. */
 	private synchronized @Nullable Reader next() {
+		this.open |= this.opening && (this.waiting.isEmpty() || this.ordered == 0);
+		this.ordered--;
 		if (this.waiting.isEmpty()) {
-			this.open |= this.opening;
 			return null;
 		}
 		Reader first = this.waiting.iterator().next();

@@ -2,12 +2,10 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -29,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CatchUpInterceptor implements ServerInterceptor {
 
-	/** The calls that are also needed to find out why a member does not catch up. */
-	private static final Set<String> DIAGNOSTICS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
-			ClusterGrpc.getMemberListMethod().getFullMethodName());
+	/** Needed to find out why a member does not catch up. */
+	private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
 
 	private final StartGate gate;
 
@@ -70,7 +67,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 
 	/** Health checks and reflection are services of gRPC itself. */
 	private static boolean needsState(MethodDescriptor<?, ?> method) {
-		return !method.getFullMethodName().startsWith("grpc.") && !DIAGNOSTICS.contains(method.getFullMethodName());
+		return !method.getFullMethodName().startsWith("grpc.") && !method.getFullMethodName().equals(STATUS);
 	}
 
 	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,
