@@ -1,5 +1,6 @@
 package dev.kvserver.raft.peer;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.google.protobuf.MessageLite;
@@ -19,6 +20,9 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 
 	private static final int MESSAGES_AT_ONCE = 16;
 
+	/** The time in which a member usually receives the entry with its removal. */
+	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
 	private final ServerCall<byte[], byte[]> call;
 
 	private final Supplier<@Nullable PeerReceiver> current;
@@ -28,6 +32,9 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	private final long sender;
 
 	private final String process;
+
+	/** When the sender was last seen to be a member. */
+	private long memberNanos = System.nanoTime();
 
 	/** Only changed while this is locked. */
 	private volatile boolean closed;
@@ -73,6 +80,10 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	private void handle(PeerReceiver receiver, byte[] message) {
 		try {
 			if (PeerMessage.kind(message) == MessageKind.PROBE) {
+				if (isRemovedForLong(receiver)) {
+					close(Status.UNAVAILABLE.withDescription("the member was removed"));
+					return;
+				}
 				receiver.peers().link(this.sender).callers().probed(this, System.nanoTime());
 			}
 			receiver.handle(this.sender, message, this);
@@ -81,6 +92,18 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 		catch (Throwable ex) {
 			close(Status.INTERNAL.withDescription("a message could not be processed").withCause(ex));
 		}
+	}
+
+	/**
+	 * A removed member that has missed its removal only learns of it when it connects
+	 * again.
+	 */
+	private boolean isRemovedForLong(PeerReceiver receiver) {
+		long now = System.nanoTime();
+		if (!receiver.removed().test(this.sender)) {
+			this.memberNanos = now;
+		}
+		return now - this.memberNanos > REMOVAL_NANOS;
 	}
 
 	@Override

@@ -2,6 +2,7 @@ package dev.kvserver.raft.peer;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -37,6 +38,13 @@ public final class PeerRequests {
 
 	private static final ErrorResponse NOT_STARTED = error(
 			new Status(RaftError.EHOSTDOWN, "this member is not running"));
+
+	private static final ErrorResponse BUSY = error(new Status(RaftError.EBUSY, "this member waits for its disk"));
+
+	/** While the disk hangs, each such request takes a thread. */
+	static final int BLOCKED_MAX = 32;
+
+	private final Semaphore blocked = new Semaphore(BLOCKED_MAX);
 
 	private final Supplier<@Nullable RaftServerService> node;
 
@@ -107,8 +115,12 @@ public final class PeerRequests {
 				// A new term is stored first.
 				later(reply, () -> running.handleAppendEntriesRequest(request, new RpcRequestClosure(reply)));
 			}
-			case COMMITTED -> running.handleAppendEntriesRequest(
-					PeerMessage.content(message, AppendEntriesRequest.parser()), new RpcRequestClosure(reply));
+			case COMMITTED -> {
+				AppendEntriesRequest notice = PeerMessage.content(message, AppendEntriesRequest.parser());
+				if (notice.getTerm() <= this.term.getAsLong()) {
+					running.handleAppendEntriesRequest(notice, new RpcRequestClosure(reply));
+				}
+			}
 			case READ_INDEX -> {
 				if (!this.leading.mayConfirmReads()) {
 					return error(new Status(RaftError.EPERM, "this member does not vote"));
@@ -145,6 +157,10 @@ public final class PeerRequests {
 
 	/** Processes a request that waits for the disk or for other members. */
 	private void later(Reply reply, Supplier<@Nullable Message> request) {
+		if (!this.blocked.tryAcquire()) {
+			reply.sendResponse(BUSY);
+			return;
+		}
 		this.executor.execute(() -> {
 			Message response;
 			try {
@@ -152,6 +168,9 @@ public final class PeerRequests {
 			}
 			catch (RuntimeException ex) {
 				response = failed(ex);
+			}
+			finally {
+				this.blocked.release();
 			}
 			if (response != null) {
 				reply.sendResponse(response);

@@ -304,16 +304,6 @@ public final class Peers implements Agent, AutoCloseable {
 	}
 
 	/**
-	 * Closes the connection to a member. If its URLs are still known, the next message
-	 * opens another one.
-	 * @param memberId the id of the member
-	 * @param reason the reason, which pending calls receive
-	 */
-	public void disconnect(long memberId, String reason) {
-		link(memberId).disconnect(reason);
-	}
-
-	/**
 	 * Closes all connections and opens no others, or allows them again.
 	 * @param value whether there must not be connections
 	 */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -44,6 +45,34 @@ class PeerRequestsTests {
 		assertThat(this.sent).hasSize(1);
 		assertThat(PeerMessage.kind(this.sent.get(0))).isEqualTo(MessageKind.ERROR);
 		assertThat(PeerMessage.id(this.sent.get(0))).isEqualTo(7);
+	}
+
+	/**
+	 * The leader sends a heartbeat for each read, and they wait until the new term is
+	 * stored.
+	 */
+	@Test
+	void requestsThatWaitForAHungDiskDoNotTakeEverMoreThreads() {
+		List<Runnable> blocked = new ArrayList<>();
+		PeerRequests requests = new PeerRequests(PeerRequestsTests::accepting, () -> 1, new Removed(), blocked::add);
+		byte[] heartbeat = PeerMessage.encode(MessageKind.APPEND, 7,
+				AppendEntriesRequest.newBuilder()
+					.setGroupId("group")
+					.setServerId("1:1")
+					.setPeerId("2:1")
+					.setTerm(2)
+					.setPrevLogIndex(0)
+					.setPrevLogTerm(0)
+					.setCommittedIndex(0)
+					.build());
+		for (int i = 0; i < PeerRequests.BLOCKED_MAX + 1; i++) {
+			requests.handle(heartbeat, this.replies);
+		}
+		assertThat(blocked).hasSize(PeerRequests.BLOCKED_MAX);
+		assertThat(this.sent).hasSize(1);
+		blocked.remove(0).run();
+		requests.handle(heartbeat, this.replies);
+		assertThat(blocked).hasSize(PeerRequests.BLOCKED_MAX);
 	}
 
 	/** SOFAJRaft would count such a leader for the majority. */
