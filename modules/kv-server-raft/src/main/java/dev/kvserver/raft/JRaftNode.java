@@ -107,9 +107,14 @@ final class JRaftNode {
 			return;
 		}
 		NodeManager.getInstance().addAddress(this.name.getEndpoint());
-		if (!this.node.init(this.options)) {
+		try {
+			if (!this.node.init(this.options)) {
+				throw new StorageException("the log of the cluster cannot be opened", null);
+			}
+		}
+		catch (RuntimeException ex) {
 			stop();
-			throw new StorageException("the log of the cluster cannot be opened", null);
+			throw ex;
 		}
 		resetCommittedIndex();
 		startElectionTimer();

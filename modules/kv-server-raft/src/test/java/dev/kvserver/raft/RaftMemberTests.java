@@ -137,15 +137,18 @@ class RaftMemberTests {
 	}
 
 	@Test
-	void nodeThatCannotBeOpenedHasNoThreads() throws IOException {
-		ToyMember member = this.cluster.follower();
-		this.cluster.proposeAll(member, ToyMember.SNAPSHOT_ENTRIES + 10);
-		await("a snapshot").until(() -> member.snapshotIndex() > 0);
-		member.stop();
-		Files.delete(this.directory.resolve("m" + member.id()).resolve("state"));
-		Set<Thread> before = nodeThreads();
-		assertThatThrownBy(() -> member.start(false)).hasMessage("the log of the cluster cannot be opened");
-		await("the end of the threads").until(() -> before.containsAll(nodeThreads()));
+	void onlyVoterWithAnOlderLogDoesNotStartAndHasNoThreads() {
+		try (ToyCluster single = new ToyCluster(this.directory.resolve("single"), 1)) {
+			ToyMember member = single.leader();
+			Path log = this.directory.resolve("single/m1/raft/log");
+			FileTrees.copy(log, this.directory.resolve("older"));
+			single.proposeAll(member, 1);
+			member.stop();
+			FileTrees.copy(this.directory.resolve("older"), log);
+			Set<Thread> before = nodeThreads();
+			assertThatThrownBy(() -> member.start(false)).hasMessageContaining("which this member has acknowledged");
+			await("the end of the threads").until(() -> before.containsAll(nodeThreads()));
+		}
 	}
 
 	@Test
