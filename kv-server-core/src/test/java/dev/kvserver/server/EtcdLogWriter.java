@@ -31,7 +31,8 @@ final class EtcdLogWriter {
 
 	private void begin() {
 		write(CHECKSUM, ByteString.EMPTY);
-		write(METADATA, ByteString.copyFromUtf8("metadata"));
+		write(METADATA,
+				UnknownFieldSet.newBuilder().addField(1, number(1)).addField(2, number(2)).build().toByteString());
 	}
 
 	void put(long index, String key, String value) {

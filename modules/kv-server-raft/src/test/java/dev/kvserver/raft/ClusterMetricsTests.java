@@ -1,12 +1,14 @@
 package dev.kvserver.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -14,6 +16,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.testing.Waiting;
@@ -105,8 +108,11 @@ class ClusterMetricsTests {
 			for (int i = 0; i < 3; i++) {
 				cluster.add();
 			}
+			// A new leader would not know which entries the member has.
+			Consumer<PeerOptions.Builder> options = (peers) -> peers.catchUpEntries(1_000_000)
+				.electionTimeout(Duration.ofSeconds(3));
 			for (int i = 0; i < 3; i++) {
-				cluster.start(i, (peers) -> peers.catchUpEntries(1_000_000));
+				cluster.start(i, options);
 			}
 			int leader = cluster.leader();
 			int away = cluster.follower();
@@ -121,7 +127,7 @@ class ClusterMetricsTests {
 					write(cluster, leader);
 				}
 			}
-			cluster.start(away, (peers) -> peers.catchUpEntries(1_000_000));
+			cluster.start(away, options);
 			Waiting.await("all entries").until(() -> revision(cluster, away) == revision(cluster, leader));
 			assertThat(new Member(cluster, leader).value("etcd_network_snapshot_send_success", "To", to))
 				.isLessThanOrEqualTo(0);

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
@@ -27,6 +28,7 @@ import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which connections a member accepts, and which of them it asks to call back. */
@@ -92,6 +94,20 @@ class PeerServiceTests {
 		assertThat(this.callers.current(System.nanoTime())).isNull();
 	}
 
+	/** It may have missed the entry with its removal. */
+	@Test
+	void removedMemberIsDisconnectedAndThenRejected() {
+		IncomingCall call = new IncomingCall();
+		ServerCall.Listener<byte[]> inbox = open(call, new MemberIdentity(7, 2), 10, 1);
+		this.removed.add(2L);
+		await("the end of the call").until(() -> {
+			inbox.onMessage(PeerMessage.encode(MessageKind.PROBE, 1, Empty.getDefaultInstance()));
+			return !call.status.isOk();
+		});
+		open(call, new MemberIdentity(7, 2), 10, 1);
+		assertThat(call.status.getDescription()).isEqualTo(PeerService.REMOVED);
+	}
+
 	/** It tries that until it has applied the removal. Only a rejection is logged. */
 	@Test
 	void replacementThatConnectsToItsPredecessorDoesNotRejectItself() {
@@ -132,7 +148,7 @@ class PeerServiceTests {
 
 	private static final class IncomingCall extends ServerCall<byte[], byte[]> {
 
-		private Status status = Status.OK;
+		private volatile Status status = Status.OK;
 
 		@Override
 		public void request(int messages) {
