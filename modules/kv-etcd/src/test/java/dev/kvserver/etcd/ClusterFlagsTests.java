@@ -37,9 +37,8 @@ class ClusterFlagsTests {
 
 	@Test
 	void optionsHaveTheValuesOfTheFlags() throws FlagException {
-		this.values.set(EtcdFlag.INITIAL_CLUSTER,
-				",a=http://a:2381,,b=http://[::1]:2380, a=http://a:2380,"
-						+ "c=http://stack_etcd_1:2380,c=http://[fe80::1%25eth0]:2380,");
+		this.values.set(EtcdFlag.INITIAL_CLUSTER, ",a=http://a:2381,,b=http://[::1]:2380, a=http://a:2380,"
+				+ "c=http://stack_etcd_1:2380,c=http://[fe80::1%25eth0]:2380,");
 		this.values.set(EtcdFlag.ELECTION_TIMEOUT, "500");
 		this.values.set(EtcdFlag.HEARTBEAT_INTERVAL, "50");
 		this.values.set(EtcdFlag.STRICT_RECONFIG_CHECK, "false");
