@@ -1,6 +1,7 @@
 package dev.kvserver.etcd;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.etcd.flags.EtcdFlag;
@@ -124,7 +126,16 @@ class DiscoveryTests {
 
 	/** As if the first start had ended before the member had a log. */
 	private void deleteLog(String name) throws IOException {
-		Path log = this.directory.resolve(name).resolve("member").resolve("log").resolve("raft");
+		Path member = this.directory.resolve(name).resolve("member");
+		Files.delete(member.resolve("progress"));
+		Files.delete(member.resolve("db").resolve("progress"));
+		String meta = Files.readString(member.resolve("meta"))
+			.replace("format 3", "format 2")
+			.replaceAll("crc32c.*\n", "");
+		CRC32C checksum = new CRC32C();
+		checksum.update(meta.getBytes(StandardCharsets.US_ASCII));
+		Files.writeString(member.resolve("meta"), meta + "crc32c %08x\n".formatted(checksum.getValue()));
+		Path log = member.resolve("log").resolve("raft");
 		try (Stream<Path> files = Files.walk(log)) {
 			for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
 				if (!file.equals(log)) {
