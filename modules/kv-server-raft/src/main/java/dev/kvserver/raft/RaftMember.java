@@ -408,7 +408,9 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public long committedIndex() {
-		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), this.state.appliedIndex());
+		// Until there is a leader, only the progress has the index from before a restart.
+		long known = Math.max(this.state.appliedIndex(), this.progress.progress().committedIndex());
+		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), known);
 	}
 
 	/** Whether a call of the node would wait for the disk. */

@@ -76,6 +76,7 @@ class RestartedMemberTests {
 		this.cluster.start(0);
 		KvServer server = this.cluster.get(0);
 		assertThat(server.status().revision()).as("the stored revision").isEqualTo(1);
+		assertThat(server.status().committedIndex()).isGreaterThan(20);
 		ManagedChannel channel = this.cluster.channel(0);
 		try {
 			Future<RangeResponse> remote = KVGrpc.newFutureStub(channel).range(READ);

@@ -45,8 +45,7 @@ final class MissingLeader implements Agent {
 		this.engine = engine;
 		this.newCluster = (peers != null && peers.startWithMajority())
 				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
-						+ "this member, its first start needs a leader: start the other members, or force a new "
-						+ "cluster on one that has the data"
+						+ "this member, its first start needs a leader: start the other members"
 				: "A new cluster forms when all of its initial members are running";
 	}
 

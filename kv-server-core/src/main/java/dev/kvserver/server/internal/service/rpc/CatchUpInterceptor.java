@@ -2,6 +2,9 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,7 +17,6 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -29,6 +31,13 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 
 	/** Needed to find out why a member does not catch up. */
 	private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
+
+	/**
+	 * Clients also take the revision from the status, and a member usually catches up
+	 * soon.
+	 */
+	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
+			Runnable::run);
 
 	private final StartGate gate;
 
@@ -56,18 +65,26 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (!this.gate.isOpen() && needsState(call.getMethodDescriptor())) {
-			Delayed<Q> delayed = new Delayed<>();
-			this.gate.await(Reader.of(beginning(delayed, call, () -> withToken(call, headers, next)),
-					(failure) -> close(call, failure)));
-			return delayed;
+		String method = call.getMethodDescriptor().getFullMethodName();
+		// Health checks and reflection are services of gRPC itself.
+		if (this.gate.isOpen() || method.startsWith("grpc.")) {
+			return withToken(call, headers, next);
 		}
-		return withToken(call, headers, next);
-	}
-
-	/** Health checks and reflection are services of gRPC itself. */
-	private static boolean needsState(MethodDescriptor<?, ?> method) {
-		return !method.getFullMethodName().startsWith("grpc.") && !method.getFullMethodName().equals(STATUS);
+		Delayed<Q> delayed = new Delayed<>();
+		Runnable begin = beginning(delayed, call, () -> withToken(call, headers, next));
+		Reader waiting = Reader.of(begin, (failure) -> close(call, failure));
+		if (method.equals(STATUS)) {
+			this.gate.awaitWithoutTimeout(waiting);
+			AFTER_STATUS_DELAY.execute(() -> {
+				if (this.gate.remove(waiting)) {
+					begin.run();
+				}
+			});
+		}
+		else {
+			this.gate.await(waiting);
+		}
+		return delayed;
 	}
 
 	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,

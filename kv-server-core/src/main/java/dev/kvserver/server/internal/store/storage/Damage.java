@@ -11,7 +11,8 @@ public final class Damage {
 	/** A member with a backup or without data would vote against its own promises. */
 	private static final String OF_MEMBER = "Replace this member: run 'etcdctl member remove' for it. "
 			+ MembershipException.JOIN + ". If too few members are left for that, force a new cluster on the one "
-			+ "with the highest revision ('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
+			+ "with the highest Raft index in 'etcdctl endpoint status' "
+			+ "('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
 
 	private Damage() {
 	}
