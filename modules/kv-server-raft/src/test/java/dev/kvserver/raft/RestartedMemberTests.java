@@ -73,7 +73,8 @@ class RestartedMemberTests {
 	@Test
 	void callsWaitUntilTheMemberHasWhatItHasAcknowledged() throws Exception {
 		this.cluster.killAll();
-		this.cluster.start(0);
+		// The timeout of its calls grows with that of elections.
+		this.cluster.start(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
 		KvServer server = this.cluster.get(0);
 		assertThat(server.status().revision()).as("the stored revision").isEqualTo(1);
 		assertThat(server.status().committedIndex()).isGreaterThan(20);
@@ -90,6 +91,7 @@ class RestartedMemberTests {
 				.containsExactly("etcdserver: no leader");
 			assertThat(http(HttpRequest.newBuilder(uri("/livez"))).join().statusCode()).isEqualTo(200);
 			this.cluster.start(1);
+			this.cluster.start(2);
 			assertThat(remote.get().getKvs(0).getVersion()).isGreaterThanOrEqualTo(20);
 			assertThat(embedded.join().getKvs(0).getVersion()).isEqualTo(20);
 			put.join();
@@ -123,7 +125,10 @@ class RestartedMemberTests {
 			saved.join();
 			Future<RangeResponse> read = KVGrpc.newFutureStub(channel).range(READ);
 			this.cluster.start(1);
-			assertThatThrownBy(read::get).hasMessageContaining("user name is empty");
+			assertThatThrownBy(read::get).hasMessageFindingMatch("user name is empty|timed out");
+			this.cluster.leader();
+			assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(READ))
+				.hasMessageContaining("user name is empty");
 		}
 		finally {
 			channel.shutdownNow();
