@@ -172,6 +172,7 @@ class LostFilesTests {
 	void memberWithoutTheFilesOfItsLogIsToldToBeReplaced() {
 		FileTrees.empty(this.cluster.directory(DAMAGED).resolve("log"));
 		assertThatThrownBy(() -> this.cluster.start(DAMAGED)).hasMessageContaining("is missing")
+			.hasCauseInstanceOf(MembershipException.class)
 			.hasMessageContaining("etcdctl member remove");
 	}
 

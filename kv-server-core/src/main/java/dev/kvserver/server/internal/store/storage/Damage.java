@@ -30,7 +30,9 @@ public final class Damage {
 	 * @param problem the file and what is wrong with it, without a period at the end
 	 */
 	public static StorageException ofMember(String problem) {
-		return new StorageException(problem + ". " + OF_MEMBER, null);
+		// The cause has the problem and the remedy as separate texts.
+		MembershipException cause = new MembershipException(problem, OF_MEMBER);
+		return new StorageException(String.valueOf(cause.getMessage()), cause);
 	}
 
 	/**
@@ -39,8 +41,7 @@ public final class Damage {
 	 */
 	public static StorageException inMember(StorageException failure) {
 		String message = String.valueOf(failure.getMessage());
-		return message.endsWith(OF_SERVER) ? new StorageException(message.replace(OF_SERVER, OF_MEMBER), null)
-				: failure;
+		return message.endsWith(OF_SERVER) ? ofMember(message.replace(". " + OF_SERVER, "")) : failure;
 	}
 
 }
