@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -60,7 +61,8 @@ class DamagedMemberTests {
 			cluster.stop(damaged);
 			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> cluster.start(damaged))
 				.withMessageContaining("the store is damaged")
-				.withMessageContaining("remove it from the cluster");
+				.withMessageContaining("etcdctl member remove")
+				.withCauseInstanceOf(MembershipException.class);
 		}
 	}
 

@@ -177,6 +177,14 @@ class LostFilesTests {
 	}
 
 	@Test
+	void memberWhoseStoreCannotBeOpenedIsToldToBeReplaced() throws IOException {
+		Files.write(this.cluster.directory(DAMAGED).resolve("db/CURRENT"), new byte[3]);
+		assertThatThrownBy(() -> this.cluster.start(DAMAGED)).hasMessageContaining("the store is damaged")
+			.hasCauseInstanceOf(MembershipException.class)
+			.hasMessageContaining("etcdctl member remove");
+	}
+
+	@Test
 	void memberWithADamagedLogIsToldToBeReplaced() throws IOException {
 		try (Stream<Path> segments = Files.list(this.cluster.directory(DAMAGED).resolve("log/raft/log"));
 				RandomAccessFile first = new RandomAccessFile(segments.sorted().findFirst().orElseThrow().toFile(),

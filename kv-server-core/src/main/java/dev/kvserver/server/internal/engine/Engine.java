@@ -4,6 +4,7 @@ import java.util.List;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
@@ -108,6 +109,10 @@ public final class Engine implements AutoCloseable {
 			Engine engine = new Engine(options, opener, resources);
 			engine.replication.start(engine.watches, engine.quota());
 			return engine;
+		}
+		catch (StorageException ex) {
+			resources.close();
+			throw opener.withRemedy(options, ex);
 		}
 		catch (Throwable ex) {
 			resources.close();

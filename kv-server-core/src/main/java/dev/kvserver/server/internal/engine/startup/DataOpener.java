@@ -1,6 +1,10 @@
 package dev.kvserver.server.internal.engine.startup;
 
+import java.nio.file.Path;
+
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.Closer;
@@ -33,11 +37,24 @@ public final class DataOpener implements AutoCloseable {
 	 */
 	public OpenedData open(KvServerOptions options, Closer closer) {
 		OpenedData data = (options.store().dataDirectory() != null)
-				? new DirectoryOpener(options, this.disk, consensus(options), closer)
-					.open(!this.opened && options.store().restore() != null)
+				? new DirectoryOpener(options, this.disk, consensus(options), closer).open(restores(options))
 				: OpenedData.inMemory(options, this.memory, closer);
 		this.opened = true;
 		return data;
+	}
+
+	private boolean restores(KvServerOptions options) {
+		return !this.opened && options.store().restore() != null;
+	}
+
+	/**
+	 * Returns the failure of a start with the remedy for a member, if the data belongs to
+	 * one. Each part of an engine can be the first to find damage.
+	 */
+	public StorageException withRemedy(KvServerOptions options, StorageException failure) {
+		Path path = options.store().dataDirectory();
+		return (path != null && !restores(options) && DirectoryOpener.isOfMember(path, options.store().walDirectory()))
+				? Damage.inMember(failure) : failure;
 	}
 
 	/**

@@ -94,15 +94,7 @@ public final class DirectoryOpener {
 	OpenedData open(boolean restoring) {
 		MissingLibraryException.requireRocksDb();
 		Path path = requireNonNull(this.options.store().dataDirectory());
-		if (restoring) {
-			return restore(requireNonNull(this.options.store().restore()), path);
-		}
-		try {
-			return openExisting(path);
-		}
-		catch (StorageException ex) {
-			throw isOfMember(path, this.options.store().walDirectory()) ? Damage.inMember(ex) : ex;
-		}
+		return restoring ? restore(requireNonNull(this.options.store().restore()), path) : openExisting(path);
 	}
 
 	private OpenedData openExisting(Path path) {

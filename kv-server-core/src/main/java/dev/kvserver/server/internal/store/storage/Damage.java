@@ -1,7 +1,10 @@
 package dev.kvserver.server.internal.store.storage;
 
+import java.util.List;
+
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /** The errors for files that are damaged or missing, with the remedy. */
 public final class Damage {
@@ -14,7 +17,15 @@ public final class Damage {
 			+ "with the highest Raft index in 'etcdctl endpoint status' "
 			+ "('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
 
+	/** The store does not know whether it belongs to a member. */
+	private static final String OF_STORE = "If this server is a member of a cluster, remove it from the cluster and "
+			+ "add it again with an empty data directory. If no other member has the data, restore a backup";
+
 	private Damage() {
+	}
+
+	static StorageException ofStore(String problem, @Nullable Throwable cause) {
+		return new StorageException(problem + ". " + OF_STORE, cause);
 	}
 
 	/**
@@ -41,7 +52,12 @@ public final class Damage {
 	 */
 	public static StorageException inMember(StorageException failure) {
 		String message = String.valueOf(failure.getMessage());
-		return message.endsWith(OF_SERVER) ? ofMember(message.replace(". " + OF_SERVER, "")) : failure;
+		for (String remedy : List.of(OF_SERVER, OF_STORE)) {
+			if (message.endsWith(remedy)) {
+				return ofMember(message.replace(". " + remedy, ""));
+			}
+		}
+		return failure;
 	}
 
 }

@@ -55,9 +55,7 @@ final class RocksDamage {
 	/** Marks the store and notifies the listener. Returns the exception to throw. */
 	StorageException found(String failure, @Nullable Throwable cause) {
 		String problem = "the store is damaged: " + failure;
-		StorageException damage = new StorageException(problem
-				+ ". If this server is a member of a cluster, remove it from the cluster and add it again with an "
-				+ "empty data directory. If no other member has the data, restore a backup", cause);
+		StorageException damage = Damage.ofStore(problem, cause);
 		try {
 			Files.write(this.directory.resolve(MARK), new byte[0]);
 		}
