@@ -1,11 +1,13 @@
 package dev.kvserver.server.tls;
 
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.util.List;
 
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.kvserver.api.tls.ServerTrust;
@@ -82,15 +84,30 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 	}
 
 	/**
-	 * Returns what verifies other members of the cluster, which have the same options.
-	 * Certificates that members create themselves are not verified, as in etcd.
-	 * @param material the loaded keys and certificates
-	 * @return the trust managers
+	 * Creates the context for connections to other members of the cluster. Certificates
+	 * that members create themselves are not verified, as in etcd. Blocks to load the
+	 * keys and certificates.
+	 * @param tls the options of the peer port; with {@code null}, the member has no
+	 * certificate and trusts the authorities of the JVM
+	 * @return the context
+	 * @throws TlsException if the keys or certificates cannot be loaded
 	 */
-	public TrustManager[] trustInMembers(TlsMaterial material) {
-		TrustManagerFactory trust = (this.source instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE
-				: material.trust();
-		return ServerTrust.of((trust != null) ? trust.getTrustManagers() : null);
+	public static SSLContext contextForMembers(@Nullable TlsOptions tls) {
+		KeyManager @Nullable [] keys = null;
+		TrustManagerFactory trust = null;
+		if (tls != null) {
+			TlsMaterial material = tls.source.load();
+			keys = material.clientKeys().getKeyManagers();
+			trust = (tls.source instanceof SelfSigned) ? InsecureTrustManagerFactory.INSTANCE : material.trust();
+		}
+		try {
+			SSLContext context = SSLContext.getInstance("TLS");
+			context.init(keys, ServerTrust.of((trust != null) ? trust.getTrustManagers() : null), null);
+			return context;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException("Each JDK supports TLS", ex);
+		}
 	}
 
 	/**

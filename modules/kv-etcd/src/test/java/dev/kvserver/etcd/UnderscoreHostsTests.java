@@ -1,6 +1,8 @@
 package dev.kvserver.etcd;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -8,6 +10,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +26,9 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.tls.SelfSigned;
 import io.grpc.TlsChannelCredentials;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,13 +40,16 @@ class UnderscoreHostsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-	@Test
-	void memberJoinsAndServesAClientWithTls(@TempDir Path directory) throws Exception {
+	/** A member without a certificate trusts the authorities of the JVM. */
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void memberJoinsAndServesAClientWithTls(boolean certificate, @TempDir Path directory) throws Exception {
 		Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost stack_etcd_1 stack_etcd_2\n");
 		Path output = directory.resolve("output");
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + hosts, "-cp",
-				System.getProperty("java.class.path"), UnderscoreHostsTests.class.getName(), directory.toString())
+				System.getProperty("java.class.path"), UnderscoreHostsTests.class.getName(), directory.toString(),
+				String.valueOf(certificate))
 			.redirectErrorStream(true)
 			.redirectOutput(output.toFile())
 			.start();
@@ -63,6 +72,14 @@ class UnderscoreHostsTests {
 		new SelfSigned(directory, Set.of("stack_etcd_1", "stack_etcd_2")).load();
 		FlagValues first = flags(directory, "stack_etcd_1");
 		FlagValues second = flags(directory, "stack_etcd_2");
+		if (Boolean.parseBoolean(arguments[1])) {
+			first.set(EtcdFlag.PEER_TRUSTED_CA_FILE, first.text(EtcdFlag.PEER_CERT_FILE));
+			second.set(EtcdFlag.PEER_TRUSTED_CA_FILE, first.text(EtcdFlag.PEER_CERT_FILE));
+		}
+		else {
+			trustInJvm(directory);
+			second = MemberFlags.of(directory, "stack_etcd_2", MemberFlags.freePort());
+		}
 		KvServer existing = new ServerProcess(first, Map.of()).start();
 		existing.store().put("key", ByteString.copyFromUtf8("value"), TIMEOUT);
 		HttpRequest add = HttpRequest
@@ -74,8 +91,8 @@ class UnderscoreHostsTests {
 		second.set(EtcdFlag.INITIAL_CLUSTER, "stack_etcd_1=" + url(first) + ",stack_etcd_2=" + url(second) + ",");
 		second.set(EtcdFlag.INITIAL_CLUSTER_STATE, "existing");
 		second.set(EtcdFlag.LISTEN_CLIENT_URLS, "https://127.0.0.1:" + MemberFlags.freePort());
-		second.set(EtcdFlag.CERT_FILE, second.text(EtcdFlag.PEER_CERT_FILE));
-		second.set(EtcdFlag.KEY_FILE, second.text(EtcdFlag.PEER_KEY_FILE));
+		second.set(EtcdFlag.CERT_FILE, first.text(EtcdFlag.PEER_CERT_FILE));
+		second.set(EtcdFlag.KEY_FILE, first.text(EtcdFlag.PEER_KEY_FILE));
 		ServerProcess joining = new ServerProcess(second, Map.of());
 		KvServer joined = joining.start();
 		joining.awaitReady(joined);
@@ -88,6 +105,18 @@ class UnderscoreHostsTests {
 		Runtime.getRuntime().halt(0);
 	}
 
+	private static void trustInJvm(Path directory) throws IOException, GeneralSecurityException {
+		KeyStore authorities = KeyStore.getInstance("JKS");
+		authorities.load(null, null);
+		Path file = directory.resolve("authorities");
+		try (InputStream in = Files.newInputStream(directory.resolve("cert.pem"));
+				OutputStream out = Files.newOutputStream(file)) {
+			authorities.setCertificateEntry("members", CertificateFactory.getInstance("X.509").generateCertificate(in));
+			authorities.store(out, new char[0]);
+		}
+		System.setProperty("javax.net.ssl.trustStore", file.toString());
+	}
+
 	private static FlagValues flags(Path directory, String host) throws FlagException, IOException {
 		int port = MemberFlags.freePort();
 		FlagValues flags = MemberFlags.of(directory, host, port);
@@ -95,7 +124,6 @@ class UnderscoreHostsTests {
 		flags.set(EtcdFlag.LISTEN_PEER_URLS, "https://127.0.0.1:" + port);
 		flags.set(EtcdFlag.PEER_CERT_FILE, directory.resolve("cert.pem").toString());
 		flags.set(EtcdFlag.PEER_KEY_FILE, directory.resolve("key.pem").toString());
-		flags.set(EtcdFlag.PEER_TRUSTED_CA_FILE, directory.resolve("cert.pem").toString());
 		return flags;
 	}
 

@@ -3,19 +3,15 @@ package dev.kvserver.raft.peer;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.tls.TlsException;
-import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,34 +35,16 @@ final class PeerCredentials {
 	 */
 	PeerCredentials(@Nullable TlsOptions tls) {
 		this.tls = tls;
-		this.context = load(tls);
+		this.context = TlsOptions.contextForMembers(tls);
 	}
 
 	/** Loads keys and certificates again, for later connections. Blocks. */
 	void reload() {
 		try {
-			this.context = load(this.tls);
+			this.context = TlsOptions.contextForMembers(this.tls);
 		}
 		catch (TlsException ex) {
 			logger.warn("The previous certificate is kept for connections to other members", ex);
-		}
-	}
-
-	private static SSLContext load(@Nullable TlsOptions tls) {
-		KeyManager @Nullable [] keys = null;
-		TrustManager @Nullable [] trust = null;
-		if (tls != null) {
-			TlsMaterial material = tls.source().load();
-			keys = material.clientKeys().getKeyManagers();
-			trust = tls.trustInMembers(material);
-		}
-		try {
-			SSLContext context = SSLContext.getInstance("TLS");
-			context.init(keys, trust, null);
-			return context;
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("Each JDK supports TLS", ex);
 		}
 	}
 

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.engine.membership;
 
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 import com.google.protobuf.ListValue;
@@ -24,9 +22,7 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import dev.kvserver.server.tls.TlsMaterial;
 import dev.kvserver.server.tls.TlsOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the ids of a member of a cluster at its first start. Requests the list of
@@ -66,26 +62,13 @@ public final class ClusterBootstrap {
 	/** Grows while no member responds, for slow networks and slow TLS handshakes. */
 	private Duration timeout;
 
-	private final @Nullable SSLSocketFactory sockets;
+	private final SSLSocketFactory sockets;
 
 	private ClusterBootstrap(KvServerOptions server) {
 		this.name = server.name();
 		this.options = server.cluster();
 		this.timeout = TIMEOUT.plus(this.options.electionTimeout());
-		TlsOptions tls = this.options.port().tls();
-		this.sockets = (tls != null) ? context(tls).getSocketFactory() : null;
-	}
-
-	private static SSLContext context(TlsOptions tls) {
-		TlsMaterial material = tls.source().load();
-		try {
-			SSLContext context = SSLContext.getInstance("TLS");
-			context.init(material.clientKeys().getKeyManagers(), tls.trustInMembers(material), null);
-			return context;
-		}
-		catch (GeneralSecurityException ex) {
-			throw new IllegalStateException("TLS cannot be used for requests to other members", ex);
-		}
+		this.sockets = TlsOptions.contextForMembers(this.options.port().tls()).getSocketFactory();
 	}
 
 	/**

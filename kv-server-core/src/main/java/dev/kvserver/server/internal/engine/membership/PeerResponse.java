@@ -15,7 +15,6 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 import dev.kvserver.server.internal.transport.peer.PeerMember;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The response to an HTTP request to the peer port of a member. The JDK's
@@ -33,10 +32,10 @@ record PeerResponse(int statusCode, String memberId, String clusterId, String bo
 
 	/**
 	 * Sends a GET on a thread of its own.
-	 * @param sockets used for {@code https}, {@code null} for the JDK's defaults
+	 * @param sockets used for {@code https}
 	 * @param timeout the time after which the result fails
 	 */
-	static CompletableFuture<PeerResponse> request(String url, @Nullable SSLSocketFactory sockets, Duration timeout) {
+	static CompletableFuture<PeerResponse> request(String url, SSLSocketFactory sockets, Duration timeout) {
 		CompletableFuture<PeerResponse> response = new CompletableFuture<>();
 		Thread thread = new Thread(() -> {
 			try {
@@ -51,13 +50,12 @@ record PeerResponse(int statusCode, String memberId, String clusterId, String bo
 		return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
-	private static PeerResponse get(String url, @Nullable SSLSocketFactory sockets, int timeoutMillis)
-			throws IOException {
+	private static PeerResponse get(String url, SSLSocketFactory sockets, int timeoutMillis) throws IOException {
 		// The JDK does not unescape the zone of an IPv6 address.
 		HttpURLConnection connection = (HttpURLConnection) URI.create(url.replace("%25", "%"))
 			.toURL()
 			.openConnection(Proxy.NO_PROXY);
-		if (sockets != null && connection instanceof HttpsURLConnection secure) {
+		if (connection instanceof HttpsURLConnection secure) {
 			secure.setSSLSocketFactory(sockets);
 		}
 		connection.setConnectTimeout(timeoutMillis);
@@ -67,7 +65,7 @@ record PeerResponse(int statusCode, String memberId, String clusterId, String bo
 		try {
 			int status = connection.getResponseCode();
 			return new PeerResponse(status, header(connection, PeerMember.MEMBER_ID),
-					header(connection, "X-Etcd-Cluster-Id"),
+					header(connection, PeerMember.CLUSTER_ID),
 					(status == HttpURLConnection.HTTP_OK) ? body(connection) : "");
 		}
 		finally {

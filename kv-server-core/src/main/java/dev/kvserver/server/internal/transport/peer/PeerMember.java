@@ -18,7 +18,7 @@ public record PeerMember(long clusterId, String version, Membership membership, 
 		ReadBarrier barrier) {
 
 	/** The header with the id of the cluster. */
-	static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
+	public static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
 
 	/** The header with the id of the member, which etcd does not have. */
 	public static final String MEMBER_ID = "X-Kv-Member-Id";
