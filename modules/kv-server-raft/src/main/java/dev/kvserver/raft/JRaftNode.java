@@ -78,7 +78,7 @@ final class JRaftNode {
 		this.heartbeatMillis = options.getElectionTimeoutMs() / options.getRaftOptions().getElectionHeartbeatFactor();
 		this.node = new NodeImpl(group, this.name);
 		this.fields = new JRaftFields(this.node);
-		options.setServiceFactory(new JRaftStorage(files, files.votes()));
+		options.setServiceFactory(new JRaftStorage(files));
 		this.guard = guard.apply(this.node);
 		options.setOutgoing(this.guard::outgoing);
 	}

@@ -12,10 +12,9 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 /**
  * The persistent storage of SOFAJRaft.
  *
- * @param files the log and the snapshots
- * @param vote the term and the vote
+ * @param files the log, the vote and the snapshots
  */
-record JRaftStorage(MemberFiles files, VoteFile vote) implements JRaftServiceFactory {
+record JRaftStorage(MemberFiles files) implements JRaftServiceFactory {
 
 	@Override
 	public LogStorage createLogStorage(String uri, RaftOptions options) {
@@ -24,7 +23,7 @@ record JRaftStorage(MemberFiles files, VoteFile vote) implements JRaftServiceFac
 
 	@Override
 	public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-		return this.vote;
+		return this.files.votes();
 	}
 
 	@Override

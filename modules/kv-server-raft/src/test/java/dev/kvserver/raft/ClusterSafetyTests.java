@@ -1,7 +1,6 @@
 package dev.kvserver.raft;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -206,7 +204,7 @@ class ClusterSafetyTests {
 	void serverThatWasKilledContinuesAlone() throws IOException {
 		this.cluster.startAlone(0);
 		put(0);
-		copy(this.cluster.directory(0), this.directory.resolve("killed"));
+		FileTrees.copy(this.cluster.directory(0), this.directory.resolve("killed"));
 		this.cluster.stop(0);
 		this.cluster.lose(0);
 		Files.move(this.directory.resolve("killed"), this.cluster.directory(0));
@@ -254,7 +252,7 @@ class ClusterSafetyTests {
 		this.cluster.stop(1);
 		this.cluster.lose(1);
 		this.cluster.stop(0);
-		copy(this.cluster.directory(0), this.cluster.directory(1));
+		FileTrees.copy(this.cluster.directory(0), this.cluster.directory(1));
 		assertThatThrownBy(() -> this.cluster.start(1)).hasMessageContaining("must not be copied");
 	}
 
@@ -420,19 +418,6 @@ class ClusterSafetyTests {
 	private void awaitEnd(int member, String reason) {
 		await("the end of member " + member).until(() -> !this.cluster.get(member).health().up());
 		assertThat(this.cluster.get(member).health().reason()).contains(reason);
-	}
-
-	private static void copy(Path from, Path to) throws IOException {
-		try (Stream<Path> files = Files.walk(from)) {
-			files.forEach((file) -> {
-				try {
-					Files.copy(file, to.resolve(from.relativize(file)));
-				}
-				catch (IOException ex) {
-					throw new UncheckedIOException(ex);
-				}
-			});
-		}
 	}
 
 	private void put(int member) {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.KvServer;
@@ -181,12 +179,8 @@ final class ServerCluster implements AutoCloseable {
 	}
 
 	/** Deletes the data of a member that does not run. */
-	void lose(int member) throws IOException {
-		try (Stream<Path> files = Files.walk(this.directory.resolve(name(member)))) {
-			for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-				Files.delete(file);
-			}
-		}
+	void lose(int member) {
+		FileTrees.delete(directory(member));
 	}
 
 	KvServer get(int member) {

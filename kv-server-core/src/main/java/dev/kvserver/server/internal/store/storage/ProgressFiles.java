@@ -84,12 +84,11 @@ public final class ProgressFiles implements AutoCloseable {
 	 * @throws StorageException if one is damaged or belongs to another member
 	 */
 	public @Nullable MemberProgress read() {
-		// The ids of a member can change until its first election.
-		boolean identified = hasTerm(this.paths);
 		MemberProgress merged = null;
 		for (Path path : this.paths.stream().filter(Files::exists).toList()) {
 			Copy copy = read(path);
-			if (identified && copy.progress.term() > 0 && !copy.identity.equals(this.identity)) {
+			// The ids of a member can change until its first election.
+			if (copy.progress.term() > 0 && !copy.identity.equals(this.identity)) {
 				throw Damage.ofMember(
 						"%s belongs to %s, but the data directory to %s".formatted(path, copy.identity, this.identity));
 			}

@@ -100,19 +100,8 @@ final class PeerEndpoints {
 
 	private static CompletionStage<HttpReply> latestMembers(PeerMember self) {
 		CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-		self.barrier().await(new ReadBarrier.Reader() {
-
-			@Override
-			public void ready() {
-				reply.complete(members(self));
-			}
-
-			@Override
-			public void failed(Throwable failure) {
-				reply.complete(NO_MEMBER);
-			}
-
-		});
+		self.barrier()
+			.await(ReadBarrier.Reader.of(() -> reply.complete(members(self)), (failure) -> reply.complete(NO_MEMBER)));
 		return reply;
 	}
 
