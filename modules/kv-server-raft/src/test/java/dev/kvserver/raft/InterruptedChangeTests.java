@@ -3,6 +3,7 @@ package dev.kvserver.raft;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A member dies during a change of the members. The build runs a few cases, and
- * {@code -Dkv.changes=N} runs N more, of about 900, in a random order.
+ * {@code -Dkv.interruptions=N} runs N more, of about 900, in a random order.
  */
 class InterruptedChangeTests {
 
@@ -47,10 +48,11 @@ class InterruptedChangeTests {
 			}
 		}
 		Collections.shuffle(cases);
-		cases.subList(Math.min(cases.size(), Integer.getInteger("kv.changes", 0)), cases.size()).clear();
+		cases.subList(Math.min(cases.size(), Integer.getInteger("kv.interruptions", 0)), cases.size()).clear();
 		cases.addAll(List.of(Arguments.of(Kind.PROMOTE, 2, ANSWERED, 0), Arguments.of(Kind.PROMOTE, 3, 2, 0),
 				Arguments.of(Kind.ADD, 2, ANSWERED, 0), Arguments.of(Kind.REMOVE_BESIDE_DEAD, 4, ANSWERED, 1),
-				Arguments.of(Kind.REMOVE_FOLLOWER, 4, 1, 0), Arguments.of(Kind.REMOVE_LEADER, 2, ANSWERED, 0)));
+				Arguments.of(Kind.REMOVE_FOLLOWER, 4, 1, 0), Arguments.of(Kind.REMOVE_LEADER, 2, ANSWERED, 0),
+				Arguments.of(Kind.REMOVE_FOLLOWER, 2, ANSWERED, 1)));
 		return cases;
 	}
 
@@ -81,11 +83,34 @@ class InterruptedChangeTests {
 			await("the step").until(() -> reached.get() || answer.isDone());
 			kill(members.get(victim));
 			members.forEach((member) -> member.dropEntries((request) -> false));
-			if (kind == Kind.ADD && victim < size && answer.isDone() && !answer.isCompletedExceptionally()) {
+			boolean answered = succeeded(answer);
+			if (kind == Kind.ADD && victim < size && answered) {
 				members.get(size).start(true);
 			}
-			awaitWrite(cluster, members.get(victim), victim == size && kind != Kind.PROMOTE);
+			Set<Long> promised = votersAfter(change, members.subList(0, size));
+			if (answered && isMajority(cluster.running(), promised)) {
+				List<CompletableFuture<Message>> writes = new ArrayList<>();
+				await("a write without the victim").until(() -> write(cluster, writes));
+				await("the change in each list").until(() -> cluster.running()
+					.stream()
+					.filter((member) -> promised.contains(member.id()))
+					.allMatch((member) -> listedVoters(member).equals(promised)));
+			}
+			else {
+				awaitWrite(cluster, members.get(victim), victim == size && kind != Kind.PROMOTE);
+			}
 		}
+	}
+
+	private static Set<Long> votersAfter(InternalRaftRequest.Builder change, List<ToyMember> before) {
+		Set<Long> voters = before.stream().map(ToyMember::id).collect(Collectors.toCollection(HashSet::new));
+		if (change.hasMemberRemove()) {
+			voters.remove(change.getMemberRemove().getID());
+		}
+		else if (!change.getMemberAdd().getIsLearner()) {
+			voters.add(change.getMemberAdd().getID());
+		}
+		return voters;
 	}
 
 	private static InternalRaftRequest.Builder prepare(Kind kind, List<ToyMember> members) {
@@ -126,35 +151,56 @@ class InterruptedChangeTests {
 	}
 
 	/**
-	 * Members stop when they know of their removal. The victim only starts again if the
-	 * others are no majority of the voters that they list.
+	 * The victim only starts again if the others are no majority of the voters that they
+	 * list.
 	 */
 	private static void awaitWrite(ToyCluster cluster, ToyMember victim, boolean neverStarted) {
 		List<CompletableFuture<Message>> writes = new ArrayList<>();
 		AtomicBoolean restarted = new AtomicBoolean(neverStarted);
 		await("a write").until(() -> {
-			for (ToyMember member : cluster.running()) {
-				if (member.state().isRemoved(member.id()) || member.state().failure() != null) {
-					kill(member);
-				}
-				else if (member.consensus().leadership().isLeading()) {
-					writes.add(cluster.propose(member));
-				}
-			}
+			boolean written = write(cluster, writes);
 			if (!hasListedMajority(cluster.running()) && !restarted.getAndSet(true)) {
 				victim.start(true);
 			}
-			return writes.stream().anyMatch((write) -> write.isDone() && !write.isCompletedExceptionally())
-					|| (restarted.get() && !victim.isRunning() && !hasListedMajority(cluster.running()));
+			return written || (restarted.get() && !victim.isRunning() && !hasListedMajority(cluster.running()));
 		});
 	}
 
+	/**
+	 * Adds a write if there is a leader. Members stop when they know of their removal.
+	 * @return whether one of the writes has succeeded
+	 */
+	private static boolean write(ToyCluster cluster, List<CompletableFuture<Message>> writes) {
+		for (ToyMember member : cluster.running()) {
+			if (member.state().isRemoved(member.id()) || member.state().failure() != null) {
+				kill(member);
+			}
+			else if (member.consensus().leadership().isLeading()) {
+				writes.add(cluster.propose(member));
+			}
+		}
+		return writes.stream().anyMatch(InterruptedChangeTests::succeeded);
+	}
+
+	private static boolean succeeded(CompletableFuture<?> call) {
+		return call.isDone() && !call.isCompletedExceptionally();
+	}
+
 	private static boolean hasListedMajority(List<ToyMember> running) {
-		Set<Long> ids = running.stream().map(ToyMember::id).collect(Collectors.toSet());
-		return !running.isEmpty() && running.stream().allMatch((member) -> {
-			List<Member> voters = member.state().members().stream().filter((known) -> !known.getIsLearner()).toList();
-			return 2 * voters.stream().filter((voter) -> ids.contains(voter.getID())).count() > voters.size();
-		});
+		return !running.isEmpty() && running.stream().allMatch((member) -> isMajority(running, listedVoters(member)));
+	}
+
+	private static boolean isMajority(List<ToyMember> running, Set<Long> voters) {
+		return 2 * running.stream().map(ToyMember::id).filter(voters::contains).count() > voters.size();
+	}
+
+	private static Set<Long> listedVoters(ToyMember member) {
+		return member.state()
+			.members()
+			.stream()
+			.filter((known) -> !known.getIsLearner())
+			.map(Member::getID)
+			.collect(Collectors.toSet());
 	}
 
 	/** It would not start an election, and the others need its vote. */

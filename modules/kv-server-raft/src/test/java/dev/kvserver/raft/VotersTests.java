@@ -241,7 +241,7 @@ class VotersTests {
 			removed.stop();
 			assertThat(two.leader()).isSameAs(other);
 			two.proposeAll(other, 10);
-			assertThat(other.configuredVoters()).containsExactly(other.id());
+			await("the end of the change").until(() -> other.voters().equals(Set.of(other.id())));
 		}
 	}
 
