@@ -69,6 +69,12 @@ class FailedStartTests {
 	}
 
 	@Test
+	void lostIdentity() throws IOException {
+		Files.delete(this.data.resolve("meta"));
+		assertThatNothingLeaks(this.data, null);
+	}
+
+	@Test
 	void directoriesInUse() throws IOException {
 		try (KvServer server = open(this.data, null)) {
 			assertThat(server.health().up()).isTrue();

@@ -27,10 +27,13 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.stub.BlockingClientCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +84,9 @@ class RestartedMemberTests {
 		ManagedChannel channel = this.cluster.channel(0);
 		try {
 			Future<RangeResponse> remote = KVGrpc.newFutureStub(channel).range(READ);
+			BlockingClientCall<WatchRequest, WatchResponse> remoteWatch = WatchGrpc.newBlockingV2Stub(channel).watch();
+			remoteWatch
+				.write(WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY)).build());
 			CompletableFuture<RangeResponse> embedded = server.store().range(READ);
 			List<WatchResponse> watched = new CopyOnWriteArrayList<>();
 			KvStore.Watch watch = server.store()
@@ -94,6 +100,7 @@ class RestartedMemberTests {
 			this.cluster.start(2);
 			assertThat(remote.get().getKvs(0).getVersion()).isGreaterThanOrEqualTo(20);
 			assertThat(embedded.join().getKvs(0).getVersion()).isEqualTo(20);
+			assertThat(remoteWatch.read().getHeader().getRevision()).as("the start of the watch").isGreaterThan(20);
 			put.join();
 			await("an event").until(() -> watched.size() > 1);
 			watch.close();
@@ -123,12 +130,24 @@ class RestartedMemberTests {
 				.satisfies((ex) -> assertThat(Status.fromThrowable(ex).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
 			assertThat(gateway.join().statusCode()).isEqualTo(503);
 			saved.join();
+		}
+		finally {
+			channel.shutdownNow();
+		}
+	}
+
+	@Test
+	void callThatHasWaitedNeedsTheLoginThatWasRequiredBefore() throws IOException {
+		enableAuth();
+		this.cluster.killAll();
+		this.cluster.start(0, (peers) -> peers.electionTimeout(Duration.ofSeconds(4)));
+		ManagedChannel channel = this.cluster.channel(0);
+		try {
 			Future<RangeResponse> read = KVGrpc.newFutureStub(channel).range(READ);
+			MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
 			this.cluster.start(1);
-			assertThatThrownBy(read::get).hasMessageFindingMatch("user name is empty|timed out");
-			this.cluster.leader();
-			assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(READ))
-				.hasMessageContaining("user name is empty");
+			this.cluster.start(2);
+			assertThatThrownBy(read::get).hasMessageContaining("user name is empty");
 		}
 		finally {
 			channel.shutdownNow();
