@@ -1,6 +1,6 @@
 // Package outside adapts etcd's robustness tests to a server that is only known from outside: it has no failpoints,
-// and its log has another format. The traffic, the model and the validators remain those of etcd. The script build
-// connects this package with etcd's main_test.go.
+// and its log has another format. The traffic, the model and the validators remain those of etcd. The script
+// build-robustness connects this package with etcd's main_test.go.
 package outside
 
 import (
