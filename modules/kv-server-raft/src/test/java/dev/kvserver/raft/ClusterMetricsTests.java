@@ -57,14 +57,8 @@ class ClusterMetricsTests {
 			sender.await("etcd_network_peer_sent_failures_total", "To", to);
 			sender.await("etcd_network_peer_received_failures_total", "From", to);
 			assertThat(sender.value("etcd_network_active_peers", "Local", from, "Remote", to)).isZero();
-			ByteString before = cluster.cut(leader);
-			while (cluster.cut(leader).equals(before)) {
-				write(cluster, leader);
-			}
-			before = cluster.cut(leader);
-			while (cluster.cut(leader).equals(before)) {
-				write(cluster, leader);
-			}
+			cluster.shortenLog(leader);
+			cluster.shortenLog(leader);
 			cluster.get(follower).controls().isolate(false);
 			sender.await("etcd_network_snapshot_send_success", "To", to);
 			sender.await("etcd_network_snapshot_send_total_duration_seconds", "To", to);
@@ -122,10 +116,7 @@ class ClusterMetricsTests {
 			cluster.stop(away);
 			int other = cluster.follower();
 			for (int i = 0; i < 4; i++) {
-				ByteString before = cluster.cut(other);
-				while (cluster.cut(other).equals(before)) {
-					write(cluster, leader);
-				}
+				cluster.shortenLog(other);
 			}
 			cluster.start(away, options);
 			Waiting.await("all entries").until(() -> revision(cluster, away) == revision(cluster, leader));

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -112,9 +111,9 @@ class ClusterTests {
 	void leaseIsRenewedAndExpiresOnAFollower() {
 		int follower = cluster.follower();
 		KvStore store = cluster.get(follower).store();
-		long id = store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(1).build()).join().getID();
+		long id = store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(2).build()).join().getID();
 		store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("leased")).setLease(id).build()).join();
-		assertThat(store.leaseKeepAlive(id).join().getTTL()).isEqualTo(1);
+		assertThat(store.leaseKeepAlive(id).join().getTTL()).isEqualTo(2);
 		ManagedChannel channel = cluster.channel(follower);
 		assertThat(LeaseGrpc.newBlockingStub(channel)
 			.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build())
@@ -187,16 +186,8 @@ class ClusterTests {
 		int behind = cluster.follower();
 		put(behind, "old", "value");
 		cluster.stop(behind);
-		int leader = cluster.leader();
-		KvStore store = cluster.get(leader).store();
 		for (int round = 0; round < 4; round++) {
-			ByteString before = cluster.cut(leader);
-			List<CompletableFuture<?>> puts = new ArrayList<>();
-			for (int i = 0; i <= ServerCluster.SNAPSHOT_ENTRIES; i++) {
-				puts.add(store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key " + i)).build()));
-			}
-			puts.forEach(CompletableFuture::join);
-			await("a shorter log").until(() -> !cluster.cut(leader).equals(before));
+			cluster.shortenLog(cluster.leader());
 		}
 		cluster.start(behind);
 		await("all data").until(() -> cluster.get(behind).health().up()

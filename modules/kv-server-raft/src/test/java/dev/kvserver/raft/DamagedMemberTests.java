@@ -43,13 +43,12 @@ class DamagedMemberTests {
 			IntStream.range(0, 3).forEach((member) -> cluster.add());
 			IntStream.range(0, 3).forEach((member) -> cluster.start(member, DamagedMemberTests::shortLog));
 			int behind = stopFollower(cluster);
-			int damaged = cluster.leader();
+			put(cluster, cluster.leader(), SNAPSHOT_ENTRIES, VALUE);
 			// A snapshot removes the entries before the previous one.
 			for (int i = 0; i < 3; i++) {
-				ByteString cut = cluster.cut(damaged);
-				put(cluster, damaged, SNAPSHOT_ENTRIES, VALUE);
-				await("a shorter log").until(() -> !cluster.cut(damaged).equals(cut));
+				cluster.running().forEach(cluster::shortenLog);
 			}
+			int damaged = cluster.leader();
 			long id = cluster.get(damaged).status().memberId();
 			changeValues(cluster.directory(damaged).resolve("db"));
 			cluster.start(behind, DamagedMemberTests::shortLog);

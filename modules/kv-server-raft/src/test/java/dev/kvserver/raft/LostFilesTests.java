@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,7 +13,6 @@ import ch.qos.logback.classic.Level;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
@@ -66,35 +64,21 @@ class LostFilesTests {
 	void write(@TempDir Path temporary) {
 		this.directory = temporary;
 		try (ServerCluster other = new ServerCluster(temporary.resolve("other"), 1)) {
-			fill(other);
+			other.shortenLog(DAMAGED);
 		}
 		this.cluster = new ServerCluster(temporary, 3);
-		fill(this.cluster);
+		this.cluster.leader();
+		this.cluster.shortenLog(DAMAGED);
 		this.cluster.stop(DAMAGED);
 		FileTrees.copy(this.cluster.directory(DAMAGED), temporary.resolve("older"));
 		this.cluster.stop(BEHIND);
 		this.cluster.start(DAMAGED);
-		fill(this.cluster);
+		this.cluster.shortenLog(DAMAGED);
 		this.cluster.get(DAMAGED).store().put("key", NEW, TIMEOUT);
 		this.cluster.close();
 		for (int i = 0; i < 3; i++) {
 			FileTrees.copy(this.cluster.directory(i), saved(i));
 		}
-	}
-
-	/** Writes until the log is shortened. */
-	private static void fill(ServerCluster filled) {
-		filled.leader();
-		ByteString before = filled.cut(DAMAGED);
-		await("a snapshot").until(() -> {
-			IntStream.range(0, 200)
-				.mapToObj((i) -> filled.get(DAMAGED)
-					.store()
-					.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build()))
-				.toList()
-				.forEach(CompletableFuture::join);
-			return !filled.cut(DAMAGED).equals(before);
-		});
 	}
 
 	private Path saved(int member) {

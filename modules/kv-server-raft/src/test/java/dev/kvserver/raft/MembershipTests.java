@@ -358,11 +358,8 @@ class MembershipTests {
 		// The first one leads until it has no vote.
 		await("another leader").until(() -> this.cluster.get(1).status().leaderId() == second);
 		this.cluster.stop(0);
-		ByteString cut = this.cluster.cut(1);
-		await("a shorter log").until(() -> {
-			put(1);
-			return !this.cluster.cut(1).equals(cut);
-		});
+		put(1);
+		this.cluster.shortenLog(1);
 		int last = this.cluster.add();
 		call(1, (stub) -> stub
 			.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(this.cluster.url(last)).setIsLearner(true).build()));

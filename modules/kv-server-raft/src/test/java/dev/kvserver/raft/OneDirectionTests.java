@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -83,10 +82,7 @@ class OneDirectionTests {
 		this.members.stop(leader);
 		this.members.start(leader, (peers) -> peers.electionTimeout(Duration.ofSeconds(30)));
 		for (int cuts = 0; cuts < 2; cuts++) {
-			ByteString before = this.members.cut(other);
-			this.cluster.awaitService(other);
-			this.cluster.put(other, ServerCluster.SNAPSHOT_ENTRIES + 10, 1);
-			await("a shorter log").until(() -> !this.members.cut(other).equals(before));
+			this.members.shortenLog(other);
 		}
 		this.cluster.awaitService(leader);
 		// The two stay connected.

@@ -12,14 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -114,7 +118,8 @@ final class ServerCluster implements AutoCloseable {
 	/** Starts a member with options of its own. */
 	void start(int member, Consumer<PeerOptions.Builder> options) {
 		PeerOptions.Builder peers = PeerOptions.builder(this.urls)
-			.electionTimeout(Duration.ofMillis(500))
+			// With less, a busy machine causes elections that no test expects.
+			.electionTimeout(Duration.ofSeconds(1))
 			.heartbeatInterval(Duration.ofMillis(50))
 			.snapshotEntries(SNAPSHOT_ENTRIES)
 			.catchUpEntries(SNAPSHOT_ENTRIES);
@@ -192,7 +197,7 @@ final class ServerCluster implements AutoCloseable {
 	}
 
 	/** The content of a file that changes when a member shortens its log. */
-	ByteString cut(int member) {
+	private ByteString cut(int member) {
 		Path mark = directory(member).resolve("snapshot").resolve("mark");
 		try {
 			return Files.exists(mark) ? ByteString.copyFrom(Files.readAllBytes(mark)) : ByteString.EMPTY;
@@ -200,6 +205,19 @@ final class ServerCluster implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/**
+	 * Writes through a member until it has shortened its log. A fixed number of writes is
+	 * not enough: after an election, no snapshot is taken before the next write.
+	 */
+	void shortenLog(int member) {
+		ByteString before = cut(member);
+		PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("filler")).build();
+		await("a shorter log").ignoreException(CompletionException.class).until(() -> {
+			Stream.generate(() -> get(member).store().put(put)).limit(50).toList().forEach(CompletableFuture::join);
+			return !cut(member).equals(before);
+		});
 	}
 
 	/** The numbers of the members that run. */

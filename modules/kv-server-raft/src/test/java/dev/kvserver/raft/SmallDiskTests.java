@@ -121,9 +121,7 @@ class SmallDiskTests {
 	private void returnWithoutSpace() {
 		// A snapshot removes the entries before the previous one, which may be older.
 		for (int i = 0; i < 3; i++) {
-			ByteString cut = this.cluster.cut(LEADER);
-			put(SNAPSHOT_ENTRIES);
-			await("a shorter log").until(() -> !this.cluster.cut(LEADER).equals(cut));
+			this.cluster.shortenLog(LEADER);
 		}
 		this.disk.setFreeBytes(ALARM_BYTES);
 		try (LogMessages messages = new LogMessages("dev.kvserver.raft.snapshot")) {
