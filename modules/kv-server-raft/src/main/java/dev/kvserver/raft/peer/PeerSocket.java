@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -46,7 +45,7 @@ final class PeerSocket implements PeerCall {
 
 	private final Listener listener;
 
-	private final Socket socket = new Socket(Proxy.NO_PROXY);
+	private final HandshakeSocket socket = new HandshakeSocket();
 
 	private final SendWindow window = new SendWindow();
 
@@ -144,6 +143,7 @@ final class PeerSocket implements PeerCall {
 					if ((flags & Http2Frames.END_STREAM) != 0) {
 						return status(metadata);
 					}
+					this.socket.accepted();
 					this.listener.accepted(metadata);
 				}
 				case Http2Frames.RST_STREAM ->
