@@ -1,6 +1,8 @@
 package dev.kvserver.server.internal.replication.apply;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +16,7 @@ import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines which permissions a request needs, including all nested transactions, and
@@ -31,6 +34,9 @@ public final class RequestPermissions {
 	private final AuthInfo info;
 
 	private final LongFunction<List<byte[]>> keysOfLease;
+
+	/** A transaction can name a lease with many keys many times. */
+	private @Nullable Set<Long> checkedLeases;
 
 	/**
 	 * Creates the checks for a caller.
@@ -68,6 +74,12 @@ public final class RequestPermissions {
 	/** Checks that the caller may write all keys of a lease, and thus revoke it. */
 	void checkLease(long id) {
 		if (id == 0 || this.state.isAdmin(this.info)) {
+			return;
+		}
+		if (this.checkedLeases == null) {
+			this.checkedLeases = new HashSet<>();
+		}
+		if (!this.checkedLeases.add(id)) {
 			return;
 		}
 		List<byte[]> keys = this.keysOfLease.apply(id);

@@ -69,6 +69,8 @@ public final class KvRequests {
 
 	private final LargeResponses large;
 
+	private final ExpensiveTxns expensive;
+
 	private final Access access;
 
 	private final Credentials credentials;
@@ -88,12 +90,13 @@ public final class KvRequests {
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
 			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
 		this(store, proposer, barrier, headers, new RequestChecks(options), quota, readers,
-				new LargeResponses(memory, readers), access, Credentials.NONE);
+				new LargeResponses(memory, readers), new ExpensiveTxns(store, readers, options.maxTxnOps()), access,
+				Credentials.NONE);
 	}
 
 	private KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
-			RequestChecks checks, SpaceQuota quota, Executor readers, LargeResponses large, Access access,
-			Credentials credentials) {
+			RequestChecks checks, SpaceQuota quota, Executor readers, LargeResponses large, ExpensiveTxns expensive,
+			Access access, Credentials credentials) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -102,6 +105,7 @@ public final class KvRequests {
 		this.quota = quota;
 		this.readers = readers;
 		this.large = large;
+		this.expensive = expensive;
 		this.access = access;
 		this.credentials = credentials;
 	}
@@ -113,7 +117,7 @@ public final class KvRequests {
 	 */
 	public KvRequests as(Credentials caller) {
 		return (caller == this.credentials) ? this : new KvRequests(this.store, this.proposer, this.barrier,
-				this.headers, this.checks, this.quota, this.readers, this.large, this.access, caller);
+				this.headers, this.checks, this.quota, this.readers, this.large, this.expensive, this.access, caller);
 	}
 
 	/**
@@ -268,7 +272,7 @@ public final class KvRequests {
 			this.quota.require(SpaceCost.of(request));
 			this.checks.check(request);
 			if (!TxnReader.isReadOnly(request)) {
-				proposeWithin(InternalRaftRequest.newBuilder().setTxn(request), request, completion);
+				write(request, completion);
 			}
 			else if (TxnReader.isSerializable(request)) {
 				read(request, Histogram.begin(), completion);
@@ -280,6 +284,18 @@ public final class KvRequests {
 		});
 	}
 
+	private void write(TxnRequest request, Completion completion) {
+		InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setTxn(request);
+		if (this.expensive.isExpensive(request)) {
+			// Checked before, since the size of the data must not be revealed.
+			this.access.checkWrite(this.credentials, request);
+			this.expensive.add(request, completion, (inTurn) -> proposeWithin(entry, request, inTurn));
+		}
+		else {
+			proposeWithin(entry, request, completion);
+		}
+	}
+
 	/**
 	 * As in etcd, the metrics do not count an error that occurs before the store is read.
 	 */
@@ -287,7 +303,7 @@ public final class KvRequests {
 		this.barrier.requireOpen();
 		AuthInfo info = this.access.checkRead(this.credentials, request);
 		ReadCost cost = costAtMost(request);
-		TxnResponse.Builder found = isSmall(cost)
+		TxnResponse.Builder found = (isSmall(cost) && !this.expensive.isExpensive(request))
 				? noted(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
 		if (found != null) {
 			completeTxn(found, info, begin, completion);

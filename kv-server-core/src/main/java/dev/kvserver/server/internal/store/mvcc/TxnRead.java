@@ -10,6 +10,8 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The read operations of a transaction. A read-only one reads the published store; one
  * that writes also sees the changes of the current batch. Reading values that are not in
@@ -49,22 +51,35 @@ public abstract class TxnRead {
 	 * @return their states in key order
 	 */
 	public List<KeyIndex> findAll(KeyRange range) {
-		List<KeyIndex> found = new ArrayList<>();
 		if (range.isSingle()) {
 			KeyIndex key = find(range.start());
-			if (key != null) {
-				found.add(key);
-			}
-			return found;
+			return (key != null) ? List.of(key) : List.of();
 		}
-		if (range.isEmpty()) {
-			return found;
-		}
-		TreeIndex.Cursor cursor = index().liveCursor(range.start());
-		for (KeyIndex key = cursor.next(); key != null && range.isBelowEnd(key.key()); key = cursor.next()) {
-			found.add(key);
+		// Counting is much faster than comparing each key with the end.
+		TreeIndex index = index();
+		int count = range.isEmpty() ? 0 : index.count(range.start(), range.end());
+		List<KeyIndex> found = new ArrayList<>(count);
+		TreeIndex.Cursor cursor = index.liveCursor(range.start());
+		for (int i = 0; i < count; i++) {
+			found.add(requireNonNull(cursor.next()));
 		}
 		return found;
+	}
+
+	/**
+	 * Counts the keys that a read of an earlier revision visits. Visits them, too.
+	 * @param range a range with an end
+	 * @param keysMax counting ends at this number
+	 * @return the number of live keys and of deleted ones that are not compacted
+	 */
+	public long countWithDeleted(KeyRange range, long keysMax) {
+		long count = 0;
+		TreeIndex.Cursor cursor = index().cursor(range.start());
+		for (KeyIndex key = cursor.next(); key != null && count < keysMax
+				&& range.isBelowEnd(key.key()); key = cursor.next()) {
+			count++;
+		}
+		return count;
 	}
 
 	/**

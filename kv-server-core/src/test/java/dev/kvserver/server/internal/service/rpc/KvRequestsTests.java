@@ -3,12 +3,18 @@ package dev.kvserver.server.internal.service.rpc;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -50,6 +56,8 @@ class KvRequestsTests {
 
 	private final Deque<Runnable> pool = new ArrayDeque<>();
 
+	private final List<Completion> proposed = new ArrayList<>();
+
 	/** Creates a key with a value that is only on the disk. */
 	@BeforeEach
 	void openCold() {
@@ -57,6 +65,9 @@ class KvRequestsTests {
 			MvccStore store = MvccStore.open(written, MvccOptions.defaults());
 			WriteTxn txn = store.begin();
 			txn.put(bytes("k"), bytes("v"), 0);
+			for (int i = 0; i < 100; i++) {
+				txn.put(bytes("many/" + i), bytes("v"), 0);
+			}
 			txn.end();
 			store.commit(1, 1);
 		}
@@ -108,11 +119,47 @@ class KvRequestsTests {
 		assertThat(this.pool).isEmpty();
 	}
 
+	@Test
+	void comparesOfManyKeysAreEvaluatedByThePool() throws Exception {
+		Answer answer = new Answer();
+		requests(this.pool::add).txn(manyCompares().build(), answer);
+		assertThat(answer).isNotDone();
+		this.pool.remove().run();
+		assertThat(((TxnResponse) answer.get()).getSucceeded()).isTrue();
+	}
+
+	@Test
+	void expensiveTxnsAreProposedOneAtATimeAndOtherWritesPassThem() {
+		KvRequests requests = requests(Runnable::run);
+		PutRequest put = PutRequest.newBuilder().setKey(RANGE.getKey()).build();
+		TxnRequest txn = manyCompares().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
+		List<Answer> answers = List.of(new Answer(), new Answer(), new Answer());
+		answers.forEach((answer) -> requests.txn(txn, answer));
+		assertThat(this.proposed).hasSize(1);
+		requests.put(put, new Answer());
+		assertThat(this.proposed).hasSize(2);
+		this.proposed.get(0).failed(EtcdError.TIMEOUT.exception());
+		assertThat(this.proposed).hasSize(3);
+		this.proposed.get(2).done(TxnResponse.getDefaultInstance());
+		assertThat(this.proposed).hasSize(4);
+		assertThat(answers.get(0)).isCompletedExceptionally();
+		assertThat(answers.get(1)).isCompleted();
+		assertThat(answers.get(2)).isNotDone();
+	}
+
+	private static TxnRequest.Builder manyCompares() {
+		Compare exist = Compare.newBuilder()
+			.setKey(ByteString.copyFromUtf8("many/"))
+			.setRangeEnd(ByteString.copyFromUtf8("many0"))
+			.setResult(Compare.CompareResult.GREATER)
+			.build();
+		return TxnRequest.newBuilder().addAllCompare(Collections.nCopies(128, exist));
+	}
+
 	private KvRequests requests(Executor readers) {
 		MvccStore store = MvccStore.open(this.storage, MvccOptions.defaults());
-		return new KvRequests(store, (request, completion) -> {
-			throw new AssertionError("nothing is written");
-		}, new ReadBarrier(ReadBarrier.Reader::ready),
+		return new KvRequests(store, (request, completion) -> this.proposed.add(completion),
+				new ReadBarrier(ReadBarrier.Reader::ready),
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
 				}, new HeapQuota()), readers, new MemoryBudget(1 << 30),
