@@ -31,6 +31,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -61,6 +62,9 @@ public final class KvServer implements AutoCloseable {
 
 	private final CurrentEngine engine;
 
+	/** Only the application decides how many of its callbacks block. */
+	private final CallbackThreads callbacks = new CallbackThreads("kv-callback", Integer.MAX_VALUE);
+
 	private final KvStore store;
 
 	private volatile @Nullable ClientPort port;
@@ -83,7 +87,7 @@ public final class KvServer implements AutoCloseable {
 	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
-		this.store = new CurrentKvStore(this.engine::get);
+		this.store = new CurrentKvStore(this.engine::get, this.callbacks);
 	}
 
 	/**
@@ -421,11 +425,12 @@ public final class KvServer implements AutoCloseable {
 	 * Returns the watchers that are furthest behind. Any thread; does not block.
 	 * @param max the maximum number of watchers, above 0
 	 * @return the watchers, the slowest first; empty if the server is closed or being
-	 * reopened. Completed on a thread of the server, which must not be blocked
+	 * reopened
 	 */
 	public CompletableFuture<List<SlowWatcher>> slowestWatchers(int max) {
 		Engine current = this.engine.get();
-		return (current != null) ? current.watches().slowest(max) : CompletableFuture.completedFuture(List.of());
+		return (current != null) ? CurrentKvStore.completedBy(this.callbacks, current.watches().slowest(max))
+				: CompletableFuture.completedFuture(List.of());
 	}
 
 	/**
@@ -509,6 +514,7 @@ public final class KvServer implements AutoCloseable {
 	public void close() {
 		stopListening();
 		this.engine.close();
+		this.callbacks.close();
 	}
 
 	/**

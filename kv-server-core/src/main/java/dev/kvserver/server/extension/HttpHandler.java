@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 public interface HttpHandler {
 
 	/**
-	 * Handles a request. Called on an event loop, so it must not block. Slow work
-	 * completes the result later, on any thread.
+	 * Handles a request. The result can be completed later, on any thread. Only a
+	 * {@link KvHttpHandler} may block.
 	 * @param query the request
 	 * @return the response; a failure results in status 500
 	 */

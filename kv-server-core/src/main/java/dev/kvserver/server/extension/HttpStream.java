@@ -1,7 +1,8 @@
 package dev.kvserver.server.extension;
 
 /**
- * Provides the body of a response in parts. Called on an event loop: no method may block.
+ * Provides the body of a response in parts. Its methods are called one at a time. Only
+ * the stream of a {@link KvHttpHandler} may block.
  */
 public interface HttpStream {
 

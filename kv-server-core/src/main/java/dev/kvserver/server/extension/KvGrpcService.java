@@ -4,8 +4,9 @@ import io.grpc.ServerServiceDefinition;
 
 /**
  * A gRPC service of the application on the client port, like etcd's
- * {@code ServiceRegister}. It is called on event loops, so it must not block. Its callers
- * are not authenticated. It must not have the name of a service of the server.
+ * {@code ServiceRegister}. It may block, on the threads of {@link KvServerInterceptor}s.
+ * Its callers are not authenticated. It must not have the name of a service of the
+ * server.
  */
 @FunctionalInterface
 public interface KvGrpcService {

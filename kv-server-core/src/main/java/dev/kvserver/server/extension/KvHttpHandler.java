@@ -3,9 +3,9 @@ package dev.kvserver.server.extension;
 import java.util.Set;
 
 /**
- * An HTTP handler of the application on the client port, like etcd's user handlers.
- * Called on an event loop, so it must not block; the response can be completed on any
- * thread. Callers are not authenticated.
+ * An HTTP handler of the application on the client port, like etcd's user handlers. It
+ * and its {@link HttpStream} may block, on the threads of {@link KvServerInterceptor}s.
+ * The response can be completed on any thread. Callers are not authenticated.
  * <p>
  * If several handlers match, the one with the longest path is called. Paths of the
  * server, such as {@code /version}, cannot be used.

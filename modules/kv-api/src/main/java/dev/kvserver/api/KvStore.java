@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * network, and has the same checks, order and guarantees as over gRPC.
  * <p>
  * Thread-safe. The asynchronous methods do not block, except that a read may access the
- * disk. Their futures complete on a thread of the server or of a connection, so dependent
- * stages must not block. They fail with an {@link EtcdException} for each error that etcd
- * returns. The methods with a {@code timeout} block. When it expires, they throw a
- * {@link KvTimeoutException}, and it is unknown whether a write was applied.
+ * disk. Dependent stages of their futures never run on a thread of the server, so they
+ * may block. Futures can complete in another order than that of the calls. They fail with
+ * an {@link EtcdException} for each error that etcd returns. The methods with a
+ * {@code timeout} block. When it expires, they throw a {@link KvTimeoutException}, and it
+ * is unknown whether a write was applied.
  */
 public interface KvStore {
 
@@ -155,8 +156,8 @@ public interface KvStore {
 	}
 
 	/**
-	 * Receives the responses of a watch, on a thread of the server or of a connection.
-	 * Must not block.
+	 * Receives the responses of a watch, one at a time, and never on a thread of the
+	 * server. A listener that blocks only delays its own watch.
 	 */
 	@FunctionalInterface
 	interface WatchListener {

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
  * server or a {@link GrpcKvStore}. It offers simple methods for keys and values, watches
  * that reconnect, leases that are renewed, a namespace, and a timeout for all requests.
  * <p>
- * Thread-safe. Methods that end in {@code Async} do not block. Their futures complete on
- * a thread of the server or of a connection, so blocking stages must use another thread
- * ({@code thenApplyAsync}). The other methods block, at most for the request timeout.
- * Both fail with an {@link dev.kvserver.api.EtcdException} for each error that etcd
- * returns, with a {@link dev.kvserver.api.KvTimeoutException} if there is no response in
- * time, and with a {@link KvUnavailableException} if no server can be reached. After the
- * last two, it is unknown whether a write was applied. Keys are UTF-8; {@link #store()}
- * supports other bytes.
+ * Thread-safe. Methods that end in {@code Async} do not block. Dependent stages of their
+ * futures never run on a thread of the server, so they may block. The other methods
+ * block, at most for the request timeout. Both fail with an
+ * {@link dev.kvserver.api.EtcdException} for each error that etcd returns, with a
+ * {@link dev.kvserver.api.KvTimeoutException} if there is no response in time, and with a
+ * {@link KvUnavailableException} if no server can be reached. After the last two, it is
+ * unknown whether a write was applied. Keys are UTF-8; {@link #store()} supports other
+ * bytes.
  */
 public final class KvClient implements AutoCloseable {
 

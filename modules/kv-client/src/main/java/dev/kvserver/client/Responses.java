@@ -39,8 +39,15 @@ final class Responses {
 		}
 		CompletableFuture<T> limited = future.copy()
 			.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
-		return limited.exceptionallyCompose((failure) -> CompletableFuture
-			.failedFuture((failure instanceof TimeoutException) ? expired() : CallFailures.unwrap(failure)));
+		return limited.exceptionallyCompose((failure) -> (failure instanceof TimeoutException) ? expiredLater()
+				: CompletableFuture.failedFuture(CallFailures.unwrap(failure)));
+	}
+
+	/** Dependent stages must not block the JDK's only thread for timeouts. */
+	private <T> CompletableFuture<T> expiredLater() {
+		return CompletableFuture.supplyAsync(() -> {
+			throw expired();
+		});
 	}
 
 	/** Passes the outcome of a future to a receiver, which must not fail. */

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -28,6 +29,8 @@ public final class Workers implements AutoCloseable {
 	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
 
 	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
+
+	private final ExtensionThreads extensions = new ExtensionThreads();
 
 	private final GatewayJobs gatewayJobs;
 
@@ -57,9 +60,15 @@ public final class Workers implements AutoCloseable {
 		return this.snapshots.executor();
 	}
 
+	/** Runs what the application has added to the client port. */
+	public ExtensionThreads extensions() {
+		return this.extensions;
+	}
+
 	@Override
 	public void close() {
 		List.of(this.snapshots, this.maintenance, this.gateway, this.readers).forEach(WorkerPool::close);
+		this.extensions.close();
 	}
 
 }

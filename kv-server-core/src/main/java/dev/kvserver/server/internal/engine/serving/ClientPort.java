@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
@@ -61,7 +63,7 @@ public final class ClientPort implements AutoCloseable {
 		this.grpcHealth = new GrpcHealth(() -> !engine.consensus().hang().isEmpty());
 		this.etcd = new Services(options, engine, this::advertisedUrls);
 		List<ServerServiceDefinition> services = services();
-		List<ServerInterceptor> interceptors = new ArrayList<>(added.interceptors());
+		List<ServerInterceptor> interceptors = new ArrayList<>(interceptors(added));
 		interceptors.addAll(Services.interceptors(options, engine, added.authenticator()));
 		CallMetrics calls = engine.metrics().calls();
 		this.routes = routes(services, interceptors);
@@ -85,13 +87,22 @@ public final class ClientPort implements AutoCloseable {
 		}
 	}
 
+	private List<? extends ServerInterceptor> interceptors(KvServerExtensions added) {
+		boolean mayBlock = added.authenticator() != null
+				|| !added.interceptors().stream().allMatch(KvServerInterceptor::isNonBlocking);
+		return mayBlock ? this.engine.workers().extensions().around(added.interceptors()) : added.interceptors();
+	}
+
 	/** Adds the handlers and services of the application when all of them are known. */
 	public void complete(KvServerExtensions added) {
 		List<ServerServiceDefinition> services = added.services().stream().map(KvGrpcService::definition).toList();
-		this.routes.complete(ExtensionRoutes.routes(added.httpHandlers()), ExtensionRoutes.trees(added.httpHandlers()));
-		this.port.complete(KvPort.intercept(services, added.interceptors()));
+		ExtensionThreads threads = this.engine.workers().extensions();
+		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
+		List<ServerInterceptor> interceptors = threads.around(added.interceptors());
+		this.routes.complete(handlers.routes(), handlers.trees());
+		this.port.complete(KvPort.intercept(services, interceptors));
 		if (this.inProcess != null) {
-			this.inProcess.complete(InProcessPort.guard(services, added.interceptors(), this.engine.metrics().calls()));
+			this.inProcess.complete(InProcessPort.guard(services, interceptors, this.engine.metrics().calls()));
 		}
 		this.complete = true;
 	}

@@ -1,42 +1,53 @@
 package dev.kvserver.server.internal.engine.serving;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 
-/** Routes to the application's own handlers. */
+/** Routes to the application's own handlers, which are never called on an event loop. */
 final class ExtensionRoutes {
 
 	/** The segments "." and "..". Only encoded ones are left when a route is chosen. */
 	private static final Pattern DOTS = Pattern.compile("[/\\\\]\\.\\.?([/\\\\]|$)");
 
-	private ExtensionRoutes() {
+	private final List<KvHttpHandler> handlers;
+
+	private final ExtensionThreads threads;
+
+	ExtensionRoutes(List<KvHttpHandler> handlers, ExtensionThreads threads) {
+		handlers.forEach(ExtensionRoutes::check);
+		this.handlers = handlers;
+		this.threads = threads;
 	}
 
 	/** Returns the routes of handlers for a single path. */
-	static List<HttpRoute> routes(List<KvHttpHandler> handlers) {
-		List<HttpRoute> routes = new ArrayList<>();
-		for (KvHttpHandler handler : handlers) {
-			check(handler);
-			if (!isTree(handler)) {
-				handler.methods().forEach((method) -> routes.add(route(handler, method)));
-			}
-		}
-		return routes;
+	List<HttpRoute> routes() {
+		return this.handlers.stream()
+			.filter((handler) -> !isTree(handler))
+			.flatMap((handler) -> byMethod(handler).values().stream())
+			.toList();
 	}
 
 	/** Returns the handlers for all paths below a path. */
-	static List<HttpTree> trees(List<KvHttpHandler> handlers) {
+	List<HttpTree> trees() {
 		Map<String, HttpTree> trees = new HashMap<>();
-		for (KvHttpHandler handler : handlers) {
-			if (isTree(handler) && trees.put(handler.path(), new Subtree(handler)) != null) {
+		for (KvHttpHandler handler : this.handlers) {
+			if (isTree(handler) && trees.put(handler.path(), new Subtree(handler.path(), byMethod(handler))) != null) {
 				throw new IllegalArgumentException("Two HTTP handlers for " + handler.path());
 			}
 		}
@@ -54,17 +65,51 @@ final class ExtensionRoutes {
 		return handler.path().endsWith("/");
 	}
 
-	private static HttpRoute route(KvHttpHandler handler, String method) {
-		return new HttpRoute(method, handler.path(), handler.maxBodyBytes(), handler);
+	private Map<String, HttpRoute> byMethod(KvHttpHandler handler) {
+		Map<String, HttpRoute> routes = new TreeMap<>();
+		for (String method : handler.methods()) {
+			routes.put(method,
+					new HttpRoute(method, handler.path(), handler.maxBodyBytes(), (query) -> handle(handler, query)));
+		}
+		return routes;
 	}
 
-	/** A handler for all paths below a path. */
-	private record Subtree(KvHttpHandler handler) implements HttpTree {
+	private CompletionStage<HttpReply> handle(KvHttpHandler handler, HttpQuery query) {
+		if (this.threads.isOverloaded()) {
+			return CompletableFuture.completedFuture(HttpReply.error(503, "Service Unavailable"));
+		}
+		Executor executor = this.threads.executor();
+		return CompletableFuture.supplyAsync(() -> handler.handle(query), executor)
+			.thenCompose((reply) -> reply)
+			.thenApply(
+					(reply) -> (reply.stream() != null)
+							? new HttpReply(reply.status(), reply.headers(), reply.body(),
+									new SerialStream(reply.stream(), MoreExecutors.newSequentialExecutor(executor)))
+							: reply);
+	}
+
+	/** A body whose methods are called by an executor. */
+	private record SerialStream(HttpStream stream, Executor serial) implements HttpStream {
 
 		@Override
-		public String prefix() {
-			return this.handler.path();
+		public void start(HttpSink sink) {
+			this.serial.execute(() -> this.stream.start(sink));
 		}
+
+		@Override
+		public void ready() {
+			this.serial.execute(this.stream::ready);
+		}
+
+		@Override
+		public void abandon() {
+			this.serial.execute(this.stream::abandon);
+		}
+
+	}
+
+	/** The routes for all paths below a path, by their methods in order. */
+	private record Subtree(String prefix, Map<String, HttpRoute> routes) implements HttpTree {
 
 		/**
 		 * Rejects paths that leave the subtree by encoded dots, with which a handler that
@@ -75,12 +120,12 @@ final class ExtensionRoutes {
 			if (DOTS.matcher(path).find()) {
 				return HttpRoute.always(HttpReply.error(400, "Bad Request"));
 			}
-			if (this.handler.methods().contains(method)) {
-				return route(this.handler, method);
+			HttpRoute route = this.routes.get(method);
+			if (route != null) {
+				return route;
 			}
 			HttpReply refused = HttpReply.error(405, "Method Not Allowed");
-			return HttpRoute
-				.always(refused.with("Allow", String.join(", ", this.handler.methods().stream().sorted().toList())));
+			return HttpRoute.always(refused.with("Allow", String.join(", ", this.routes.keySet())));
 		}
 
 	}

@@ -98,6 +98,10 @@ public final class Services {
 			interceptors.add(engine.leaderInterceptor());
 			interceptors.add(new CatchUpInterceptor(engine.gate(), engine.auth().store(), engine.barrier(),
 					() -> engine.store().view().appliedIndex()));
+			if (authenticator != null) {
+				// A call that has waited continues on a thread of the server.
+				interceptors.addAll(engine.workers().extensions().around(List.of()));
+			}
 		}
 		interceptors.add(auth);
 		return interceptors;

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine.supervision;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -12,29 +13,53 @@ import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of the current engine. Without an engine, calls fail with the error of a
- * stopped server, and watches end.
+ * The store of the current engine, for the application. Its callbacks never run on a
+ * thread of the engine. Without an engine, calls fail with the error of a stopped server,
+ * and watches end.
  */
 public final class CurrentKvStore extends ForwardingKvStore {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	public CurrentKvStore(Supplier<@Nullable Engine> engine) {
+	private final Executor callbacks;
+
+	public CurrentKvStore(Supplier<@Nullable Engine> engine, Executor callbacks) {
 		this.engine = engine;
+		this.callbacks = callbacks;
 	}
 
 	@Override
 	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
 		Engine current = this.engine.get();
-		return (current != null) ? method.apply(current.embedded())
+		return (current != null) ? completedBy(this.callbacks, method.apply(current.embedded()))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
+	}
+
+	/** Returns a future with the same outcome, which a task of an executor completes. */
+	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
+	public static <T> CompletableFuture<T> completedBy(Executor executor, CompletableFuture<T> future) {
+		if (future.isDone()) {
+			return future;
+		}
+		CompletableFuture<T> result = new CompletableFuture<>();
+		future.whenCompleteAsync((response, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(failure);
+			}
+			else {
+				result.complete(response);
+			}
+		}, executor);
+		return result;
 	}
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
 		Engine current = this.engine.get();
 		if (current != null) {
-			return current.embedded().watch(request, listener);
+			CallbackWatch watch = new CallbackWatch(listener, this.callbacks);
+			watch.open(current.embedded(), request);
+			return watch;
 		}
 		listener.onEnded(EtcdError.STOPPED.exception());
 		return () -> {

@@ -15,6 +15,10 @@ import static java.util.Objects.requireNonNull;
 /** Converts failures to gRPC statuses. */
 public final class Statuses {
 
+	/** Ends a call whose interceptor or service has thrown an exception. */
+	public static final Status UNEXPECTED = Status.UNKNOWN
+		.withDescription("unexpected error, see the log of the server");
+
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Statuses.class));
 
 	private static final Map<EtcdError, Refusal> REFUSALS = new EnumMap<>(EtcdError.class);

@@ -146,6 +146,11 @@ class CallCountTests {
 	private static final class Failing implements KvServerInterceptor {
 
 		@Override
+		public boolean isNonBlocking() {
+			return true;
+		}
+
+		@Override
 		public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,
 				ServerCallHandler<Q, S> next) {
 			return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {

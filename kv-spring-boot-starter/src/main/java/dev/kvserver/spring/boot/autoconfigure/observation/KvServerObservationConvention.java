@@ -5,7 +5,7 @@ import io.micrometer.observation.ObservationConvention;
 
 /**
  * Convention for observations of calls on the client port. A bean of this type replaces
- * the default. Its methods are called on event loops and must not block.
+ * the default.
  */
 public interface KvServerObservationConvention extends ObservationConvention<KvServerObservationContext> {
 

@@ -12,8 +12,8 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with an observation. The request is processed on an event loop, but another
- * thread may send the response, even before the event loop has finished.
+ * A call with an observation. Another thread may send the response while the request is
+ * still being processed.
  */
 final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 

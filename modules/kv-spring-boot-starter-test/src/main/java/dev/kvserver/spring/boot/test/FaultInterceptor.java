@@ -24,6 +24,12 @@ final class FaultInterceptor implements KvServerInterceptor {
 		this.script = script;
 	}
 
+	/** Calls must have the same threads and order in tests as without them. */
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
+
 	@Override
 	public <Q, S> Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers, ServerCallHandler<Q, S> next) {
 		Fault fault = this.script.next(call.getMethodDescriptor().getFullMethodName());

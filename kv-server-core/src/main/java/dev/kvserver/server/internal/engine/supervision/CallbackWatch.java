@@ -1,0 +1,121 @@
+package dev.kvserver.server.internal.engine.supervision;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvStore.Watch;
+import dev.kvserver.api.KvStore.WatchListener;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A watch whose listener is called on other threads than that of the watches, one call at
+ * a time. If the listener is slow, only a few responses wait here. The watcher then falls
+ * behind like that of a slow client.
+ */
+final class CallbackWatch implements Watch, WatchListener {
+
+	private static final Logger logger = LoggerFactory.getLogger(CallbackWatch.class);
+
+	private static final int WAITING_BYTES_MAX = 64 << 10;
+
+	private final WatchListener listener;
+
+	private final Executor serial;
+
+	private final Queue<WatchResponse> waiting = new ConcurrentLinkedQueue<>();
+
+	private final AtomicLong waitingBytes = new AtomicLong();
+
+	private volatile @Nullable Watch source;
+
+	private volatile boolean closed;
+
+	CallbackWatch(WatchListener listener, Executor callbacks) {
+		this.listener = listener;
+		this.serial = MoreExecutors.newSequentialExecutor(callbacks);
+	}
+
+	void open(KvStore store, WatchCreateRequest request) {
+		Watch opened = store.watch(request, this);
+		this.source = opened;
+		// The listener may have been called before the field was set.
+		if (this.closed) {
+			opened.close();
+		}
+		else {
+			opened.ready();
+		}
+	}
+
+	@Override
+	public void onResponse(WatchResponse response) {
+		this.waitingBytes.addAndGet(response.getSerializedSize());
+		this.waiting.add(response);
+		ready();
+	}
+
+	@Override
+	public boolean isReady() {
+		return this.waitingBytes.get() < WAITING_BYTES_MAX;
+	}
+
+	@Override
+	public void onEnded(RuntimeException cause) {
+		call(() -> {
+			deliver(true);
+			if (!this.closed) {
+				this.closed = true;
+				this.listener.onEnded(cause);
+			}
+		});
+	}
+
+	@Override
+	public void ready() {
+		call(() -> deliver(false));
+	}
+
+	private void call(Runnable callback) {
+		this.serial.execute(() -> {
+			try {
+				callback.run();
+			}
+			catch (Throwable ex) {
+				logger.error("A watch listener has thrown an exception. Its watch is closed", ex);
+				close();
+			}
+		});
+	}
+
+	/** The listener learns that the watch was created, even if it is not ready. */
+	private void deliver(boolean all) {
+		for (WatchResponse next = this.waiting.peek(); next != null && !this.closed
+				&& (all || next.getCreated() || this.listener.isReady()); next = this.waiting.peek()) {
+			this.waiting.remove();
+			boolean full = this.waitingBytes.getAndAdd(-next.getSerializedSize()) >= WAITING_BYTES_MAX;
+			Watch open = this.source;
+			if (full && open != null && isReady()) {
+				open.ready();
+			}
+			this.listener.onResponse(next);
+		}
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+		Watch open = this.source;
+		if (open != null) {
+			open.close();
+		}
+	}
+
+}

@@ -1,0 +1,251 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the application's interceptors and services off the threads of the server. The
+ * events of a call come from an event loop, and its responses from the thread that
+ * applies writes or from that of the watches. Both are moved to one sequence of tasks for
+ * each call: <pre>
+ * event loop -- Events --&gt; interceptors of the application --&gt; service
+ * event loop &lt;------------ interceptors of the application &lt;-- Responses -- kv-apply
+ * </pre>
+ */
+public final class ExtensionThreads implements AutoCloseable {
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(ExtensionThreads.class));
+
+	private static final Context.Key<@Nullable Events<?>> EVENTS = Context.key("kv-extension-events");
+
+	/** Clients decide how many calls there are, so the threads need a limit. */
+	private static final int THREADS_MAX = 200;
+
+	private static final int WAITING_MAX = 10_000;
+
+	private final CallbackThreads threads = new CallbackThreads("kv-extension", THREADS_MAX);
+
+	/** Runs code of the application for a request that was admitted. */
+	public Executor executor() {
+		return this.threads;
+	}
+
+	/** Whether so many tasks are waiting that further requests must be refused. */
+	public boolean isOverloaded() {
+		return this.threads.waiting() >= WAITING_MAX;
+	}
+
+	/**
+	 * Returns interceptors that run on these threads, as does everything after them.
+	 * @param interceptors in the order in which a call passes them; may be empty
+	 * @return a new list
+	 */
+	public List<ServerInterceptor> around(List<? extends ServerInterceptor> interceptors) {
+		List<ServerInterceptor> all = new ArrayList<>();
+		all.add(this::enter);
+		all.addAll(interceptors);
+		all.add(ExtensionThreads::leave);
+		return all;
+	}
+
+	private <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+		Events<Q> events = new Events<>(call, this.threads);
+		if (isOverloaded()) {
+			call.close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+		}
+		else {
+			events.execute(() -> events.listener = next.startCall(call, headers));
+		}
+		return events;
+	}
+
+	/** An interceptor that drops the context has chosen the threads itself. */
+	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		Events<?> events = EVENTS.get();
+		return next.startCall((events != null) ? new Responses<>(call, events) : call, headers);
+	}
+
+	@Override
+	public void close() {
+		this.threads.close();
+	}
+
+	/** The tasks of one call. A failure ends the call, as it does on an event loop. */
+	private static final class Events<Q> extends ServerCall.Listener<Q> {
+
+		private final ServerCall<Q, ?> call;
+
+		private final Executor serial;
+
+		private final Context context = Context.current().withValue(EVENTS, this);
+
+		/** The thread that runs a task at the moment. */
+		private volatile @Nullable Thread thread;
+
+		/* Only used by tasks. There is no listener after the last event. */
+
+		private ServerCall.@Nullable Listener<Q> listener;
+
+		private boolean failed;
+
+		Events(ServerCall<Q, ?> call, Executor threads) {
+			this.call = call;
+			this.serial = MoreExecutors.newSequentialExecutor(threads);
+		}
+
+		void execute(Runnable task) {
+			this.serial.execute(this.context.wrap(() -> {
+				this.thread = Thread.currentThread();
+				try {
+					if (!this.failed) {
+						task.run();
+					}
+				}
+				catch (Throwable ex) {
+					fail(ex);
+				}
+				finally {
+					this.thread = null;
+				}
+			}));
+		}
+
+		private void fail(Throwable failure) {
+			this.failed = true;
+			FAILURES.report("A call failed unexpectedly", failure);
+			try {
+				this.call.close(Statuses.UNEXPECTED, new Metadata());
+			}
+			finally {
+				end(ServerCall.Listener::onCancel);
+			}
+		}
+
+		private void end(Consumer<ServerCall.Listener<Q>> event) {
+			ServerCall.Listener<Q> last = this.listener;
+			this.listener = null;
+			if (last != null) {
+				event.accept(last);
+			}
+		}
+
+		private void deliver(Consumer<ServerCall.Listener<Q>> event) {
+			execute(() -> {
+				if (this.listener != null) {
+					event.accept(this.listener);
+				}
+			});
+		}
+
+		@Override
+		public void onMessage(Q message) {
+			deliver((next) -> next.onMessage(message));
+		}
+
+		@Override
+		public void onHalfClose() {
+			deliver(ServerCall.Listener::onHalfClose);
+		}
+
+		@Override
+		public void onReady() {
+			deliver(ServerCall.Listener::onReady);
+		}
+
+		@Override
+		public void onCancel() {
+			execute(() -> end(ServerCall.Listener::onCancel));
+		}
+
+		@Override
+		public void onComplete() {
+			execute(() -> end(ServerCall.Listener::onComplete));
+		}
+
+	}
+
+	/** A call that is not ready while its messages wait for the application. */
+	private static final class Responses<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+		private static final int MESSAGES_MAX = 2;
+
+		private final Events<?> events;
+
+		private final AtomicInteger operations = new AtomicInteger();
+
+		private final AtomicInteger messages = new AtomicInteger();
+
+		Responses(ServerCall<Q, A> call, Events<?> events) {
+			super(call);
+			this.events = events;
+		}
+
+		/**
+		 * A single response that is made at once needs no task. Streams can send while
+		 * they have a lock for which a thread of the server waits.
+		 */
+		private void perform(Runnable operation) {
+			if (Thread.currentThread().equals(this.events.thread) && this.operations.get() == 0
+					&& getMethodDescriptor().getType().serverSendsOneMessage()) {
+				operation.run();
+				return;
+			}
+			this.operations.incrementAndGet();
+			this.events.execute(() -> {
+				this.operations.decrementAndGet();
+				operation.run();
+			});
+		}
+
+		@Override
+		public void request(int count) {
+			perform(() -> super.request(count));
+		}
+
+		@Override
+		public void sendHeaders(Metadata headers) {
+			perform(() -> super.sendHeaders(headers));
+		}
+
+		@Override
+		public void sendMessage(A message) {
+			this.messages.incrementAndGet();
+			perform(() -> {
+				super.sendMessage(message);
+				if (this.messages.getAndDecrement() == MESSAGES_MAX) {
+					this.events.onReady();
+				}
+			});
+		}
+
+		@Override
+		public void close(Status status, Metadata trailers) {
+			perform(() -> super.close(status, trailers));
+		}
+
+		@Override
+		public boolean isReady() {
+			return this.messages.get() < MESSAGES_MAX && super.isReady();
+		}
+
+	}
+
+}
