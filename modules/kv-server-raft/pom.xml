@@ -210,6 +210,10 @@
 							<shadedPattern>dev.kvserver.raft.replacement.JRaftMessageTypes</shadedPattern>
 						</relocation>
 						<relocation>
+							<pattern>org.slf4j.LoggerFactory</pattern>
+							<shadedPattern>dev.kvserver.server.internal.support.metrics.LimitedLogger</shadedPattern>
+						</relocation>
+						<relocation>
 							<pattern>com.alipay.sofa.jraft</pattern>
 							<shadedPattern>dev.kvserver.shaded.jraft</shadedPattern>
 						</relocation>

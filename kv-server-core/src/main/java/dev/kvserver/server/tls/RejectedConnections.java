@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RejectedConnections {
 
-	/** The maximum number of lines per minute. */
-	static final int LINES_MAX = 60;
-
 	private static final Logger logger = LoggerFactory.getLogger(RejectedConnections.class);
 
 	private static final int REASON_CHARS_MAX = 200;
@@ -41,7 +38,7 @@ public final class RejectedConnections {
 	 */
 	public RejectedConnections(String endpoint, LongSupplier nanos) {
 		this.endpoint = endpoint;
-		this.limit = new LogLimit(LINES_MAX, nanos);
+		this.limit = new LogLimit(LogLimit.LINES_MAX, nanos);
 	}
 
 	/**

@@ -38,7 +38,12 @@ public final class CapturedLog implements AutoCloseable {
 
 	/** Captures the log of rejected connections. */
 	public static CapturedLog ofRejections() {
-		return new CapturedLog((Logger) LoggerFactory.getLogger(RejectedConnections.class));
+		return of(RejectedConnections.class);
+	}
+
+	/** Captures the log of a class. */
+	public static CapturedLog of(Class<?> type) {
+		return new CapturedLog((Logger) LoggerFactory.getLogger(type));
 	}
 
 	public List<String> messages() {

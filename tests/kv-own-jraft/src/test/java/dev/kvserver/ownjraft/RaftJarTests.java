@@ -8,8 +8,12 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.kvserver.raft.RaftProvider;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +26,23 @@ class RaftJarTests {
 			.filteredOn((name) -> !name.startsWith("META-INF/services/dev.kvserver."))
 			.filteredOn((name) -> !name.startsWith("META-INF/maven/dev.kvserver/"))
 			.containsExactlyInAnyOrder("META-INF/MANIFEST.MF", "META-INF/LICENSE", "META-INF/NOTICE");
+	}
+
+	/** SOFAJRaft logs each request that it rejects. */
+	@Test
+	void messagesOfSofaJRaftAreLimited() throws ReflectiveOperationException {
+		Class<?> type = Class.forName("dev.kvserver.shaded.jraft.entity.PeerId");
+		Logger logger = (Logger) LoggerFactory.getLogger(type);
+		ListAppender<ILoggingEvent> events = new ListAppender<>();
+		events.start();
+		logger.setAdditive(false);
+		logger.addAppender(events);
+
+		for (int i = 0; i < 1_000; i++) {
+			type.getMethod("parsePeer", String.class).invoke(null, "member:port" + i);
+		}
+
+		assertThat(events.list).hasSizeBetween(1, 20);
 	}
 
 	@Test

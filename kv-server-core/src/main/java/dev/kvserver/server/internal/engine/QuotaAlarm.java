@@ -10,8 +10,8 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Raises the NOSPACE alarm when the quota is exceeded, or when a member of a cluster has
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class QuotaAlarm implements Runnable {
 
-	private static final Logger logger = LoggerFactory.getLogger(QuotaAlarm.class);
+	private static final Logger logger = LimitedLogger.getLogger(QuotaAlarm.class);
 
 	private final AlarmStore alarms;
 

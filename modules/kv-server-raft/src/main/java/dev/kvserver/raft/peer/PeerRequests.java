@@ -27,14 +27,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Processes the messages of other members. */
 public final class PeerRequests {
 
-	private static final Logger logger = LoggerFactory.getLogger(PeerRequests.class);
+	private static final Logger logger = LimitedLogger.getLogger(PeerRequests.class);
 
 	private static final ErrorResponse NOT_STARTED = error(
 			new Status(RaftError.EHOSTDOWN, "this member is not running"));
@@ -188,7 +188,8 @@ public final class PeerRequests {
 		if (this.node.get() == null) {
 			return NOT_STARTED;
 		}
-		logger.warn("A request of another member could not be processed", failure);
+		logger.warn("A request of another member could not be processed: {}", failure.toString());
+		logger.debug("The failure of that request", failure);
 		return error(new Status(RaftError.EINTERNAL, String.valueOf(failure.getMessage())));
 	}
 

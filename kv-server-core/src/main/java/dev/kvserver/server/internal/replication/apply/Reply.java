@@ -12,9 +12,9 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the data for the response to a write while the request is applied, such as
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reply {
 
-	private static final Logger logger = LoggerFactory.getLogger(Reply.class);
+	private static final Logger logger = LimitedLogger.getLogger(Reply.class);
 
 	private final @Nullable Completion caller;
 

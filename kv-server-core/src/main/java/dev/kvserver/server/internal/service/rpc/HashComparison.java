@@ -15,8 +15,8 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.mvcc.KvHash;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the data of other members with that of this one, which is the leader. If a
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HashComparison {
 
-	private static final Logger logger = LoggerFactory.getLogger(HashComparison.class);
+	private static final Logger logger = LimitedLogger.getLogger(HashComparison.class);
 
 	private final MvccStore store;
 

@@ -11,8 +11,6 @@ import org.slf4j.Logger;
  */
 public final class FailureLog {
 
-	private static final int LINES_MAX = 10;
-
 	private final Logger logger;
 
 	private final LogLimit lines;
@@ -29,7 +27,7 @@ public final class FailureLog {
 
 	FailureLog(Logger logger, LongSupplier nanos) {
 		this.logger = logger;
-		this.lines = new LogLimit(LINES_MAX, nanos);
+		this.lines = new LogLimit(LogLimit.LINES_MAX, nanos);
 		this.traces = new LogLimit(1, nanos);
 	}
 

@@ -3,13 +3,13 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Counts the memory of large responses until the client of an HTTP/1 connection has read
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
-	private static final Logger logger = LoggerFactory.getLogger(UnreadResponses.class);
+	private static final Logger logger = LimitedLogger.getLogger(UnreadResponses.class);
 
 	/** Smaller pieces are not counted. */
 	private static final int SMALL_BYTES = 16 << 10;

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.LingeringClose;
 import io.netty.buffer.ByteBuf;
@@ -16,7 +17,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/2 connection. All its state is confined to its event loop, and the output of a
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
-	private static final Logger logger = LoggerFactory.getLogger(Http2Connection.class);
+	private static final Logger logger = LimitedLogger.getLogger(Http2Connection.class);
 
 	private static final long TURN_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 

@@ -2,11 +2,11 @@ package dev.kvserver.server.internal.transport.http2;
 
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Closes a connection if the client does not send its settings, does not respond to a
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Watchdog {
 
-	private static final Logger logger = LoggerFactory.getLogger(Watchdog.class);
+	private static final Logger logger = LimitedLogger.getLogger(Watchdog.class);
 
 	/** How long a client may read nothing while others wait for its memory. */
 	private static final int STALLED_SECONDS_MAX = 5;

@@ -21,8 +21,6 @@ final class RaftRequests {
 
 	private static final Logger logger = LoggerFactory.getLogger(RaftRequests.class);
 
-	private static final int LINES_MAX = 60;
-
 	private static final Pattern STREAM = Pattern.compile("/raft/stream/(?:message|msgappv2)/([^/]*)");
 
 	/** The lowest version of a member that etcd accepts messages from. */
@@ -34,7 +32,7 @@ final class RaftRequests {
 	private final LogLimit limit;
 
 	RaftRequests(LongSupplier nanos) {
-		this.limit = new LogLimit(LINES_MAX, nanos);
+		this.limit = new LogLimit(LogLimit.LINES_MAX, nanos);
 	}
 
 	HttpReply probe(PeerMember self, HttpQuery query) {

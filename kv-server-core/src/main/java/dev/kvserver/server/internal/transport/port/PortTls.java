@@ -84,6 +84,7 @@ final class PortTls implements AutoCloseable {
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
 		TlsStage stage = new TlsStage(handler, current, this.rejected, next, this.handshakes, this.handshakeNanos);
 		before.pipeline().addAfter(before.name(), null, stage);
+		before.pipeline().addAfter(before.name(), null, new TlsClose(handler));
 		before.pipeline().addAfter(before.name(), null, handler);
 	}
 

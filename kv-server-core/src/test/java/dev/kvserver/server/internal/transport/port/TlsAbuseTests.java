@@ -71,7 +71,7 @@ class TlsAbuseTests {
 			for (RawConnection each : silent.subList(1, silent.size())) {
 				each.readToEnd();
 			}
-			assertThat(log.messages()).hasSizeBetween(1, 60 * 2);
+			assertThat(log.messages()).hasSizeBetween(1, 20);
 			assertThat(log.isPlain()).isTrue();
 			assertThat(log.messages().get(0)).contains("TLS handshake timeout");
 		}

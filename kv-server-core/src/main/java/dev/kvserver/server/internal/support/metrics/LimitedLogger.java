@@ -1,0 +1,118 @@
+package dev.kvserver.server.internal.support.metrics;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * A logger for messages that whoever can connect to a port can cause. Each message is
+ * logged at most {@link LogLimit#LINES_MAX} times a minute, whatever its arguments, as
+ * one line of limited length. Levels below INFO and the fluent API have no limits.
+ * Thread-safe.
+ * <p>
+ * The factory methods are those of {@link LoggerFactory}, which this class replaces in
+ * the jar of {@code kv-server-raft}: SOFAJRaft logs each request that it rejects.
+ */
+public final class LimitedLogger extends LegacyAbstractLogger {
+
+	private static final long serialVersionUID = 1L;
+
+	/** Further messages share one limit. */
+	private static final int MESSAGES_MAX = 256;
+
+	private static final int CHARS_MAX = 1_000;
+
+	private final transient Logger target;
+
+	private final transient LongSupplier nanos;
+
+	private final transient Map<String, LogLimit> limits = new ConcurrentHashMap<>();
+
+	LimitedLogger(Logger target, LongSupplier nanos) {
+		this.name = target.getName();
+		this.target = target;
+		this.nanos = nanos;
+	}
+
+	/** Creates a logger with the name of a class, and with limits of its own. */
+	public static Logger getLogger(Class<?> type) {
+		return getLogger(type.getName());
+	}
+
+	/** Creates a logger with limits of its own. */
+	public static Logger getLogger(String name) {
+		return new LimitedLogger(LoggerFactory.getLogger(name), System::nanoTime);
+	}
+
+	@Override
+	protected void handleNormalizedLoggingCall(Level level, @Nullable Marker marker, @Nullable String message,
+			Object @Nullable [] arguments, @Nullable Throwable cause) {
+		String pattern = String.valueOf(message);
+		boolean limited = level != Level.DEBUG && level != Level.TRACE;
+		long suppressed = limited ? limit(pattern).admit() : 0;
+		if (suppressed < 0) {
+			return;
+		}
+		String text = MessageFormatter.basicArrayFormat(pattern, arguments);
+		this.target.atLevel(level)
+			.setCause(cause)
+			.log((limited ? line(text) : text)
+					+ ((suppressed > 0) ? "; " + suppressed + " more were not reported" : ""));
+	}
+
+	private LogLimit limit(String pattern) {
+		boolean own = pattern.length() <= CHARS_MAX
+				&& (this.limits.size() < MESSAGES_MAX || this.limits.containsKey(pattern));
+		return this.limits.computeIfAbsent(own ? pattern : "", (any) -> new LogLimit(LogLimit.LINES_MAX, this.nanos));
+	}
+
+	private static String line(String text) {
+		String shortened = (text.length() > CHARS_MAX) ? text.substring(0, CHARS_MAX) + "..." : text;
+		return shortened.replaceAll("\\p{Cntrl}+", " ");
+	}
+
+	@Override
+	public LoggingEventBuilder makeLoggingEventBuilder(Level level) {
+		return this.target.makeLoggingEventBuilder(level);
+	}
+
+	@Override
+	protected @Nullable String getFullyQualifiedCallerName() {
+		return null;
+	}
+
+	@Override
+	public boolean isTraceEnabled() {
+		return this.target.isTraceEnabled();
+	}
+
+	@Override
+	public boolean isDebugEnabled() {
+		return this.target.isDebugEnabled();
+	}
+
+	@Override
+	public boolean isInfoEnabled() {
+		return this.target.isInfoEnabled();
+	}
+
+	@Override
+	public boolean isWarnEnabled() {
+		return this.target.isWarnEnabled();
+	}
+
+	@Override
+	public boolean isErrorEnabled() {
+		return this.target.isErrorEnabled();
+	}
+
+}
