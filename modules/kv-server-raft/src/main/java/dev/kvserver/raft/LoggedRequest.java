@@ -20,6 +20,9 @@ final class LoggedRequest {
 
 	private static final int HEAD_BYTES = 2 * Long.BYTES;
 
+	/** The largest request, with room for the head and the header of the request. */
+	private static final int BYTES_MAX = JRaftOptions.REQUEST_BYTES_MAX + 1_024;
+
 	private LoggedRequest() {
 	}
 
@@ -41,10 +44,13 @@ final class LoggedRequest {
 	}
 
 	/**
-	 * Rejects entries that cannot be parsed, since all members must be able to apply the
-	 * log.
+	 * Rejects entries that cannot be parsed, or not be sent to other members, since all
+	 * members must be able to apply the log.
 	 */
 	static InternalRaftRequest requireReadable(ByteBuffer entry) {
+		if (entry.remaining() > BYTES_MAX) {
+			throw new IllegalArgumentException("the proposal is too large");
+		}
 		try {
 			return request(entry);
 		}

@@ -493,7 +493,9 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public void log(ByteBuffer entry, Runnable notTaken) {
-			RaftMember.this.voters.log(LoggedRequest.requireReadable(entry), entry, notTaken);
+			InternalRaftRequest request = LoggedRequest.requireReadable(entry);
+			RaftMember.this.state.check(request);
+			RaftMember.this.voters.log(request, entry, notTaken);
 		}
 
 		@Override

@@ -204,6 +204,11 @@ final class ToyState implements StateMachine {
 	}
 
 	@Override
+	public void check(InternalRaftRequest request) {
+		// Any request can be applied.
+	}
+
+	@Override
 	public boolean isRemoved(long memberId) {
 		return !this.known.test(memberId) || Optional.empty().equals(this.changed.get(memberId));
 	}

@@ -7,6 +7,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -79,7 +80,8 @@ final class VersionMonitor implements Agent {
 			.stream()
 			.map((member) -> this.consensus.peer(member.getID()).version())
 			.toList();
-		return (!this.membership.isFounded() || versions.contains("")) ? null : this.membership.version().due(versions);
+		boolean known = versions.stream().allMatch((version) -> MinorVersion.parse(version) != null);
+		return (this.membership.isFounded() && known) ? this.membership.version().due(versions) : null;
 	}
 
 	private boolean isAlone() {

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -15,6 +16,7 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.service.rpc.ProposalChecks;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
 
@@ -88,6 +90,11 @@ final class MemberStateMachine implements StateMachine, Agent {
 	@Override
 	public synchronized void onClose() {
 		this.apply.onClose();
+	}
+
+	@Override
+	public void check(InternalRaftRequest request) {
+		ProposalChecks.check(request);
 	}
 
 	@Override

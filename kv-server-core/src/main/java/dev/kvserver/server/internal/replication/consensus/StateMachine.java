@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
@@ -24,6 +25,14 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	 */
 	@Override
 	void committed(List<LogEntry> batch);
+
+	/**
+	 * Checks the proposal of another member before it is logged. Any thread; does not
+	 * block.
+	 * @param request the request in the proposal
+	 * @throws RuntimeException if it must not be logged, since it could not be applied
+	 */
+	void check(InternalRaftRequest request);
 
 	/**
 	 * Returns the index of the last applied entry. Any thread.

@@ -41,7 +41,7 @@ public final class Nesting {
 	 * Whether an entry can be read again. Frequent requests are checked without
 	 * reflection.
 	 */
-	static boolean fits(InternalRaftRequest entry) {
+	public static boolean fits(InternalRaftRequest entry) {
 		if (entry.hasPut()) {
 			return fits(entry.getPut().getUnknownFields(), LEVELS_MAX);
 		}

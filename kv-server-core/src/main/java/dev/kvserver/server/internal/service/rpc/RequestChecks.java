@@ -64,7 +64,7 @@ final class RequestChecks {
 		TxnKeys.check(request);
 	}
 
-	private static void check(TxnRequest request, int opsMax) {
+	static void check(TxnRequest request, int opsMax) {
 		int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
 		if (ops > opsMax) {
 			throw EtcdError.TOO_MANY_OPS.exception();
