@@ -94,6 +94,12 @@ kv:
     lifecycle:
       shutdown-grace: 5s              # maximum time to wait for active calls at shutdown
 
+  # A cluster of several instances, see docs/cluster.md:
+  # cluster:
+  #   name: a
+  #   members: a=http://a:2380,b=http://b:2380,c=http://c:2380
+  #   secret: ${CLUSTER_SECRET}       # gives mutual TLS. Generate it with 'openssl rand -base64 32'
+
   leader:
     # The name of this instance on the page. Unlike the default with the process ID, it is the same after a restart.
     identity: ${spring.application.name}@${kv.cluster.name:${HOSTNAME:localhost}}:${server.port}

@@ -91,7 +91,7 @@ class HeadlessServiceTests {
 	}
 
 	private static KvServer start(String pod, Path directory, String address) {
-		Map<String, Object> properties = new HashMap<>(Map.of("kv.cluster.listen-addresses", address + ":2380",
+		Map<String, Object> properties = new HashMap<>(Map.of("kv.cluster.secret", "0123456789abcdef".repeat(2),
 				"kv.server.listen.addresses", address + ":0", "kv.server.listen.metrics-addresses", address + ":0",
 				"kv.server.store.data-dir", directory.resolve(pod).toString()));
 		if (!pod.equals("app-0")) {

@@ -8,6 +8,7 @@ import java.util.List;
 
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,27 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 */
 	public boolean speaksPlaintext(PortAddress address) {
 		return this.tls == null || this.tls.plaintextToo() || address.encryption() != Encryption.DEFAULT;
+	}
+
+	/**
+	 * Whether only clients with a trusted certificate are served at an address.
+	 * @param address one of the addresses
+	 * @return {@code false} if anyone is
+	 */
+	public boolean requiresCertificate(PortAddress address) {
+		return this.tls != null && this.tls.clientAuth() == ClientAuthentication.REQUIRE && !speaksPlaintext(address);
+	}
+
+	/**
+	 * The addresses for gRPC to which other machines can connect without a certificate.
+	 * @return the addresses in their order
+	 */
+	public List<InetSocketAddress> unprotectedAddresses() {
+		return listenAddresses(Serves.ALL).stream()
+			.filter((address) -> !requiresCertificate(address))
+			.map((address) -> (InetSocketAddress) address.address())
+			.filter((address) -> address.isUnresolved() || !address.getAddress().isLoopbackAddress())
+			.toList();
 	}
 
 	/**

@@ -43,6 +43,25 @@ public record PemFiles(Path certificate, Path key, @Nullable Path authorities) i
 	}
 
 	/**
+	 * Returns a source without a key, for a member that only verifies others when it
+	 * connects to them. A port cannot use it.
+	 * @param authorities the CA certificates
+	 * @return the source
+	 */
+	public static TlsSource trusting(Path authorities) {
+		return () -> {
+			try {
+				KeyManagerFactory none = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+				none.init(emptyStore(), new char[0]);
+				return TlsMaterial.of(none, trust(authorities));
+			}
+			catch (IOException | GeneralSecurityException | IllegalArgumentException ex) {
+				throw new TlsException("The file " + authorities + " cannot be used: " + ex, ex);
+			}
+		};
+	}
+
+	/**
 	 * Reads the key and its certificate.
 	 * @param alias the alias of the pair
 	 * @throws TlsException if they do not match

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -152,27 +153,31 @@ public final class SelfSigned implements TlsSource {
 	}
 
 	private Pair generate() throws GeneralSecurityException {
-		SecureRandom random = new SecureRandom();
-		KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-		generator.initialize(new ECGenParameterSpec("secp256r1"), random);
-		KeyPair keys = generator.generateKeyPair();
-		BigInteger serial = new BigInteger(SERIAL_BITS, random).setBit(0);
-		byte[] body = body(keys, serial);
-		Signature signature = Signature.getInstance("SHA256withECDSA");
-		signature.initSign(keys.getPrivate(), random);
-		signature.update(body);
-		byte[] encoded = Der.sequence(body, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
-		return new Pair(keys.getPrivate(), PemKeys.certificate(encoded));
+		KeyPair keys = generateKeys();
+		Instant now = Instant.now();
+		return new Pair(keys.getPrivate(), certificate(keys, now.minus(GRACE), now.plus(this.validity), serverUsage(),
+				alternativeNames(this.hosts)));
 	}
 
-	private byte[] body(KeyPair keys, BigInteger serial) {
-		Instant now = Instant.now();
+	static KeyPair generateKeys() throws GeneralSecurityException {
+		KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+		generator.initialize(new ECGenParameterSpec("secp256r1"));
+		return generator.generateKeyPair();
+	}
+
+	/** Creates a self-signed certificate with encoded extensions. */
+	static X509Certificate certificate(KeyPair keys, Instant from, Instant until, byte[]... extensions)
+			throws GeneralSecurityException {
+		BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(0);
 		byte[] name = Der.sequence(Der.set(Der.sequence(Der.identifier(2, 5, 4, 10), Der.utf8("etcd"))));
-		byte[] validity = Der.sequence(Der.time(now.minus(GRACE)), Der.time(now.plus(this.validity)));
 		byte[] version3 = Der.value(EXPLICIT_0, Der.integer(BigInteger.TWO));
-		byte[] extensions = Der.value(EXPLICIT_3, Der.sequence(serverUsage(), alternativeNames()));
-		return Der.sequence(version3, Der.integer(serial), ECDSA_WITH_SHA256, name, validity, name,
-				keys.getPublic().getEncoded(), extensions);
+		byte[] body = Der.sequence(version3, Der.integer(serial), ECDSA_WITH_SHA256, name,
+				Der.sequence(Der.time(from), Der.time(until)), name, keys.getPublic().getEncoded(),
+				Der.value(EXPLICIT_3, Der.sequence(extensions)));
+		Signature signature = Signature.getInstance("SHA256withECDSA");
+		signature.initSign(keys.getPrivate());
+		signature.update(body);
+		return PemKeys.certificate(Der.sequence(body, ECDSA_WITH_SHA256, Der.bits(signature.sign())));
 	}
 
 	private static byte[] serverUsage() {
@@ -180,9 +185,9 @@ public final class SelfSigned implements TlsSource {
 		return Der.sequence(Der.identifier(2, 5, 29, 37), Der.octets(Der.sequence(server)));
 	}
 
-	private byte[] alternativeNames() {
+	static byte[] alternativeNames(Collection<String> hosts) {
 		List<byte[]> names = new ArrayList<>();
-		for (String host : this.hosts) {
+		for (String host : hosts) {
 			byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
 			names.add((address != null) ? Der.value(IP_ADDRESS, address)
 					: Der.value(DNS_NAME, host.getBytes(StandardCharsets.US_ASCII)));

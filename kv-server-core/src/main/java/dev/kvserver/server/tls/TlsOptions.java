@@ -35,11 +35,13 @@ import org.jspecify.annotations.Nullable;
  * for those that HTTP/2 recommends. The ciphers of TLS 1.3 cannot be configured
  * @param clientAddress whether the certificate of a client must be for its address, as
  * etcd requires it of other members. Default is {@code false}
+ * @param tlsForAllUrls whether a member also uses TLS to connect to {@code http} URLs of
+ * others, see {@link #urlsOfMember}. Default is {@code false}, as in etcd
  */
 public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentication clientAuth,
 		List<String> allowedCommonNames, List<String> allowedHostnames, @Nullable Path revocationList,
 		boolean plaintextToo, TlsVersion minVersion, @Nullable TlsVersion maxVersion, List<String> ciphers,
-		boolean clientAddress) {
+		boolean clientAddress, boolean tlsForAllUrls) {
 
 	/**
 	 * Checks the values without loading keys and certificates.
@@ -74,13 +76,29 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 	}
 
 	/**
-	 * Returns the same options for a port that only accepts TLS.
+	 * Returns the same options with {@link #tlsForAllUrls()}.
 	 * @return the options
 	 */
-	public TlsOptions withoutPlaintext() {
+	public TlsOptions withTlsForAllUrls() {
 		return new TlsOptions(this.source, this.provider, this.clientAuth, this.allowedCommonNames,
-				this.allowedHostnames, this.revocationList, false, this.minVersion, this.maxVersion, this.ciphers,
-				this.clientAddress);
+				this.allowedHostnames, this.revocationList, this.plaintextToo, this.minVersion, this.maxVersion,
+				this.ciphers, this.clientAddress, true);
+	}
+
+	/**
+	 * Returns how to connect to another member. Whoever accepts a connection can send
+	 * requests over it, so a connection without TLS is as open as a port without TLS.
+	 * @param tls the options of the peer port, {@code null} for none
+	 * @param url a peer URL of the other member
+	 * @return the URLs to try. With {@link #tlsForAllUrls()}, {@code https} replaces
+	 * {@code http}, or comes before it if the port also accepts connections without TLS
+	 */
+	public static List<String> urlsOfMember(@Nullable TlsOptions tls, String url) {
+		String secure = url.replaceFirst("^(?i)http:", "https:");
+		if (tls == null || !tls.tlsForAllUrls || secure.equals(url)) {
+			return List.of(url);
+		}
+		return tls.plaintextToo ? List.of(secure, url) : List.of(secure);
 	}
 
 	/**
@@ -241,7 +259,7 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		public TlsOptions build() {
 			return new TlsOptions(this.source, this.provider, this.clientAuth, this.allowedCommonNames,
 					this.allowedHostnames, this.revocationList, this.plaintextToo, this.minVersion, this.maxVersion,
-					this.ciphers, this.clientAddress);
+					this.ciphers, this.clientAddress, false);
 		}
 
 	}

@@ -1,6 +1,7 @@
 package dev.kvserver.etcd;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerStatus;
+import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,6 +163,12 @@ final class ServerProcess {
 		}
 		this.values.urls(EtcdFlag.LISTEN_PEER_URLS)
 			.forEach((url) -> logger.atInfo().addKeyValue("address", address(url)).log("serving peer traffic"));
+		for (InetSocketAddress address : server.options().cluster().port().unprotectedAddresses()) {
+			logger.atWarn()
+				.addKeyValue("address", NetUtil.toSocketAddressString(address))
+				.log("anyone who can connect to the peer port can read and change all data; "
+						+ "use https with --peer-trusted-ca-file, or a firewall");
+		}
 	}
 
 	/** If it cannot be opened, no client has written anything. */

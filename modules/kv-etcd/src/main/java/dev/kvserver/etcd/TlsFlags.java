@@ -93,7 +93,7 @@ final class TlsFlags {
 	 * that listens without TLS, since the others may already use it.
 	 * @param values the flags, checked
 	 * @param directory the data directory, for certificates that the server creates
-	 * @return the options, {@code null} without a certificate
+	 * @return the options, {@code null} without a certificate and authorities
 	 * @throws FlagException if the flags contradict each other
 	 */
 	static @Nullable TlsOptions ofPeers(FlagValues values, Path directory) throws FlagException {
@@ -112,7 +112,11 @@ final class TlsFlags {
 						+ "this URL");
 			}
 		}
-		return flags.hasCertificate() ? flags.options(urls) : null;
+		if (flags.hasCertificate()) {
+			return flags.options(urls);
+		}
+		String authorities = values.text(EtcdFlag.PEER_TRUSTED_CA_FILE);
+		return authorities.isEmpty() ? null : TlsOptions.builder(PemFiles.trusting(Path.of(authorities))).build();
 	}
 
 	private static void ignored(EtcdUrl url, String message) {

@@ -83,6 +83,31 @@ class PeerTlsTests {
 		}
 	}
 
+	@Test
+	void memberWithoutACertificateVerifiesOthersWithItsAuthorities() throws Exception {
+		FlagValues plain = new FlagValues();
+		plain.set(EtcdFlag.PEER_TRUSTED_CA_FILE, certificate("server", "localhost", "cert.pem"));
+		SSLContext tls = TlsOptions.contextForMembers(TlsFlags.ofPeers(plain, this.directory));
+
+		try (KvServer other = new ServerProcess(this.flags, Map.of()).start()) {
+			int port = ((InetSocketAddress) other.peerAddresses().get(0)).getPort();
+			assertThat(request(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build(),
+					URI.create("https://localhost:" + port + "/version")))
+				.isEqualTo(200);
+		}
+	}
+
+	@Test
+	void peerPortThatAcceptsAnyoneFromOtherMachinesCausesAWarning() throws Exception {
+		Path log = this.directory.resolve("log");
+		new ServerProcess(this.flags, Map.of()).start().close();
+		assertThat(log).content().doesNotContain("anyone who can connect");
+
+		this.flags.set(EtcdFlag.LISTEN_PEER_URLS, "https://0.0.0.0:0");
+		new ServerProcess(this.flags, Map.of()).start().close();
+		assertThat(log).content().contains("anyone who can connect to the peer port");
+	}
+
 	private Object serialOf(String name) {
 		return serial(new SelfSigned(this.directory.resolve(name), Set.of("localhost")).load().keys().getKeyManagers());
 	}

@@ -52,7 +52,7 @@ public class KvClusterProperties implements KvPropertyGroup {
 	/**
 	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
 	 * 'kv.cluster.members'. The pods are the members and use port 2380, with https if
-	 * 'kv.cluster.tls.bundle' or 'kv.server.tls.bundle' is set, and port 2381 for health
+	 * 'kv.cluster.tls.bundle' or 'kv.cluster.tls.auto' is set, and port 2381 for health
 	 * probes. In a pod of a StatefulSet with the dependency 'kv-server-raft', it defaults
 	 * to the Service of the pod, unless other addresses of members are set or the data
 	 * belongs to a single server. An empty value turns that off.
@@ -138,9 +138,9 @@ public class KvClusterProperties implements KvPropertyGroup {
 	/**
 	 * Addresses to listen on for other members (etcd: --listen-peer-urls), in the format
 	 * of 'kv.server.listen.addresses'. When empty, members of a cluster listen on the
-	 * port of their peer URL. When set, a single server becomes a member of a cluster as
-	 * soon as an added member starts, if it has a data directory and the dependency
-	 * 'kv-server-raft'.
+	 * host and port of their peer URL. When set, a single server becomes a member of a
+	 * cluster as soon as an added member starts, if it has a data directory and the
+	 * dependency 'kv-server-raft'.
 	 */
 	private List<String> listenAddresses = new ArrayList<>();
 
@@ -150,8 +150,28 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 */
 	private String token = "etcd-cluster";
 
+	/**
+	 * Secret that all members share, at least 32 random characters, for example from
+	 * 'openssl rand -base64 32'. Members then use mutual TLS without certificate files,
+	 * also with http URLs. Cannot be combined with 'kv.cluster.tls'.
+	 */
+	private @Nullable String secret;
+
+	/**
+	 * Secret that is being replaced by 'kv.cluster.secret'. Members that only have this
+	 * one are accepted, too. Remove it when all members have the new one.
+	 */
+	private @Nullable String previousSecret;
+
+	/**
+	 * Whether to start although anyone on another machine can connect to the port for
+	 * members, and thus read and change all data. With 'kv.cluster.secret', members
+	 * without a secret are accepted, too.
+	 */
+	private boolean insecure;
+
 	@NestedConfigurationProperty
-	private final TlsProperties tls = new TlsProperties();
+	private final PeerTlsProperties tls = new PeerTlsProperties();
 
 	/** Whether a property says where the members are, or that there are no others. */
 	boolean hasAddresses() {
@@ -311,7 +331,31 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.token = token;
 	}
 
-	public TlsProperties getTls() {
+	public @Nullable String getSecret() {
+		return this.secret;
+	}
+
+	public void setSecret(@Nullable String secret) {
+		this.secret = StringUtils.hasText(secret) ? secret : null;
+	}
+
+	public @Nullable String getPreviousSecret() {
+		return this.previousSecret;
+	}
+
+	public void setPreviousSecret(@Nullable String previousSecret) {
+		this.previousSecret = StringUtils.hasText(previousSecret) ? previousSecret : null;
+	}
+
+	public boolean isInsecure() {
+		return this.insecure;
+	}
+
+	public void setInsecure(boolean insecure) {
+		this.insecure = insecure;
+	}
+
+	public PeerTlsProperties getTls() {
 		return this.tls;
 	}
 

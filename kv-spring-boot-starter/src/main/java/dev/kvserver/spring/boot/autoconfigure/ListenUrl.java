@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -22,10 +23,21 @@ final class ListenUrl {
 	 * its index.
 	 */
 	static List<PortAddress> addresses(String property, List<String> texts, Serves serves, TlsProperties tls) {
+		return addresses(property, texts, serves, (text) -> parse(text, tls));
+	}
+
+	/** The same for the port for other members, which has TLS options or not. */
+	static List<PortAddress> ofPeers(List<String> texts, boolean tls) {
+		return addresses("kv.cluster.listen-addresses", texts, Serves.ALL,
+				(text) -> parse(text, tls, "'kv.cluster.secret' or 'kv.cluster.tls.bundle'"));
+	}
+
+	private static List<PortAddress> addresses(String property, List<String> texts, Serves serves,
+			Function<String, EtcdUrl> parser) {
 		List<EtcdUrl> urls = new ArrayList<>();
 		for (String text : texts) {
 			urls.add(OptionsMapper.convert(property + "[" + urls.size() + "]", text, () -> {
-				EtcdUrl url = parse(text, tls);
+				EtcdUrl url = parser.apply(text);
 				// Reports an unknown host with the property.
 				PortAddress.of(List.of(url), serves);
 				return url;
@@ -44,6 +56,10 @@ final class ListenUrl {
 	 * is not enabled
 	 */
 	static EtcdUrl parse(String text, TlsProperties tls) {
+		return parse(text, tls.wanted(), "'kv.server.tls.bundle' or 'kv.server.tls.auto'");
+	}
+
+	private static EtcdUrl parse(String text, boolean tls, String tlsProperties) {
 		String address = text.strip();
 		boolean scheme = address.matches("[a-z]+://.*|unixs?:.*");
 		EtcdUrl url;
@@ -53,8 +69,8 @@ final class ListenUrl {
 		catch (FlagException ex) {
 			throw new IllegalArgumentException(ex.getMessage(), ex);
 		}
-		if (scheme && url.isSecure() && !tls.wanted()) {
-			throw new IllegalArgumentException("For TLS, set 'kv.server.tls.bundle' or 'kv.server.tls.auto'");
+		if (scheme && url.isSecure() && !tls) {
+			throw new IllegalArgumentException("For TLS, set " + tlsProperties);
 		}
 		return url;
 	}

@@ -14,6 +14,7 @@ final class OpenServer implements AutoCloseable {
 		this.factory = factory;
 		ServerPreloading.await();
 		this.server = factory.open(options);
+		PeerSecurity.report(this.server);
 	}
 
 	KvServer server() {

@@ -1,26 +1,17 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.server.tls.SelfSigned;
-import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties.ClusterState;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the cluster properties to options. A server without other members does not need a
@@ -57,18 +48,16 @@ final class PropertiesCluster {
 	 * Creates the options.
 	 * @param initial the initial members
 	 * @param listen the addresses to listen on for other members, may be empty
-	 * @param tls the TLS options for other members, {@code null} for none
+	 * @param security the protection of the port
 	 * @return the options
 	 * @throws IllegalArgumentException if the members are invalid
 	 */
-	ClusterOptions options(InitialMembers initial, List<PortAddress> listen, @Nullable TlsOptions tls) {
+	ClusterOptions options(InitialMembers initial, List<PortAddress> listen, PeerSecurity security) {
 		// The properties are checked even if the server is not part of a cluster.
 		this.properties.peerOptions(self());
 		Path data = this.store.dataDirectory();
 		boolean clustered = data != null && new KvDataDirectory(data, this.store.walDirectory()).isOfCluster();
-		// A self-signed certificate for clients does not authenticate a member.
-		boolean secure = tls != null && (!(tls.source() instanceof SelfSigned) || this.properties.getTls().isAuto());
-		Map<String, List<String>> members = initial.members(this.name, secure, clustered);
+		Map<String, List<String>> members = initial.members(this.name, security.hasCertificates(), clustered);
 		List<String> urls = members.isEmpty() ? this.properties.getPeerUrls() : members.get(this.name);
 		if (urls == null) {
 			throw new IllegalArgumentException(
@@ -80,40 +69,20 @@ final class PropertiesCluster {
 			throw new IllegalArgumentException("Members of a cluster require 'kv.server.store.data-dir'");
 		}
 		PeerOptions peers = alone ? null : peers(members.isEmpty() ? self() : members).build();
-		if (!alone && !secure && urls.stream().anyMatch(PropertiesCluster::isSecure)) {
-			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.tls.bundle' or "
-					+ "'kv.server.tls.bundle', or 'kv.cluster.tls.auto' if members need not be authenticated");
+		if (!alone && !security.hasTls() && urls.stream().anyMatch(PeerAddresses::isSecure)) {
+			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.secret' or "
+					+ "'kv.cluster.tls.bundle'; 'kv.server.tls' does not apply to members");
 		}
-		List<PortAddress> addresses = (alone || !listen.isEmpty()) ? listen : listenAddresses(urls);
+		List<PortAddress> addresses = (alone || !listen.isEmpty()) ? listen : PeerAddresses.of(urls, members.values());
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
-		return new ClusterOptions(urls, this.properties.getToken(),
-				PortOptions.builder().listenAddresses(addresses).tls(tls).build(), peers)
+		return new ClusterOptions(urls, this.properties.getToken(), security.port(addresses), peers)
 			.withMaxLearners(this.properties.getMaxLearners())
 			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
-	}
-
-	private static boolean isSecure(String url) {
-		return url.regionMatches(true, 0, "https:", 0, 6);
 	}
 
 	private PeerOptions.Builder peers(Map<String, List<String>> members) {
 		PeerOptions.Builder options = this.properties.peerOptions(members);
 		return (this.snapshotEntries > 0) ? options.snapshotEntries(this.snapshotEntries) : options;
-	}
-
-	/** Listens on all interfaces, since the host of a URL can resolve to any of them. */
-	private static List<PortAddress> listenAddresses(List<String> urls) {
-		List<PortAddress> addresses = new ArrayList<>();
-		for (String url : urls) {
-			InetSocketAddress own = EtcdUrl.address(url)
-				.orElseThrow(() -> new IllegalArgumentException("The URL " + url + " needs a host and a port"));
-			InetSocketAddress address = "localhost".equalsIgnoreCase(own.getHostString())
-					? new InetSocketAddress(InetAddress.getLoopbackAddress(), own.getPort())
-					: new InetSocketAddress(own.getPort());
-			addresses.add(new PortAddress(address, Serves.ALL,
-					isSecure(url) ? PortAddress.Encryption.DEFAULT : PortAddress.Encryption.NONE));
-		}
-		return addresses;
 	}
 
 }

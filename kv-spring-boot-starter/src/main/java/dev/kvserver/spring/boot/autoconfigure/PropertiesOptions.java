@@ -6,7 +6,6 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ final class PropertiesOptions {
 		TlsOptions tls = PropertiesTls.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
-		return server.cluster(cluster(cluster, properties.getTls(), known, bundles));
+		return server.cluster(cluster(cluster, known, bundles));
 	}
 
 	private static KeepaliveOptions options(KvKeepalivePolicy policy) {
@@ -55,17 +54,13 @@ final class PropertiesOptions {
 				policy.timeout());
 	}
 
-	/** Members use the TLS properties for clients, unless they have their own. */
-	private static ClusterOptions cluster(KvClusterProperties cluster, TlsProperties ofClients, KvServerOptions known,
+	private static ClusterOptions cluster(KvClusterProperties cluster, KvServerOptions known,
 			@Nullable SslBundles bundles) {
-		boolean hasOwn = cluster.getTls().getEnabled() != null || cluster.getTls().wanted();
-		List<PortAddress> addresses = ListenUrl.addresses("kv.cluster.listen-addresses", cluster.getListenAddresses(),
-				Serves.ALL, hasOwn ? cluster.getTls() : ofClients);
-		TlsOptions own = PropertiesTls.ofPeers(cluster.getTls(), bundles, known.store().dataDirectory());
-		TlsOptions shared = (known.port().tls() != null) ? known.port().tls().withoutPlaintext() : null;
+		PeerSecurity security = new PeerSecurity(cluster, bundles, known.store().dataDirectory(), known.port().tls());
+		List<PortAddress> addresses = ListenUrl.ofPeers(cluster.getListenAddresses(), security.hasTls());
 		InitialMembers initial = new InitialMembers(cluster);
 		return OptionsMapper.convert(initial.property(), initial.value(),
-				() -> new PropertiesCluster(cluster, known).options(initial, addresses, hasOwn ? own : shared));
+				() -> new PropertiesCluster(cluster, known).options(initial, addresses, security));
 	}
 
 }

@@ -63,7 +63,7 @@ final class PropertiesTls {
 	 * @param dataDirectory the data directory, {@code null} for in-memory data
 	 * @return the options, or {@code null} without TLS
 	 */
-	static @Nullable TlsOptions ofPeers(TlsProperties properties, @Nullable SslBundles bundles,
+	static @Nullable TlsOptions ofPeers(PeerTlsProperties properties, @Nullable SslBundles bundles,
 			@Nullable Path dataDirectory) {
 		// Members do not verify self-signed certificates.
 		return of("kv.cluster.tls.", properties, bundles,
@@ -119,6 +119,9 @@ final class PropertiesTls {
 		});
 		set("provider", this.properties.getProvider(), this.options::provider);
 		set("client-auth", this.properties.getClientAuth(), this.options::clientAuth);
+		if (this.properties instanceof PeerTlsProperties peers) {
+			verifyMembers(peers);
+		}
 		set("allowed-cn", this.properties.getAllowedCn(), this.options::allowedCommonNames);
 		set("allowed-hostnames", this.properties.getAllowedHostnames(), this.options::allowedHostnames);
 		set("crl", this.properties.getCrl(), (file) -> this.options.revocationList(Path.of(file)));
@@ -127,6 +130,13 @@ final class PropertiesTls {
 		set("max-version", this.properties.getMaxVersion(), this.options::maxVersion);
 		set("ciphers", this.properties.getCiphers(), this.options::ciphers);
 		return this.options.build();
+	}
+
+	/** As in etcd, a trust store makes certificates mandatory. */
+	private void verifyMembers(PeerTlsProperties peers) {
+		if (this.options.build().source() instanceof BundleMaterial bundle && bundle.load().trust() != null) {
+			this.options.clientAuth(ClientAuthentication.REQUIRE).clientAddress(!peers.isSkipClientSanVerification());
+		}
 	}
 
 	private <T> void set(String property, @Nullable T value, Consumer<T> option) {

@@ -106,6 +106,13 @@ class FailureAnalysisTests {
 	}
 
 	@Test
+	void weakSecretIsReportedWithoutItsValue(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.cluster.secret=hunter2");
+		assertThat(output).contains("APPLICATION FAILED TO START", "'kv.cluster.secret' is too weak", "openssl rand")
+			.doesNotContain("hunter2", "\tat ");
+	}
+
+	@Test
 	void nameInUseIsReportedWithThePropertyToChange(CapturedOutput output) {
 		String name = "kv.server.in-process.name=" + FailureAnalysisTests.class.getName();
 		try (ConfigurableApplicationContext first = start("kv.server.in-process.enabled=true", name)) {

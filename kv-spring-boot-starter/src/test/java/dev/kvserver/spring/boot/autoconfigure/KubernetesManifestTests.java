@@ -73,13 +73,16 @@ class KubernetesManifestTests {
 	void podsOfTheStatefulSetAreTheMembers() {
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> container = get(set, "template", "spec", "containers", 0);
-		assertThat(container).doesNotContainKeys("env", "args", "command");
+		assertThat(container).doesNotContainKeys("args", "command");
+		assertThat(KubernetesManifestTests.<List<Map<String, Object>>>get(container, "env")).singleElement()
+			.satisfies((variable) -> assertThat(variable).containsEntry("name", "KV_CLUSTER_SECRET"));
 		assertThat(Pod.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
 		int replicas = get(set, "replicas");
 		String service = get(set, "serviceName");
 		List<String> pods = IntStream.range(0, replicas).mapToObj((pod) -> "app-" + pod).toList();
 		for (String pod : pods) {
-			KvServerOptions options = options(pod + "." + service + ".default.svc.cluster.local", Map.of());
+			KvServerOptions options = options(pod + "." + service + ".default.svc.cluster.local",
+					Map.of("kv.cluster.secret", "0123456789abcdef".repeat(2)));
 			PeerOptions peers = requireNonNull(options.cluster().peers());
 			assertThat(options.name()).isEqualTo(pod);
 			assertThat(peers.initialMembers().keySet()).containsExactlyElementsOf(pods);
@@ -138,6 +141,12 @@ class KubernetesManifestTests {
 		new Pod(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
 			.complete(new KvServerProperties(), cluster);
 		assertThat(cluster.getService()).isEqualTo(service);
+	}
+
+	@Test
+	void podWithoutTheSecretDoesNotStart() {
+		assertThatExceptionOfType(PeerSecurityException.class).isThrownBy(() -> options(POD, Map.of()))
+			.withMessageContaining("'kv.cluster.secret'");
 	}
 
 	/** The files of the container would be lost with it. */

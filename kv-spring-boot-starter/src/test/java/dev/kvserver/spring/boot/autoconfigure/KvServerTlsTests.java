@@ -248,19 +248,6 @@ class KvServerTlsTests {
 			});
 	}
 
-	@Test
-	void settingsForClientsApplyToMembersByDefault() {
-		ApplicationContextRunner both = this.withBundle.withPropertyValues("kv.server.tls.client-auth=require",
-				"kv.server.tls.plaintext-on-same-port=true");
-		both.run((context) -> {
-			KvServerOptions options = context.getBean(KvServerOptions.class);
-			assertThat(options.cluster().port().tls())
-				.isEqualTo(requireNonNull(options.port().tls()).withoutPlaintext());
-		});
-		both.withPropertyValues("kv.cluster.tls.enabled=false")
-			.run((context) -> assertThat(context.getBean(KvServerOptions.class).cluster().port().tls()).isNull());
-	}
-
 	@ParameterizedTest
 	@CsvSource({ "kv.server.tls.", "kv.cluster.tls." })
 	void clientCertificatesRequireABundle(String prefix) {

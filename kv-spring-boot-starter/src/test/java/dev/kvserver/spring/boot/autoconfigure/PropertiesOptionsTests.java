@@ -55,7 +55,8 @@ class PropertiesOptionsTests {
 			"kv.server.tls.client-auth", "kv.server.tls.allowed-cn", "kv.server.tls.allowed-hostnames",
 			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
 			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.discovery-srv",
-			"kv.cluster.discovery-srv-name");
+			"kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
+			"kv.cluster.tls.skip-client-san-verification");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -66,18 +67,20 @@ class PropertiesOptionsTests {
 
 	private static List<Case> clusterCases() {
 		Map<String, String> others = Map.of("name", "a", "store.data-dir", "d", "cluster.members",
-				"a=http://a:1,b=http://b:1");
+				"a=http://127.0.0.1:1,b=http://b:1");
 		return List.of(
-				new Case("cluster.members", "default=http://b:2,x=http://a:2,x=http://a:1",
-						Map.of("default", List.of("http://b:2"), "x", List.of("http://a:1", "http://a:2")),
+				new Case("cluster.members", "default=http://127.0.0.1:2,x=http://a:2,x=http://a:1",
+						Map.of("default", List.of("http://127.0.0.1:2"), "x", List.of("http://a:1", "http://a:2")),
 						peers(PeerOptions::initialMembers), Map.of("store.data-dir", "d")),
 				new Case("cluster.service", "app",
 						Map.of("app-0", List.of("http://app-0.app:2380"), "app-1", List.of("http://app-1.app:2380"),
 								"app-2", List.of("http://app-2.app:2380")),
-						peers(PeerOptions::initialMembers), Map.of("cluster.name", "app-1", "store.data-dir", "d")),
+						peers(PeerOptions::initialMembers),
+						Map.of("cluster.name", "app-1", "store.data-dir", "d", "cluster.insecure", "true")),
 				new Case("cluster.name", "b", "b", KvServerOptions::name, Map.of("name", "a")),
 				new Case("cluster.size", "2", 2, peers((peers) -> peers.initialMembers().size()),
-						Map.of("cluster.service", "app", "cluster.name", "app-1", "store.data-dir", "d")),
+						Map.of("cluster.service", "app", "cluster.name", "app-1", "store.data-dir", "d",
+								"cluster.insecure", "true")),
 				new Case("cluster.state", "existing", true, peers(PeerOptions::existing), others),
 				new Case("cluster.election-timeout", "2s", Duration.ofSeconds(2), peers(PeerOptions::electionTimeout),
 						others),
@@ -93,7 +96,8 @@ class PropertiesOptionsTests {
 				new Case("cluster.initial-corrupt-check", "true", true, peers(PeerOptions::initialCorruptCheck),
 						others),
 				new Case("cluster.tls.auto", "true", true, (options) -> options.cluster().port().tls() != null,
-						Map.of("name", "a", "store.data-dir", "d", "cluster.members", "a=https://a:1,b=https://b:1")),
+						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
+								"a=https://127.0.0.1:1,b=https://b:1")),
 				new Case("cluster.force-new-cluster", "true", true, peers(PeerOptions::forceNewCluster),
 						Map.of("store.data-dir", "d")));
 	}
@@ -308,9 +312,9 @@ class PropertiesOptionsTests {
 	@Test
 	void urlAndPortOfAMemberAreSelectedByItsName() {
 		KvServerOptions options = options(Map.of("name", "b", "store.data-dir", "d", "cluster.members",
-				"a=http://a:2380,b=http://b:2381,c=http://c:2380"));
-		assertThat(options.cluster().peerUrls()).containsExactly("http://b:2381");
-		assertThat(options.cluster().port().addresses()).containsExactly(new InetSocketAddress(2381));
+				"a=http://a:2380,b=http://127.0.0.1:2381,c=http://c:2380"));
+		assertThat(options.cluster().peerUrls()).containsExactly("http://127.0.0.1:2381");
+		assertThat(options.cluster().port().addresses()).containsExactly(loopback(2381));
 		assertThat(options(Map.of("cluster.members", "default=http://localhost:2380")).cluster().peers()).isNull();
 	}
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.security.cert.CertificateException;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -48,6 +49,11 @@ final class PeerCredentials {
 		}
 	}
 
+	/** The URLs to try for a peer URL, see {@link TlsOptions#urlsOfMember}. */
+	Stream<String> urls(String url) {
+		return TlsOptions.urlsOfMember(this.tls, url).stream();
+	}
+
 	/**
 	 * Adds TLS to a connection if the URL requires it. Blocks.
 	 * @param socket the connection to the URL, which must be closed to end both
@@ -71,8 +77,8 @@ final class PeerCredentials {
 
 	/**
 	 * Checks the other side of a connection before this member takes requests from it, as
-	 * the peer port would. Blocks. A member with an {@code http} URL has no certificate:
-	 * anyone can send requests to the cluster through its port.
+	 * the peer port would. Blocks. A connection without TLS has no certificate. It is
+	 * only opened if the options allow that, see {@link #urls}.
 	 * @throws IOException if its name is not allowed, or its certificate is revoked
 	 */
 	void requireAllowed(Socket socket) throws IOException {

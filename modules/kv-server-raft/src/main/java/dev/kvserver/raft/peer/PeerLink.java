@@ -135,7 +135,12 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/** The URL for the next connection; {@code null} if there is none. */
 	private synchronized @Nullable URI url() {
-		List<URI> usable = this.peer.urls().get().stream().flatMap(PeerLink::usable).toList();
+		List<URI> usable = this.peer.urls()
+			.get()
+			.stream()
+			.flatMap(this.peer.credentials()::urls)
+			.flatMap(PeerLink::usable)
+			.toList();
 		return usable.isEmpty() ? null : usable.get(this.ended % usable.size());
 	}
 

@@ -138,11 +138,13 @@ public final class ClusterBootstrap {
 		List<CompletableFuture<MemberList>> responses = new ArrayList<>();
 		for (List<String> urls : peers.initialMembers().values()) {
 			for (String url : urls) {
-				// A member that joins must not get an outdated list, in which it has not
-				// run.
-				responses.add(PeerResponse
-					.request(url + "/members?linearizable=" + peers.existing(), this.sockets, this.timeout)
-					.handle((response, failure) -> MemberList.of(url, response, failure)));
+				for (String tried : TlsOptions.urlsOfMember(this.options.port().tls(), url)) {
+					// A member that joins must not get an outdated list, in which it has
+					// not run.
+					responses.add(PeerResponse
+						.request(tried + "/members?linearizable=" + peers.existing(), this.sockets, this.timeout)
+						.handle((response, failure) -> MemberList.of(url, response, failure)));
+				}
 			}
 		}
 		return responses.stream().map(CompletableFuture::join).toList();

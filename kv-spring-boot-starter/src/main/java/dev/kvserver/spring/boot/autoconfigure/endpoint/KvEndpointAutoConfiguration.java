@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the endpoints {@code kv} and
@@ -24,6 +25,11 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = { KvServerAutoConfiguration.class, KvCoordinationAutoConfiguration.class })
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
 public final class KvEndpointAutoConfiguration {
+
+	@Bean
+	SecretSanitizer kvSecretSanitizer(Environment environment) {
+		return new SecretSanitizer(environment);
+	}
 
 	@Bean
 	@ConditionalOnBean(KvServer.class)

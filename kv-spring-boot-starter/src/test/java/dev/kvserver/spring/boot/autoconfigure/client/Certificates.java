@@ -28,11 +28,17 @@ public final class Certificates {
 
 	/** Issues a certificate for localhost. */
 	public X509Bundle issue(String subject) {
+		return issue(new CertificateBuilder().subject(subject).addSanDnsName("localhost"));
+	}
+
+	/** Issues a certificate for an IP address. */
+	public X509Bundle issueFor(String subject, String address) {
+		return issue(new CertificateBuilder().subject(subject).addSanIpAddress(address));
+	}
+
+	private X509Bundle issue(CertificateBuilder builder) {
 		try {
-			return new CertificateBuilder().ecp256()
-				.subject(subject)
-				.addSanDnsName("localhost")
-				.buildIssuedBy(this.authority);
+			return builder.ecp256().buildIssuedBy(this.authority);
 		}
 		catch (Exception ex) {
 			throw new AssertionError(ex);

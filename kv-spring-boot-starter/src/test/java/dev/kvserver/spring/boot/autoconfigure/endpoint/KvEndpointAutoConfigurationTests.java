@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.autoconfigure.endpoint;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvHold;
@@ -19,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
+import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
@@ -43,6 +49,37 @@ class KvEndpointAutoConfigurationTests {
 	private final WebApplicationContextRunner contextRunner = new WebApplicationContextRunner()
 		.withConfiguration(CONFIGURATIONS)
 		.withConfiguration(AutoConfigurations.of(WebEndpointAutoConfiguration.class));
+
+	@Test
+	void secretsOfTheClusterAreMaskedEvenIfValuesAreShown() {
+		String secret = "0123456789abcdef".repeat(2);
+		String previous = "fedcba9876543210".repeat(2);
+		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
+			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
+					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
+			.run((context) -> {
+				List<SanitizingFunction> functions = context.getBeanProvider(SanitizingFunction.class)
+					.stream()
+					.toList();
+				ConfigurationPropertiesReportEndpoint beans = new ConfigurationPropertiesReportEndpoint(functions,
+						Show.ALWAYS);
+				beans.setApplicationContext(context);
+				List<Object> shown = new ArrayList<>(List.of(context.getBean(KvServer.class).options()));
+				beans.configurationPropertiesWithPrefix("kv.cluster")
+					.getContexts()
+					.values()
+					.forEach((each) -> each.getBeans()
+						.values()
+						.forEach((bean) -> shown.addAll(List.of(bean.getProperties(), bean.getInputs()))));
+				new EnvironmentEndpoint(context.getEnvironment(), functions, Show.ALWAYS).environment(null)
+					.getPropertySources()
+					.forEach((source) -> source.getProperties()
+						.forEach((name, value) -> shown.add(name + "=" + value.getValue())));
+
+				assertThat(shown.toString()).contains("token=blue", "previousSecret=******", "command=******")
+					.doesNotContain(secret, previous);
+			});
+	}
 
 	@Test
 	void endpointsAreDisabledByDefault() {

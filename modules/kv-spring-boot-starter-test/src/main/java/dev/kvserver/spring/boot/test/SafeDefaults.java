@@ -37,7 +37,8 @@ final class SafeDefaults implements ContextCustomizerFactory {
 	/** The server is not a member of the application's cluster. */
 	private static final Map<String, Object> CLUSTER = Map.of("kv.cluster.name", "", "kv.cluster.members", "",
 			"kv.cluster.discovery-srv", "", "kv.cluster.service", "", "kv.cluster.state", "new",
-			"kv.cluster.force-new-cluster", "false", "kv.cluster.listen-addresses", "");
+			"kv.cluster.force-new-cluster", "false", "kv.cluster.listen-addresses", "", "kv.cluster.secret", "",
+			"kv.cluster.previous-secret", "");
 
 	/** Clients use that server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",

@@ -43,8 +43,7 @@ class MutualTlsTests {
 		String certificate = "file:" + this.directory.resolve("cert.pem");
 		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
 			.run("--kv.cluster.name=app-" + instance, "--kv.cluster.members=" + String.join(",", members),
-					"--kv.cluster.tls.bundle=members", "--kv.cluster.tls.client-auth=require",
-					"--kv.server.listen.addresses=localhost:0",
+					"--kv.cluster.tls.bundle=members", "--kv.server.listen.addresses=localhost:0",
 					"--kv.server.store.data-dir=" + this.directory.resolve("app-" + instance),
 					bundles + "members.keystore.certificate=" + certificate,
 					bundles + "members.keystore.private-key=file:" + this.directory.resolve("key.pem"),

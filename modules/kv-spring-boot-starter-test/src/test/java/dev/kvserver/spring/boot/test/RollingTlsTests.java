@@ -74,7 +74,7 @@ class RollingTlsTests {
 		if (this.urls.get(instance).startsWith("https:")) {
 			String bundle = "--spring.ssl.bundle.pem.members.";
 			String certificate = "file:" + this.directory.resolve("cert.pem");
-			arguments.addAll(List.of("--kv.cluster.tls.bundle=members", "--kv.cluster.tls.client-auth=require",
+			arguments.addAll(List.of("--kv.cluster.tls.bundle=members", "--kv.cluster.insecure=true",
 					bundle + "keystore.certificate=" + certificate,
 					bundle + "keystore.private-key=file:" + this.directory.resolve("key.pem"),
 					bundle + "truststore.certificate=" + certificate));
