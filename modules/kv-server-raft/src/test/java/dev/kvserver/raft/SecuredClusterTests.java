@@ -75,9 +75,10 @@ class SecuredClusterTests {
 	void memberWithACertificateThatIsNotAllowedReportsThat(@TempDir Path directory) throws Exception {
 		PeerTls authority = new PeerTls();
 		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
+			// Neither is allowed, so no attempt to connect waits for a call back.
 			cluster.secure((member) -> TlsOptions.builder(authority.options(List.of(cluster.host(member))).source())
 				.clientAuth(ClientAuthentication.REQUIRE)
-				.allowedHostnames(List.of(cluster.host(0)))
+				.allowedHostnames(List.of(cluster.host(2)))
 				.build());
 			cluster.add();
 			cluster.add();
