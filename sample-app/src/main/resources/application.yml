@@ -100,6 +100,10 @@ kv:
   #   members: a=http://a:2380,b=http://b:2380,c=http://c:2380
   #   secret: ${CLUSTER_SECRET}       # gives mutual TLS. Generate it with 'openssl rand -base64 32'
 
+  # The store can set log levels and the application's own properties. /actuator/kv lists what is refused.
+  # config:
+  #   allow: server.tomcat.threads    # properties of Spring or the server that it can also set
+
   leader:
     # The name of this instance on the page. Unlike the default with the process ID, it is the same after a restart.
     identity: ${spring.application.name}@${kv.cluster.name:${HOSTNAME:localhost}}:${server.port}

@@ -12,11 +12,13 @@ import dev.kvserver.client.KvLocks;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigChangedEvent;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
@@ -109,9 +111,19 @@ class Flags {
 
 	/** The environment follows changes of the property in the store. */
 	private void checkWritable() {
-		if (this.environment.getProperty("sample.read-only", Boolean.class, false)) {
+		if (isReadOnly()) {
 			throw new ResponseStatusException(HttpStatus.FORBIDDEN, "flags are read-only");
 		}
+	}
+
+	private boolean isReadOnly() {
+		return this.environment.getProperty("sample.read-only", Boolean.class, false);
+	}
+
+	/** A value that is not a boolean throws an exception here, which rejects it. */
+	@EventListener(KvConfigChangedEvent.class)
+	void configurationChanged() {
+		logger.info("Flags are {}", isReadOnly() ? "read-only" : "writable");
 	}
 
 	/** Logs the changes of all clients. */

@@ -2,6 +2,7 @@ package dev.kvserver.sample;
 
 import java.nio.file.Path;
 
+import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
@@ -9,6 +10,7 @@ import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAu
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -25,6 +27,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -80,6 +83,17 @@ class ClusterMemberTests {
 		assertThatException().isThrownBy(() -> SampleApplication.main(arguments));
 		assertThat(output).contains("The embedded KV server does not respond")
 			.contains("Start a majority of the members of its cluster, or use 'optional:kv:'");
+	}
+
+	/** The others cannot start before it if a value in the store fails their start. */
+	@Test
+	void memberStartsWithoutAMajorityIfImportsAreDisabled(@TempDir Path directory) {
+		try (ConfigurableApplicationContext context = SpringApplication.run(SampleApplication.class,
+				"--spring.config.import=kv:", "--kv.config.enabled=false", "--server.port=0",
+				"--kv.server.listen.addresses=127.0.0.1:0", "--sample.coordination.enabled=false",
+				"--kv.cluster.name=a", "--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory)) {
+			assertThat(context.getBean(KvServer.class).port()).isPositive();
+		}
 	}
 
 }

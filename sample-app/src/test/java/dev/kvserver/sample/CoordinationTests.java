@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,13 @@ class CoordinationTests {
 			.withMessageContaining("flags are read-only"));
 		this.kv.delete("config/sample-app/sample/read-only");
 		await().ignoreExceptions().until(() -> this.flags.set("a", "1") > 0);
+	}
+
+	@Test
+	void valueThatIsNotABooleanIsRejected(@Autowired KvConfigWatch configuration) {
+		this.kv.put("config/sample-app/sample/read-only", "abc");
+		await().until(() -> !configuration.refusals().isEmpty());
+		assertThat(this.flags.set("a", "1")).isPositive();
 	}
 
 	@Test

@@ -4,8 +4,11 @@ import java.util.concurrent.CountDownLatch;
 
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefresher;
 
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
@@ -19,10 +22,13 @@ final class CloudConfigRefresher implements KvConfigRefresher {
 
 	private final ApplicationEventPublisher publisher;
 
+	private final ConfigurableListableBeanFactory beans;
+
 	private final CountDownLatch ready = new CountDownLatch(1);
 
-	CloudConfigRefresher(ApplicationEventPublisher publisher) {
+	CloudConfigRefresher(ApplicationEventPublisher publisher, ConfigurableListableBeanFactory beans) {
 		this.publisher = publisher;
+		this.beans = beans;
 	}
 
 	@Override
@@ -36,6 +42,20 @@ final class CloudConfigRefresher implements KvConfigRefresher {
 			return;
 		}
 		this.publisher.publishEvent(new RefreshEvent(this, "", "Imported configuration has changed"));
+		createRefreshedBeans();
+	}
+
+	/**
+	 * Spring Cloud creates them at the start, but after a refresh only on their next use.
+	 * A bad value would then fail each use, instead of being rejected here.
+	 */
+	private void createRefreshedBeans() {
+		for (String name : this.beans.getBeanDefinitionNames()) {
+			BeanDefinition definition = this.beans.getBeanDefinition(name);
+			if (RefreshAutoConfiguration.REFRESH_SCOPE_NAME.equals(definition.getScope()) && !definition.isLazyInit()) {
+				this.beans.getBean(name);
+			}
+		}
 	}
 
 	/** Published right after the event that Spring Cloud waits for. */

@@ -2,6 +2,7 @@ package dev.kvserver.spring.cloud;
 
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefresher;
 
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -25,8 +26,9 @@ public final class KvRefreshAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(KvConfigRefresher.class)
-	CloudConfigRefresher kvCloudConfigRefresher(ApplicationEventPublisher publisher) {
-		return new CloudConfigRefresher(publisher);
+	CloudConfigRefresher kvCloudConfigRefresher(ApplicationEventPublisher publisher,
+			ConfigurableListableBeanFactory beans) {
+		return new CloudConfigRefresher(publisher, beans);
 	}
 
 }

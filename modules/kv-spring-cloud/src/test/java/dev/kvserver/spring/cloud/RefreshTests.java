@@ -16,13 +16,20 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -82,8 +89,53 @@ class RefreshTests {
 		}
 	}
 
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void valueOfTheWrongTypeIsUndoneAndRefusedOneIsNotUsed(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=optional:kv:",
+				"kv.config.settle-time=0", "spring.main.sources=" + Pools.class.getName())) {
+			KvClient client = context.getBean(KvClient.class);
+			Environment environment = context.getEnvironment();
+			client.put("config/orders/limit", "abc");
+			await().until(() -> output.getOut().contains("[config/orders/limit] cannot be used"));
+			assertThat(environment.getProperty("limit")).isNull();
+			assertThat(context.getBean(CloudApplication.Limit.class).value()).isZero();
+			Pool pool = context.getBean(Pool.class);
+			client.put("config/orders/management/endpoints/web/exposure/include", "*");
+			client.put("config/orders/pool/size", "5");
+			await().until(() -> pool.getSize() == 5);
+			assertThat(environment.getProperty("management.endpoints.web.exposure.include")).isNull();
+			client.put("config/orders/pool/size", "abc");
+			await().until(() -> output.getOut().contains("[config/orders/pool/size] cannot be used"));
+			assertThat(environment.getProperty("pool.size")).isEqualTo("5");
+			assertThat(pool.getSize()).isEqualTo(5);
+		}
+	}
+
 	private static int watchers(ConfigurableApplicationContext context) {
 		return context.getBean(KvServer.class).status().watches().watchers();
+	}
+
+	/** Registers the properties. */
+	@EnableConfigurationProperties(Pool.class)
+	static class Pools {
+
+	}
+
+	/** Properties that a refresh binds again. */
+	@ConfigurationProperties("pool")
+	static class Pool {
+
+		private volatile int size;
+
+		int getSize() {
+			return this.size;
+		}
+
+		void setSize(int size) {
+			this.size = size;
+		}
+
 	}
 
 	/**

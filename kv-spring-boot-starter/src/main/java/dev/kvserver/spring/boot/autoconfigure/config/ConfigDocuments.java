@@ -1,11 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -47,11 +47,11 @@ final class ConfigDocuments {
 	 * @param source the source
 	 * @param entries its keys
 	 * @param activation decides which documents apply
-	 * @return the properties by name
+	 * @return the properties, in ascending order of precedence
 	 * @throws KvConfigException if a document cannot be read
 	 */
-	Map<String, OriginTrackedValue> read(ConfigSource source, List<KvEntry> entries, Activation activation) {
-		Map<String, OriginTrackedValue> properties = new LinkedHashMap<>();
+	List<ImportedProperty> read(ConfigSource source, List<KvEntry> entries, Activation activation) {
+		List<ImportedProperty> properties = new ArrayList<>();
 		switch (source.format()) {
 			case KEY_VALUE -> entries.forEach((entry) -> addProperty(source, entry, properties));
 			case YAML -> addDocument(new YamlPropertySourceLoader(), source, DOCUMENT, entries, activation, properties);
@@ -63,36 +63,48 @@ final class ConfigDocuments {
 		return properties;
 	}
 
-	private static void addProperty(ConfigSource source, KvEntry entry, Map<String, OriginTrackedValue> properties) {
+	private static void addProperty(ConfigSource source, KvEntry entry, List<ImportedProperty> properties) {
 		String name = entry.keyText().substring(source.prefix().length()).replace('/', '.');
 		// Some tools create keys for folders.
 		if (!name.isEmpty() && !name.endsWith(".")) {
-			properties.put(name, OriginTrackedValue.of(entry.text(), new KeyOrigin(entry)));
+			properties
+				.add(new ImportedProperty(name, OriginTrackedValue.of(entry.text(), new KeyOrigin(entry)), entry));
 		}
 	}
 
 	private static void addDocument(PropertySourceLoader loader, ConfigSource source, String name,
-			List<KvEntry> entries, Activation activation, Map<String, OriginTrackedValue> properties) {
+			List<KvEntry> entries, Activation activation, List<ImportedProperty> properties) {
 		ByteString key = ByteString.copyFromUtf8(source.prefix() + name);
-		entries.stream()
-			.filter((entry) -> entry.key().equals(key))
-			.flatMap((entry) -> load(loader, entry).stream())
-			.filter(activation::accepts)
-			.forEach((document) -> addAll(document, properties));
+		for (KvEntry entry : entries) {
+			if (entry.key().equals(key)) {
+				load(loader, entry, activation).forEach((document) -> addAll(document, entry, properties));
+			}
+		}
 	}
 
-	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry) {
+	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry, Activation activation) {
+		// Spring Boot's default for properties files is ISO 8859-1.
+		Charset encoding = entry.value().isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
 		try {
-			return loader.load(entry.keyText(), new KeyResource(entry));
+			if (loader instanceof YamlPropertySourceLoader) {
+				YamlAliases.check(entry.keyText(), entry.value());
+			}
+			return loader.load(entry.keyText(), new KeyResource(entry), encoding)
+				.stream()
+				.filter(activation::accepts)
+				.toList();
 		}
-		catch (IOException | RuntimeException ex) {
-			throw new KvConfigException("The key '" + entry.keyText() + "' cannot be read: " + problem(ex),
-					"Correct the value of the key.", null);
+		catch (KvConfigException ex) {
+			throw ex;
+		}
+		// The parsers of properties and of profile expressions are recursive.
+		catch (IOException | RuntimeException | StackOverflowError ex) {
+			throw KvConfigException.unreadable(entry.keyText(), problem(ex));
 		}
 	}
 
 	/** Messages of parsers quote the document, which may contain secrets. */
-	private static String problem(Exception failure) {
+	private static String problem(Throwable failure) {
 		return POSITION.matcher(String.valueOf(failure.getMessage()))
 			.results()
 			.map(MatchResult::group)
@@ -101,12 +113,13 @@ final class ConfigDocuments {
 			.orElse(failure.getClass().getSimpleName());
 	}
 
-	private static void addAll(PropertySource<?> document, Map<String, OriginTrackedValue> properties) {
+	private static void addAll(PropertySource<?> document, KvEntry entry, List<ImportedProperty> properties) {
 		if (document instanceof EnumerablePropertySource<?> names) {
 			for (String name : names.getPropertyNames()) {
-				if (!name.startsWith(Activation.PROPERTIES)) {
+				Object value = document.getProperty(name);
+				if (value != null && !name.startsWith(Activation.PROPERTIES)) {
 					Origin origin = OriginLookup.getOrigin(document, name);
-					properties.put(name, OriginTrackedValue.of(document.getProperty(name), origin));
+					properties.add(new ImportedProperty(name, OriginTrackedValue.of(value, origin), entry));
 				}
 			}
 		}

@@ -1,5 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvEntry;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigProperties.Format;
@@ -20,6 +24,12 @@ record ConfigSource(String name, @Nullable String profile, Format format) {
 			return this.name + ((this.profile != null) ? "-" + this.profile : "") + ".";
 		}
 		return this.name + ((this.profile != null) ? "," + this.profile : "") + "/";
+	}
+
+	/** Returns the entries that belong to this source. */
+	List<KvEntry> select(List<KvEntry> entries) {
+		ByteString prefix = ByteString.copyFromUtf8(prefix());
+		return entries.stream().filter((entry) -> entry.key().startsWith(prefix)).toList();
 	}
 
 	KvWatchRequest watch() {

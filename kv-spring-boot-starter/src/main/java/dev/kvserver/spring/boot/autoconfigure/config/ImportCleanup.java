@@ -7,8 +7,8 @@ import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Closes the server and the client of an import if the start fails before there is a
- * context that closes them.
+ * Explains a failed start with imported configuration. Closes the server and the client
+ * of the import if there is no context that closes them.
  */
 final class ImportCleanup implements SpringApplicationRunListener {
 
@@ -23,7 +23,11 @@ final class ImportCleanup implements SpringApplicationRunListener {
 	public void failed(@Nullable ConfigurableApplicationContext context, Throwable exception) {
 		boolean closes = context != null && context.isActive();
 		ImportedConfig config = (this.bootstrap != null) ? this.bootstrap.getOrElse(ImportedConfig.class, null) : null;
-		if (!closes && config != null) {
+		if (config == null) {
+			return;
+		}
+		StartFailure.explain(exception, config.properties());
+		if (!closes) {
 			config.close();
 		}
 	}

@@ -3,10 +3,12 @@ package dev.kvserver.spring.boot.autoconfigure.config;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
@@ -35,12 +37,13 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
  * The imported configuration, and the client to reload it. Created while the environment
- * is prepared, and registered as a bean later. Thread-safe.
+ * is prepared, and registered as a bean later. Keys are read into {@link ImportedKeys},
+ * converted by {@link ConfigDocuments}, and filtered by the {@link ImportPolicy} before
+ * they reach the environment. Thread-safe.
  */
 final class ImportedConfig implements AutoCloseable {
 
@@ -55,6 +58,30 @@ final class ImportedConfig implements AutoCloseable {
 	/** The properties of each location, in the order of its sources. Guarded by this. */
 	private final Map<KvConfigDataResource, List<KvPropertySource>> imported = new LinkedHashMap<>();
 
+	/** Guarded by this. */
+	private final ImportedKeys keys = new ImportedKeys();
+
+	/** The keys that the environment was read from. Guarded by this. */
+	private List<KvEntry> applied = List.of();
+
+	/** Whether a rejected change is being undone. Guarded by this. */
+	private boolean reverting;
+
+	/** Guarded by this. */
+	private ImportPolicy policy;
+
+	/** Logs what the policy refuses, once it is final. Guarded by this. */
+	private @Nullable Log policyLogger;
+
+	/** What the policy has refused. Guarded by this. */
+	private Set<KvConfigRefusal> refused = Set.of();
+
+	/** Everything that is refused, for readers that must not wait for the server. */
+	private volatile List<KvConfigRefusal> refusals = List.of();
+
+	/** The current and the previous values that must not become code. */
+	private volatile List<ImportedProperty> untrusted = List.of();
+
 	/** The revision of the last reload, 0 before it. Guarded by this. */
 	private long revision;
 
@@ -66,8 +93,19 @@ final class ImportedConfig implements AutoCloseable {
 	/** Created on first use. Guarded by this. */
 	private @Nullable EarlyClient early;
 
-	ImportedConfig(Binder binder) {
+	ImportedConfig(Binder binder, ImportPolicy policy) {
 		this.binder = binder;
+		this.policy = policy;
+	}
+
+	/** Applies the final policy. Later calls, by refreshes, do nothing. */
+	synchronized void setFinalPolicy(ImportPolicy last, Log log) {
+		if (this.policyLogger == null) {
+			this.policy = last;
+			this.policyLogger = log;
+			this.refused = Set.of();
+			apply();
+		}
 	}
 
 	/**
@@ -77,6 +115,7 @@ final class ImportedConfig implements AutoCloseable {
 		ConfigurableListableBeanFactory beans = event.getApplicationContext().getBeanFactory();
 		EarlyServer server = (this.early != null) ? this.early.server() : null;
 		beans.registerSingleton("kvImportedConfig", this);
+		event.getApplicationContext().addBeanFactoryPostProcessor(new ExpressionGuard(() -> this.untrusted));
 		if (server != null) {
 			beans.registerSingleton("kvEarlyServer", server);
 		}
@@ -105,31 +144,130 @@ final class ImportedConfig implements AutoCloseable {
 	 * invalid; nothing is changed then
 	 */
 	synchronized Set<String> reload() {
-		List<KvPropertySource> all = all();
+		if (!this.reverting) {
+			fetch();
+		}
+		return apply();
+	}
+
+	private synchronized void fetch() {
 		TxnRequest.Builder request = TxnRequest.newBuilder();
-		all.forEach((properties) -> request
+		all().forEach((properties) -> request
 			.addSuccess(RequestOp.newBuilder().setRequestRange(properties.getSource().read())));
 		TxnResponse response = read(request.build());
 		this.lost = hasLostAll(response);
 		if (this.lost) {
 			logger.warn("The KV server has lost its data, including the imported configuration. "
 					+ "The previous configuration remains in effect until there is a new one");
-			return Set.of();
+			return;
 		}
-		List<List<KvEntry>> entries = response.getResponsesList()
+		this.keys.update(response.getResponsesList()
 			.stream()
-			.map((each) -> each.getResponseRange().getKvsList().stream().map(KvEntry::of).toList())
+			.flatMap((each) -> each.getResponseRange().getKvsList().stream().map(KvEntry::of))
+			.toList());
+		this.revision = response.getHeader().getRevision();
+	}
+
+	/** Updates the environment, and returns the names of the changed properties. */
+	private synchronized Set<String> apply() {
+		List<KvEntry> entries = this.keys.wanted();
+		List<KvPropertySource> all = all();
+		Set<KvConfigRefusal> refusedNow = new LinkedHashSet<>();
+		List<Map<String, ImportedProperty>> next = all.stream()
+			.map((source) -> permitted(source, entries, refusedNow))
 			.toList();
-		List<Map<String, OriginTrackedValue>> next = new ArrayList<>();
-		for (KvPropertySource properties : all) {
-			next.add(this.documents.read(properties.getSource(), entries.get(next.size()), properties.activation()));
-		}
+		// A thread may be about to evaluate a previous value, or see a new one at once.
+		this.untrusted = Stream.concat(properties().stream(), next.stream().flatMap((each) -> each.values().stream()))
+			.filter((property) -> !this.policy.allowsExpressions(property.name()))
+			.toList();
 		Set<String> changed = new HashSet<>();
 		for (int i = 0; i < next.size(); i++) {
-			changed.addAll(all.get(i).replace(entries.get(i), next.get(i)));
+			changed.addAll(all.get(i).replace(next.get(i)));
 		}
-		this.revision = response.getHeader().getRevision();
+		this.applied = entries;
+		log(refusedNow.stream().filter((refusal) -> !this.refused.contains(refusal)).toList());
+		this.refused = refusedNow;
+		this.refusals = Stream.concat(this.keys.refusals().stream(), refusedNow.stream()).toList();
 		return changed;
+	}
+
+	private synchronized Map<String, ImportedProperty> permitted(KvPropertySource target, List<KvEntry> entries,
+			Set<KvConfigRefusal> refusedNow) {
+		ConfigSource source = target.getSource();
+		Map<String, ImportedProperty> permitted = new LinkedHashMap<>();
+		for (ImportedProperty property : this.documents.read(source, source.select(entries), target.activation())) {
+			String reason = this.policy.refusal(property.name(), property.value().getValue());
+			if (reason == null) {
+				permitted.put(property.name(), property);
+			}
+			else {
+				KvEntry entry = property.entry();
+				refusedNow.add(new KvConfigRefusal(entry.keyText(), entry.modRevision(), property.name(), reason));
+			}
+		}
+		return permitted;
+	}
+
+	private synchronized void log(List<KvConfigRefusal> added) {
+		Log log = this.policyLogger;
+		if (log == null) {
+			return;
+		}
+		added.stream()
+			.limit(KvConfigException.NAMES_MAX)
+			.forEach((refusal) -> log.warn("The property '" + refusal.property() + "' in the key '" + refusal.key()
+					+ "' is refused: " + refusal.reason()));
+		if (added.size() > KvConfigException.NAMES_MAX) {
+			log.warn((added.size() - KvConfigException.NAMES_MAX)
+					+ " more properties are refused. The Actuator endpoint 'kv' lists all of them");
+		}
+	}
+
+	/** Records that the application uses the current environment without a failure. */
+	synchronized void accept() {
+		this.keys.accept(this.applied);
+	}
+
+	/**
+	 * Rejects the changes since {@link #accept}. The next {@link #reload} undoes them.
+	 * Until {@link #endRevert}, it does not need the server, and sees no other changes.
+	 * @return the keys that had changed
+	 */
+	synchronized List<String> beginRevert() {
+		this.reverting = true;
+		return this.keys.reject();
+	}
+
+	/** Undoes the rejected changes, unless a reload has done so. */
+	synchronized void endRevert() {
+		this.reverting = false;
+		apply();
+	}
+
+	/**
+	 * Forgets rejected changes, and reads the keys.
+	 * @return whether a reload would change the keys of the environment
+	 */
+	synchronized boolean reset() {
+		this.keys.forgetRejections();
+		try {
+			fetch();
+		}
+		catch (MissingConfigException ex) {
+			return false;
+		}
+		this.refusals = List.copyOf(this.refused);
+		return !this.keys.wanted().equals(this.applied);
+	}
+
+	/** Returns the properties that are in the environment. */
+	synchronized List<ImportedProperty> properties() {
+		return all().stream().flatMap((source) -> source.properties().stream()).toList();
+	}
+
+	/** Returns what the store has, but the environment does not. Does not block. */
+	List<KvConfigRefusal> refusals() {
+		return this.refusals;
 	}
 
 	/**
@@ -146,7 +284,7 @@ final class ImportedConfig implements AutoCloseable {
 	 * not have a key that was read before at the same revision.
 	 */
 	private synchronized boolean hasLostAll(TxnResponse response) {
-		KvEntry known = all().stream().flatMap((each) -> each.entries().stream()).findAny().orElse(null);
+		KvEntry known = this.keys.stored().stream().findAny().orElse(null);
 		if (known == null
 				|| response.getResponsesList().stream().anyMatch((each) -> each.getResponseRange().getKvsCount() > 0)) {
 			return false;
@@ -249,8 +387,10 @@ final class ImportedConfig implements AutoCloseable {
 		if (client != null) {
 			for (KvPropertySource properties : all()) {
 				KvWatchRequest request = properties.getSource().watch();
-				watches.add(client.watch((this.revision > 0) ? request.afterRead(properties.entries(), this.revision)
-						: request.initialValues(), listener));
+				List<KvEntry> read = properties.getSource().select(this.keys.stored());
+				watches.add(client.watch(
+						(this.revision > 0) ? request.afterRead(read, this.revision) : request.initialValues(),
+						listener));
 			}
 		}
 		return watches;

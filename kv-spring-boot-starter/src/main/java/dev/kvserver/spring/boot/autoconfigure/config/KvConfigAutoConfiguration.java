@@ -31,13 +31,13 @@ public final class KvConfigAutoConfiguration {
 		ImportedConfig config = imports.getIfAvailable();
 		if (config == null) {
 			return new KvConfigWatch(null, () -> {
-			}, properties.getSettleTime());
+			}, properties);
 		}
 		KvServer server = servers.getIfAvailable();
 		KvStore embedded = (server != null) ? server.store() : null;
 		config.attach(embedded, bundles.getIfAvailable());
 		KvConfigRefresher refresher = refreshers.getIfAvailable(() -> new EnvironmentRefresher(config, publisher));
-		return new KvConfigWatch(properties.isWatch() ? config : null, refresher, properties.getSettleTime());
+		return new KvConfigWatch(config, refresher, properties);
 	}
 
 }

@@ -9,7 +9,8 @@ import org.springframework.context.ApplicationEvent;
 /**
  * Published when imported configuration has changed and the environment contains the new
  * values. Changes within {@code kv.config.settle-time} cause a single event. Published on
- * a dedicated thread, so listeners may block.
+ * a dedicated thread, so listeners may block. A listener that throws an exception rejects
+ * the change: the environment gets the previous values, and another event is published.
  */
 public final class KvConfigChangedEvent extends ApplicationEvent {
 

@@ -28,6 +28,10 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 
 	@Override
 	public ConfigData load(ConfigDataLoaderContext context, KvConfigDataResource resource) {
+		if (resource.sources().isEmpty()) {
+			this.logger.warn("No configuration is imported from 'kv:', since 'kv.config.enabled' is false");
+			return ConfigData.EMPTY;
+		}
 		ImportedConfig config = requireNonNull(context.getBootstrapContext().get(ImportedConfig.class));
 		ConfigData data = new ConfigData(config.add(resource), KvConfigDataLoader::options);
 		try {

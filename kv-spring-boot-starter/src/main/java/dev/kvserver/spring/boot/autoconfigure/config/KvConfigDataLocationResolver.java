@@ -40,8 +40,12 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	public List<KvConfigDataResource> resolveProfileSpecific(ConfigDataLocationResolverContext context,
 			ConfigDataLocation location, Profiles profiles) {
 		Binder binder = context.getBinder();
-		register(context.getBootstrapContext(), binder);
 		KvConfigProperties properties = binder.bindOrCreate("kv.config", KvConfigProperties.class);
+		Activation activation = Activation.of(profiles.getAccepted(), binder);
+		if (!properties.isEnabled()) {
+			return List.of(new KvConfigDataResource(List.of(), activation, true));
+		}
+		register(context.getBootstrapContext(), binder, properties);
 		List<ConfigSource> sources = new ArrayList<>();
 		for (String name : names(location.getNonPrefixedValue(PREFIX), properties, binder)) {
 			sources.add(new ConfigSource(name, null, properties.getFormat()));
@@ -50,7 +54,7 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 			}
 		}
 		boolean optional = location.isOptional() || !properties.isFailFast();
-		return List.of(new KvConfigDataResource(sources, Activation.of(profiles.getAccepted(), binder), optional));
+		return List.of(new KvConfigDataResource(sources, activation, optional));
 	}
 
 	private static Set<String> names(String path, KvConfigProperties properties, Binder binder) {
@@ -66,9 +70,9 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 	/**
 	 * Registers the imported configuration, unless this is a refresh of the application.
 	 */
-	private static void register(ConfigurableBootstrapContext context, Binder binder) {
+	private static void register(ConfigurableBootstrapContext context, Binder binder, KvConfigProperties properties) {
 		if (!context.isRegistered(ImportedConfig.class)) {
-			ImportedConfig config = new ImportedConfig(binder);
+			ImportedConfig config = new ImportedConfig(binder, new ImportPolicy(properties));
 			context.register(ImportedConfig.class, InstanceSupplier.of(config));
 			context.addCloseListener(config::register);
 		}

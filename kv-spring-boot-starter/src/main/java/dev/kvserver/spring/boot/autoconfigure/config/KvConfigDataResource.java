@@ -19,7 +19,8 @@ final class KvConfigDataResource extends ConfigDataResource {
 
 	/**
 	 * Creates a resource.
-	 * @param sources the sources, in ascending order of precedence
+	 * @param sources the sources, in ascending order of precedence; none if imports are
+	 * disabled
 	 * @param activation decides which documents apply
 	 * @param optional whether the application starts without it
 	 */

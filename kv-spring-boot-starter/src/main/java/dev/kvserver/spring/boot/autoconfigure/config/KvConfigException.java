@@ -7,6 +7,15 @@ import org.jspecify.annotations.Nullable;
  */
 class KvConfigException extends RuntimeException {
 
+	/** How to start if the embedded server has a value that fails the start. */
+	static final String WAY_OUT = "Correct or delete the key. If its server only runs in this application, first "
+			+ "start with '--kv.config.enabled=false' (KV_CONFIG_ENABLED=false), which imports nothing; in a cluster, "
+			+ "start a majority of the members in this way. Pass values that the application needs as arguments: "
+			+ "'--name=value' takes precedence over the store.";
+
+	/** How many keys or properties a message names. */
+	static final int NAMES_MAX = 20;
+
 	private static final long serialVersionUID = 1L;
 
 	private final String action;
@@ -14,6 +23,10 @@ class KvConfigException extends RuntimeException {
 	KvConfigException(String message, String action, @Nullable Throwable cause) {
 		super(message, cause);
 		this.action = action;
+	}
+
+	static KvConfigException unreadable(String key, String problem) {
+		return new KvConfigException("The key '" + key + "' cannot be read: " + problem, WAY_OUT, null);
 	}
 
 	String action() {

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
@@ -11,6 +13,17 @@ import org.springframework.core.annotation.Order;
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class KvConfigFailureAnalyzer extends AbstractFailureAnalyzer<KvConfigException> {
+
+	/** Also finds what {@link StartFailure} has added to a failure of the application. */
+	@Override
+	public @Nullable FailureAnalysis analyze(Throwable failure) {
+		for (Throwable suppressed : failure.getSuppressed()) {
+			if (suppressed instanceof KvConfigException explanation) {
+				return new FailureAnalysis(explanation.getMessage(), explanation.action(), failure);
+			}
+		}
+		return super.analyze(failure);
+	}
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, KvConfigException cause) {

@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.autoconfigure.config;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -14,6 +16,32 @@ import org.springframework.boot.convert.DurationUnit;
 public class KvConfigProperties implements KvPropertyGroup {
 
 	/**
+	 * Whether 'spring.config.import=kv:' imports anything. Disable it to start an
+	 * application that fails because of a value in its own server.
+	 */
+	private boolean enabled = true;
+
+	/**
+	 * Properties of Spring, of libraries and of the KV server that the store may set,
+	 * such as 'spring.datasource.url'. A name includes the properties below it. Log
+	 * levels and the application's own properties need no entry.
+	 */
+	private List<String> allow = new ArrayList<>();
+
+	/**
+	 * Further properties that the store must not set, '*' for all. A name includes the
+	 * properties below it, unless a longer name in 'kv.config.allow' includes them.
+	 */
+	private List<String> deny = new ArrayList<>();
+
+	/**
+	 * Properties whose imported values may contain expressions and placeholders. A name
+	 * includes the properties below it. Whoever can write their keys can read all secrets
+	 * of the application and run code in it.
+	 */
+	private List<String> allowExpressions = new ArrayList<>();
+
+	/**
 	 * Prefix of the keys that 'spring.config.import=kv:' reads. It is followed by
 	 * 'application' for the keys of all applications, and by 'spring.application.name'
 	 * for those of this one.
@@ -22,7 +50,7 @@ public class KvConfigProperties implements KvPropertyGroup {
 
 	/**
 	 * Format of the configuration: 'key-value' is a key for each property, such as
-	 * 'config/orders/server/port'; 'yaml' and 'properties' are a document in the key
+	 * 'config/orders/mail/host'; 'yaml' and 'properties' are a document in the key
 	 * 'config/orders/data'; 'files' are documents in keys that are named like files, such
 	 * as 'config/orders-dev.yml'.
 	 */
@@ -44,6 +72,38 @@ public class KvConfigProperties implements KvPropertyGroup {
 	 */
 	@DurationUnit(ChronoUnit.MILLIS)
 	private Duration settleTime = Duration.ofMillis(200);
+
+	public boolean isEnabled() {
+		return this.enabled;
+	}
+
+	public void setEnabled(boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	public List<String> getAllow() {
+		return this.allow;
+	}
+
+	public void setAllow(List<String> allow) {
+		this.allow = allow;
+	}
+
+	public List<String> getDeny() {
+		return this.deny;
+	}
+
+	public void setDeny(List<String> deny) {
+		this.deny = deny;
+	}
+
+	public List<String> getAllowExpressions() {
+		return this.allowExpressions;
+	}
+
+	public void setAllowExpressions(List<String> allowExpressions) {
+		this.allowExpressions = allowExpressions;
+	}
 
 	public String getPrefix() {
 		return this.prefix;

@@ -10,8 +10,8 @@ public interface KvConfigRefresher {
 
 	/**
 	 * Reloads the configuration. Called by a single thread, once for all changes within
-	 * {@code kv.config.settle-time}; may block. Exceptions are logged, and the previous
-	 * values remain in effect.
+	 * {@code kv.config.settle-time}; may block. If it throws an exception, the change is
+	 * undone, and it is called again to apply the previous values.
 	 */
 	void refresh();
 

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure.config;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +19,10 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Reloads imported configuration when it changes. Events of the watches only trigger a
- * reload, which reads everything at the same revision.
+ * reload, which reads everything at the same revision. A change that the application
+ * fails to use is undone. Thread-safe.
  */
-final class KvConfigWatch implements SmartLifecycle {
+public final class KvConfigWatch implements SmartLifecycle {
 
 	private static final Log logger = LogFactory.getLog(KvConfigWatch.class);
 
@@ -29,6 +31,8 @@ final class KvConfigWatch implements SmartLifecycle {
 	private final @Nullable ImportedConfig config;
 
 	private final KvConfigRefresher refresher;
+
+	private final boolean watching;
 
 	private final Duration settleTime;
 
@@ -43,14 +47,15 @@ final class KvConfigWatch implements SmartLifecycle {
 
 	/**
 	 * Creates the lifecycle.
-	 * @param config the imported configuration, {@code null} to watch nothing
+	 * @param config the imported configuration, {@code null} if there is none
 	 * @param refresher reloads it
-	 * @param settleTime the time to wait for further changes
+	 * @param properties whether and how to watch
 	 */
-	KvConfigWatch(@Nullable ImportedConfig config, KvConfigRefresher refresher, Duration settleTime) {
+	KvConfigWatch(@Nullable ImportedConfig config, KvConfigRefresher refresher, KvConfigProperties properties) {
 		this.config = config;
 		this.refresher = refresher;
-		this.settleTime = settleTime;
+		this.watching = properties.isWatch();
+		this.settleTime = properties.getSettleTime();
 	}
 
 	private static ScheduledThreadPoolExecutor thread() {
@@ -65,8 +70,11 @@ final class KvConfigWatch implements SmartLifecycle {
 	public void start() {
 		this.thread = thread();
 		this.changed.set(false);
-		this.watches = (this.config != null) ? this.config.watch(new Listener(this.config)) : List.of();
 		this.running = true;
+		if (this.config != null && this.watching) {
+			this.config.accept();
+			this.watches = this.config.watch(new Listener(this.config));
+		}
 	}
 
 	@Override
@@ -79,6 +87,38 @@ final class KvConfigWatch implements SmartLifecycle {
 	@Override
 	public boolean isRunning() {
 		return this.running;
+	}
+
+	/**
+	 * The configuration in the store that the application does not use. Does not block.
+	 * @return the refused keys and properties, empty without an import
+	 */
+	public List<KvConfigRefusal> refusals() {
+		return (this.config != null) ? this.config.refusals() : List.of();
+	}
+
+	/**
+	 * Gives the environment the values that the store has now, even if the application
+	 * fails to use them, and waits until the application was refreshed. Does nothing
+	 * unless changes are watched. Must not be called by a listener of changes.
+	 */
+	public void reset() {
+		ImportedConfig source = this.config;
+		if (source != null && this.watching && this.running) {
+			CompletableFuture.runAsync(() -> reset(source), this.thread).join();
+		}
+	}
+
+	private void reset(ImportedConfig source) {
+		try {
+			if (source.reset()) {
+				this.refresher.refresh();
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.error("The application has failed while its imported configuration was reset", ex);
+		}
+		source.accept();
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are handled
@@ -100,12 +140,11 @@ final class KvConfigWatch implements SmartLifecycle {
 		int outages = source.outages();
 		try {
 			this.refresher.refresh();
+			source.accept();
 		}
 		catch (RuntimeException ex) {
 			if (this.running && source.outages() == outages) {
-				logger.error(
-						"Imported configuration has changed but cannot be used. The previous one remains in effect",
-						ex);
+				revert(source, ex);
 			}
 		}
 		if (source.outages() != outages) {
@@ -113,6 +152,29 @@ final class KvConfigWatch implements SmartLifecycle {
 			this.changed.set(true);
 			refreshIn(RETRY, source);
 		}
+	}
+
+	/** Parts of the application may already use the change, so it is refreshed again. */
+	private void revert(ImportedConfig source, RuntimeException failure) {
+		List<String> keys = source.beginRevert();
+		try {
+			if (!keys.isEmpty()) {
+				this.refresher.refresh();
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.error("The application has also failed to use the previous imported configuration", ex);
+		}
+		finally {
+			source.endRevert();
+		}
+		if (keys.isEmpty()) {
+			logger.error("Imported configuration cannot be reloaded. The previous one remains in effect", failure);
+			return;
+		}
+		logger.error("The change of the keys " + keys.stream().limit(KvConfigException.NAMES_MAX).toList()
+				+ " cannot be used. Their previous values remain in effect until one of them changes again. "
+				+ "Correct them before the next start, which reads the store", failure);
 	}
 
 	/** The listener of all watches. */

@@ -1,17 +1,15 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import dev.kvserver.client.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
-import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /**
@@ -20,10 +18,7 @@ import org.springframework.core.env.EnumerablePropertySource;
  */
 final class KvPropertySource extends EnumerablePropertySource<ConfigSource> implements OriginLookup<String> {
 
-	private volatile Map<String, OriginTrackedValue> values = Map.of();
-
-	/** The keys that the properties were read from. */
-	private volatile List<KvEntry> entries = List.of();
+	private volatile Map<String, ImportedProperty> properties = Map.of();
 
 	private final Activation activation;
 
@@ -41,15 +36,14 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 		return this.activation;
 	}
 
-	List<KvEntry> entries() {
-		return this.entries;
+	Collection<ImportedProperty> properties() {
+		return this.properties.values();
 	}
 
 	/** Replaces the properties, and returns the names of those that have changed. */
-	Set<String> replace(List<KvEntry> source, Map<String, OriginTrackedValue> next) {
-		this.entries = source;
-		Map<String, OriginTrackedValue> before = this.values;
-		this.values = next;
+	Set<String> replace(Map<String, ImportedProperty> next) {
+		Map<String, ImportedProperty> before = this.properties;
+		this.properties = next;
 		Set<String> names = new HashSet<>(before.keySet());
 		names.addAll(next.keySet());
 		names.removeIf((name) -> Objects.equals(value(before.get(name)), value(next.get(name))));
@@ -58,22 +52,22 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 
 	@Override
 	public String[] getPropertyNames() {
-		return this.values.keySet().toArray(String[]::new);
+		return this.properties.keySet().toArray(String[]::new);
 	}
 
 	@Override
 	public @Nullable Object getProperty(String name) {
-		return value(this.values.get(name));
+		return value(this.properties.get(name));
 	}
 
-	private static @Nullable Object value(@Nullable OriginTrackedValue value) {
-		return (value != null) ? value.getValue() : null;
+	private static @Nullable Object value(@Nullable ImportedProperty property) {
+		return (property != null) ? property.value().getValue() : null;
 	}
 
 	@Override
 	public @Nullable Origin getOrigin(String name) {
-		OriginTrackedValue value = this.values.get(name);
-		return (value != null) ? value.getOrigin() : null;
+		ImportedProperty property = this.properties.get(name);
+		return (property != null) ? property.value().getOrigin() : null;
 	}
 
 }

@@ -1,6 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
+import java.util.List;
 import java.util.function.Supplier;
+
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
 
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -14,7 +17,10 @@ public final class KvClientEndpoint {
 
 	private final Supplier<CoordinationReport> coordination;
 
-	KvClientEndpoint(Supplier<CoordinationReport> coordination) {
+	private final Supplier<List<KvConfigRefusal>> refusals;
+
+	KvClientEndpoint(Supplier<CoordinationReport> coordination, Supplier<List<KvConfigRefusal>> refusals) {
+		this.refusals = refusals;
 		this.coordination = coordination;
 	}
 
@@ -24,15 +30,17 @@ public final class KvClientEndpoint {
 	 */
 	@ReadOperation
 	public ClientReport kv() {
-		return new ClientReport(this.coordination.get());
+		return new ClientReport(this.coordination.get(), this.refusals.get());
 	}
 
 	/**
 	 * The response of the endpoint.
 	 *
 	 * @param coordination the locks, roles and services of this instance
+	 * @param refusedConfiguration configuration in the store that this instance does not
+	 * use
 	 */
-	public record ClientReport(CoordinationReport coordination) {
+	public record ClientReport(CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration) {
 
 	}
 

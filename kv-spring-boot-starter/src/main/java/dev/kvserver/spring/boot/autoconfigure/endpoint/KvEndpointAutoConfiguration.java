@@ -1,8 +1,12 @@
 package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
+import java.util.List;
+
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration;
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -36,13 +40,13 @@ public final class KvEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
 	KvServerEndpoint kvEndpoint(KvServer server, ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
-			ObjectProvider<ApplicationRegistration> registration) {
+			ObjectProvider<ApplicationRegistration> registration, ObjectProvider<KvConfigWatch> config) {
 		return new KvServerEndpoint(server, () -> {
 			KvLeadership leads = leadership.getIfAvailable();
 			KvLocks holds = locks.getIfUnique();
 			return (leads != null && holds != null) ? CoordinationReport.of(leads, holds, registration.getIfAvailable())
 					: null;
-		});
+		}, () -> refusals(config));
 	}
 
 	@Bean
@@ -51,8 +55,14 @@ public final class KvEndpointAutoConfiguration {
 	@ConditionalOnMissingBean({ KvServer.class, KvClientEndpoint.class })
 	@ConditionalOnAvailableEndpoint
 	KvClientEndpoint kvClientEndpoint(KvLeadership leadership, KvLocks locks,
-			ObjectProvider<ApplicationRegistration> registration) {
-		return new KvClientEndpoint(() -> CoordinationReport.of(leadership, locks, registration.getIfAvailable()));
+			ObjectProvider<ApplicationRegistration> registration, ObjectProvider<KvConfigWatch> config) {
+		return new KvClientEndpoint(() -> CoordinationReport.of(leadership, locks, registration.getIfAvailable()),
+				() -> refusals(config));
+	}
+
+	private static List<KvConfigRefusal> refusals(ObjectProvider<KvConfigWatch> config) {
+		KvConfigWatch watch = config.getIfAvailable();
+		return (watch != null) ? watch.refusals() : List.of();
 	}
 
 	@Bean

@@ -10,6 +10,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,27 +25,28 @@ import org.jspecify.annotations.Nullable;
  * @param space used space, and a forecast
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
+ * @param refusedConfiguration configuration in the store that this instance does not use
  */
 public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches,
-		Space space, @Nullable CoordinationReport coordination) {
+		Space space, @Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, List<SlowWatcher> slowest, Space space,
-			@Nullable CoordinationReport coordination) {
+			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals) {
 		return new KvReport(Status.of(status, health),
 				status.members().stream().map((member) -> MemberRow.of(member, status)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				coordination);
+				coordination, refusals);
 	}
 
 	/** Returns the report while no data can be read. */
 	static KvReport withoutData(KvServerOptions options, KvServerHealth health,
-			@Nullable CoordinationReport coordination) {
+			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals) {
 		Status status = new Status(false, health.reason(), options.name(), options.version(), null, null, null, 0, 0, 0,
 				0, 0, 0);
 		return new KvReport(status, List.of(), List.of(), 0, new Watches(0, 0, 0, 0, List.of()),
-				new Space(0, 0, null, null, null, null), coordination);
+				new Space(0, 0, null, null, null, null), coordination, refusals);
 	}
 
 	/**

@@ -10,6 +10,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -32,9 +33,13 @@ public final class KvServerEndpoint {
 
 	private final Supplier<@Nullable CoordinationReport> coordination;
 
-	KvServerEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination) {
+	private final Supplier<List<KvConfigRefusal>> refusals;
+
+	KvServerEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination,
+			Supplier<List<KvConfigRefusal>> refusals) {
 		this.server = server;
 		this.coordination = coordination;
+		this.refusals = refusals;
 		this.forecast = new SpaceForecast(server.options().clock());
 	}
 
@@ -47,10 +52,11 @@ public final class KvServerEndpoint {
 	public KvReport kv() throws InterruptedException {
 		KvServerHealth health = this.server.health();
 		if (!health.readable()) {
-			return KvReport.withoutData(this.server.options(), health, this.coordination.get());
+			return KvReport.withoutData(this.server.options(), health, this.coordination.get(), this.refusals.get());
 		}
 		KvServerStatus status = this.server.status();
-		return KvReport.of(status, health, slowest(), this.forecast.next(status.space()), this.coordination.get());
+		return KvReport.of(status, health, slowest(), this.forecast.next(status.space()), this.coordination.get(),
+				this.refusals.get());
 	}
 
 	/** Returns an empty list if the watch thread does not respond in time. */

@@ -91,6 +91,7 @@ class KvConfigFailureTests {
 		}
 		assertThat(output).contains("The key 'config/orders/data' cannot be read")
 			.contains("line 2, column 11")
+			.contains("--kv.config.enabled=false")
 			.doesNotContain("hunter2");
 	}
 

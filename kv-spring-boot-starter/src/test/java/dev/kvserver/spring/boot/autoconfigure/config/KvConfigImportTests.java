@@ -270,9 +270,12 @@ class KvConfigImportTests {
 		try (ConfigurableApplicationContext context = run("kv.config.format=yaml")) {
 			ImportingApplication application = context.getBean(ImportingApplication.class);
 			put("config/orders/data", "limit: [");
+			await().until(() -> !context.getBean(KvConfigWatch.class).refusals().isEmpty());
 			put("config/application/data", "shared: 1");
+			assertThat(application.nextChange()).containsExactly("shared");
+			assertThat(context.getEnvironment().getProperty("limit")).isEqualTo("1");
 			put("config/orders/data", "limit: 3");
-			assertThat(application.nextChange()).isSubsetOf("limit", "shared");
+			assertThat(application.nextChange()).containsExactly("limit");
 			assertThat(context.getEnvironment().getProperty("limit")).isEqualTo("3");
 		}
 	}

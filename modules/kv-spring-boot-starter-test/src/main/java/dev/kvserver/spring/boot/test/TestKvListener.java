@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.test;
 
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 import dev.kvserver.spring.boot.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
@@ -33,6 +34,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 				cluster.reset();
 			}
 			kv(context).ifAvailable(TestKv::reset);
+			resetConfiguration(context);
 		}
 	}
 
@@ -52,6 +54,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 			}
 			DataFiles.load(context.getTestClass(), context.getTestMethod(), cluster::putAll);
 		}
+		resetConfiguration(context);
 	}
 
 	@Override
@@ -75,6 +78,11 @@ final class TestKvListener extends AbstractTestExecutionListener {
 				.flatMap((lifecycle) -> lifecycle.watches().stream())
 				.forEach((watch) -> TestKv.await(watch.started().exceptionally((rejected) -> 0L)));
 		}
+	}
+
+	/** Imported configuration would otherwise follow the reset during the test. */
+	private static void resetConfiguration(TestContext context) {
+		context.getApplicationContext().getBeanProvider(KvConfigWatch.class).forEach(KvConfigWatch::reset);
 	}
 
 	/** Returns {@code null} for a single server. */
