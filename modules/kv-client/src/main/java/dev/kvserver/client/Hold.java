@@ -7,13 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A key in the queue of a lock or an election. Its owner holds the name when there is no
- * older key.
+ * older key. It is lost with its lease, and when the key is deleted or no longer has that
+ * lease.
  */
 final class Hold implements KvHold {
 
@@ -40,6 +43,8 @@ final class Hold implements KvHold {
 
 	private final Runnable onEnd;
 
+	private final OwnKeyWatch watch;
+
 	/** Guarded by this. */
 	private final List<Runnable> actions = new ArrayList<>();
 
@@ -65,7 +70,39 @@ final class Hold implements KvHold {
 		this.key = key;
 		this.token = token;
 		this.onEnd = onEnd;
+		this.watch = new OwnKeyWatch(client, key, this::compare);
+		this.watch.start();
 		session.use(this::lose);
+	}
+
+	private boolean isOwn(KvEntry entry) {
+		return entry.createRevision() == this.token && entry.lease() == this.session.id();
+	}
+
+	private void compare(@Nullable KvEntry entry) {
+		if (this.state != State.HELD || (entry != null && isOwn(entry))) {
+			return;
+		}
+		logger.warn("'{}' is lost: its key {} was {}", this.name, this.key.toStringUtf8(),
+				(entry != null) ? "overwritten" : "deleted");
+		lose();
+		if (entry != null) {
+			deleteOverwritten(entry.createRevision());
+		}
+	}
+
+	/** Without its lease, the key would block all later requests for ever. */
+	private void deleteOverwritten(long createRevision) {
+		TxnRequest delete = TxnRequest.newBuilder()
+			.addCompare(QueueKeys.createdAt(this.key, createRevision))
+			.addSuccess(QueueKeys.delete(this.key))
+			.build();
+		Responses.onDone(this.client.txnAsync(delete), (response, failure) -> {
+			if (failure != null && CallFailures.isPassing(CallFailures.unwrap(failure)) && !this.client.isClosed()) {
+				KvClient.Parts parts = this.client.parts();
+				parts.timer().schedule(() -> deleteOverwritten(createRevision), parts.longestBackoff());
+			}
+		});
 	}
 
 	@Override
@@ -122,11 +159,12 @@ final class Hold implements KvHold {
 		action.run();
 	}
 
-	/** Called when the lease is lost, or the hold is revoked. */
+	/** Called when the lease or the key is lost, or the hold is revoked. */
 	void lose() {
 		if (!end(State.LOST)) {
 			return;
 		}
+		this.watch.close();
 		for (Runnable action : this.actions) {
 			try {
 				action.run();
@@ -148,21 +186,31 @@ final class Hold implements KvHold {
 	/**
 	 * Releases the hold. Completes when the key is deleted, or its lease is being
 	 * revoked.
+	 * @return {@code false} if the hold had ended before, by the client's clock or
+	 * according to the server
 	 */
-	CompletableFuture<?> release() {
+	CompletableFuture<Boolean> release() {
+		boolean held = isHeld();
 		if (!end(State.CLOSED)) {
-			return CompletableFuture.completedFuture(null);
+			return CompletableFuture.completedFuture(false);
 		}
-		return this.client.deleteAsync(this.key.toStringUtf8()).handle((deleted, failure) -> {
-			if (failure != null) {
-				this.session.end();
-			}
-			else {
-				this.sessions.giveBack(this.session);
-			}
-			this.onEnd.run();
-			return deleted;
-		});
+		this.watch.close();
+		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
+		return this.client.parts()
+			.responses()
+			.withTimeout(Responses.cleanUp(() -> this.client.store().deleteRange(delete)))
+			.handle((deleted, failure) -> {
+				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
+						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
+				if (own) {
+					this.sessions.giveBack(this.session);
+				}
+				else {
+					this.session.end();
+				}
+				this.onEnd.run();
+				return held && (own || deleted == null);
+			});
 	}
 
 	/**

@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -411,7 +409,8 @@ public final class KvClient implements AutoCloseable {
 	 * Ends all elections and watches, and releases all locks and leases. Waits for the
 	 * work of leaders, at most for their hand-over timeout, and for everything else at
 	 * most twice the request timeout. Calls of listeners may still be in progress
-	 * afterwards. Closing again has no effect.
+	 * afterwards. An interrupt does not end the waiting, and its flag stays set. Closing
+	 * again has no effect.
 	 */
 	@Override
 	public void close() {
@@ -430,15 +429,13 @@ public final class KvClient implements AutoCloseable {
 
 	/** Leases that are not revoked in time expire. */
 	private static void awaitAll(Stream<CompletableFuture<?>> futures, long limitNanos) {
-		try {
-			CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)).get(limitNanos, TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("Not all leases were revoked", ex);
-		}
+		CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+			.orTimeout(limitNanos, TimeUnit.NANOSECONDS)
+			.exceptionally((failure) -> {
+				logger.debug("Not all leases were revoked", failure);
+				return null;
+			})
+			.join();
 	}
 
 }

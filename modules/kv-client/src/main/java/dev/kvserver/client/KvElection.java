@@ -31,6 +31,8 @@ public final class KvElection implements AutoCloseable {
 
 	private final Contender.Target target;
 
+	private final Duration timeToLive;
+
 	private final Duration handOverTimeout;
 
 	private final KvElectionListener listener;
@@ -56,13 +58,21 @@ public final class KvElection implements AutoCloseable {
 	/** Guarded by this. */
 	private boolean closed;
 
+	/** The delays after leaderships whose work has failed. Guarded by this. */
+	private final Backoff backoff;
+
+	/** When the last leadership began, by the timer's clock. Guarded by this. */
+	private long grantedNanos;
+
 	private KvElection(KvClient client, Contender.Target target, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
 		this.client = client;
 		this.target = target;
+		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
 		this.listener = listener;
 		this.sessions = new Sessions(client, timeToLive, 0);
+		this.backoff = new Backoff(client.parts().firstBackoff(), timeToLive, client.parts().timer().nanoTime());
 		this.events = new SerialExecutor(client.parts().listeners());
 		this.candidates = KvCache.open(client, target.key() + "/", new Observer());
 	}
@@ -108,25 +118,14 @@ public final class KvElection implements AutoCloseable {
 		campaign();
 	}
 
-	/** The key may have been deleted while there was no watch. */
-	private void observeAgain() {
-		synchronized (this) {
-			if (this.closed) {
-				return;
-			}
+	private synchronized void observeAgain() {
+		if (!this.closed) {
 			this.candidates = KvCache.open(this.client, this.target.key() + "/", new Observer());
 		}
-		Responses.onDone(this.candidates.started(), (revision, failure) -> {
-			Hold current = this.leadership;
-			if (revision != null && current != null) {
-				verify(current);
-			}
-		});
 	}
 
 	private void campaign() {
-		Contender next = new Contender(this.client, this.sessions, this.target, (any) -> {
-		});
+		Contender next = new Contender(this.client, this.sessions, this.target, this::ended);
 		synchronized (this) {
 			if (this.closed) {
 				return;
@@ -149,30 +148,27 @@ public final class KvElection implements AutoCloseable {
 			}
 			this.leadership = won;
 			this.contender = null;
-			this.events.execute(() -> this.listener.onGranted(won));
+			this.grantedNanos = this.client.parts().timer().nanoTime();
+			this.events.execute(() -> granted(won));
 		}
 		won.onLost(() -> lost(won));
-		verify(won);
 	}
 
-	/**
-	 * The watch may have reported the deletion of the key before this candidate led.
-	 * Repeated until there is a response.
-	 */
-	private void verify(Hold won) {
-		Responses.onDone(this.client.txnAsync(won.check()), (found, refusal) -> {
-			if (found == null) {
-				this.client.parts().timer().schedule(() -> verifyAgain(won), this.client.parts().longestBackoff());
-			}
-			else if (!found.getSucceeded()) {
-				this.client.parts().listeners().execute(won::lose);
-			}
-		});
+	private void granted(Hold won) {
+		try {
+			this.listener.onGranted(won);
+		}
+		catch (Throwable ex) {
+			logger.error("The leader of '{}' has failed to start its work, and steps down", this.target.name(), ex);
+			giveUp(won);
+		}
 	}
 
-	private void verifyAgain(Hold won) {
-		if (this.leadership == won) {
-			verify(won);
+	/** The application may have closed the leadership like any other hold. */
+	private void ended(Contender ended) {
+		Hold hold = ended.hold();
+		if (hold != null && hold.isClosed()) {
+			giveUp(hold);
 		}
 	}
 
@@ -277,6 +273,30 @@ public final class KvElection implements AutoCloseable {
 		return given.thenAccept((released) -> campaign());
 	}
 
+	/**
+	 * Releases a leadership whose work has failed, as {@link #stepDown()} does, but joins
+	 * the election again after a delay. The delay grows up to the time to live while the
+	 * work keeps failing. Does not block.
+	 * @param failed the leadership; nothing happens if it has already ended
+	 */
+	public void giveUp(KvHold failed) {
+		KvTimer timer = this.client.parts().timer();
+		CompletableFuture<?> given;
+		Duration delay;
+		synchronized (this) {
+			Hold led = this.leadership;
+			if (led == null || !led.equals(failed)) {
+				return;
+			}
+			if (Duration.ofNanos(timer.nanoTime() - this.grantedNanos).compareTo(this.timeToLive) > 0) {
+				this.backoff.reset();
+			}
+			delay = this.backoff.next();
+			given = release(led);
+		}
+		Responses.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
+	}
+
 	/** Guarded by this. */
 	private CompletableFuture<?> release(Hold led) {
 		this.leadership = null;
@@ -323,17 +343,12 @@ public final class KvElection implements AutoCloseable {
 		return given.thenAccept((released) -> this.client.closeActions().remove(this.onClientClose));
 	}
 
-	/** Ends the leadership when its key is deleted. */
+	/** Opens the cache of the candidates again when the server has rejected it. */
 	private final class Observer implements KvWatchListener {
 
 		@Override
 		public void onEvents(List<KvEvent> changes) {
-			for (KvEvent change : changes) {
-				Hold current = KvElection.this.leadership;
-				if (change.isDelete() && current != null && current.key().equals(change.key())) {
-					current.lose();
-				}
-			}
+			// They are in the cache.
 		}
 
 		/** Retries even permanent errors, as for the candidate. */

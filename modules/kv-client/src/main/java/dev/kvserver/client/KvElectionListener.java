@@ -10,7 +10,8 @@ package dev.kvserver.client;
 public interface KvElectionListener {
 
 	/**
-	 * Called when the candidate has become the leader.
+	 * Called when the candidate has become the leader. If it throws anything, the
+	 * candidate {@link KvElection#giveUp gives up} the leadership.
 	 * @param leadership the leadership; its token is greater than those of all previous
 	 * leaders
 	 */

@@ -8,8 +8,10 @@ import dev.kvserver.proto.etcdserverpb.Compare;
  * <p>
  * It has a lease that is renewed in the background. If the server cannot be reached until
  * the lease expires, the hold is lost. A process that was suspended may notice that too
- * late and still write. {@link #condition()} prevents such writes to the same store, and
- * {@link #token()} to other systems.
+ * late and still write. The hold is also lost if somebody deletes or overwrites its key,
+ * or revokes its lease, and if the server is restored without the key. The holder is
+ * notified of that a moment later. {@link #condition()} prevents late writes to the same
+ * store, and {@link #token()} to other systems.
  */
 public interface KvHold extends AutoCloseable {
 
@@ -29,8 +31,8 @@ public interface KvHold extends AutoCloseable {
 	long token();
 
 	/**
-	 * Whether the hold is certainly valid. This is decided by the client's clock, without
-	 * a request.
+	 * Whether the hold is valid: its lease cannot have expired by the client's clock, and
+	 * the server has not reported that its key is gone. There is no request.
 	 * @return {@code false} once it was closed or is lost
 	 */
 	boolean isHeld();
@@ -42,9 +44,9 @@ public interface KvHold extends AutoCloseable {
 	Compare condition();
 
 	/**
-	 * Registers an action for the loss of the hold. It runs before another client can
-	 * hold the same name, unless this process was suspended. It does not run after
-	 * {@link #close()}.
+	 * Registers an action for the loss of the hold. If the lease expires, it runs before
+	 * another client can hold the same name, unless this process was suspended. It does
+	 * not run after {@link #close()}.
 	 * @param action runs once on a thread of the client's listeners, and may block; if
 	 * the hold is already lost, it runs immediately on the calling thread
 	 */

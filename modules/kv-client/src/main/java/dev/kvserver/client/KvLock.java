@@ -2,11 +2,11 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
+import dev.kvserver.client.LockOwners.Owned;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,36 +19,12 @@ final class KvLock implements Lock {
 
 	private final String name;
 
-	private final Map<Owner, Owned> owned;
+	private final LockOwners owners;
 
-	KvLock(KvLocks locks, String name, Map<Owner, Owned> owned) {
+	KvLock(KvLocks locks, String name, LockOwners owners) {
 		this.locks = locks;
 		this.name = name;
-		this.owned = owned;
-	}
-
-	/**
-	 * A thread and a lock.
-	 *
-	 * @param name the name of the lock
-	 * @param thread the thread
-	 */
-	record Owner(String name, Thread thread) {
-
-	}
-
-	/**
-	 * A lock that a thread holds.
-	 *
-	 * @param hold the lock
-	 * @param times how often it was acquired and not released, from 1
-	 */
-	record Owned(KvHold hold, int times) {
-
-	}
-
-	private Owner self() {
-		return new Owner(this.name, Thread.currentThread());
+		this.owners = owners;
 	}
 
 	/**
@@ -56,7 +32,7 @@ final class KvLock implements Lock {
 	 * does.
 	 */
 	private boolean reenter() {
-		Owned held = this.owned.get(self());
+		Owned held = this.owners.get(this.name);
 		if (held == null) {
 			return false;
 		}
@@ -64,7 +40,7 @@ final class KvLock implements Lock {
 			throw new ConcurrentModificationException(
 					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
 		}
-		this.owned.put(self(), new Owned(held.hold(), held.times() + 1));
+		this.owners.put(this.name, new Owned(held.hold(), held.times() + 1));
 		return true;
 	}
 
@@ -72,7 +48,7 @@ final class KvLock implements Lock {
 		if (hold == null) {
 			return false;
 		}
-		this.owned.put(self(), new Owned(hold, 1));
+		this.owners.put(this.name, new Owned(hold, 1));
 		return true;
 	}
 
@@ -102,18 +78,16 @@ final class KvLock implements Lock {
 
 	@Override
 	public void unlock() {
-		Owned held = this.owned.get(self());
+		Owned held = this.owners.get(this.name);
 		if (held == null) {
 			throw new IllegalMonitorStateException("This thread does not hold the lock '" + this.name + "'");
 		}
 		if (held.times() > 1) {
-			this.owned.put(self(), new Owned(held.hold(), held.times() - 1));
+			this.owners.put(this.name, new Owned(held.hold(), held.times() - 1));
 			return;
 		}
-		this.owned.remove(self());
-		boolean lost = !held.hold().isHeld();
-		((Hold) held.hold()).release().join();
-		if (lost) {
+		this.owners.remove(this.name);
+		if (!((Hold) held.hold()).release().join()) {
 			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
 		}
 	}

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,8 +52,7 @@ public final class KvLocks implements AutoCloseable {
 	 */
 	private final Map<String, Deque<Contender>> queues = new HashMap<>();
 
-	/** The locks that threads hold through a {@link Lock}. */
-	private final Map<KvLock.Owner, KvLock.Owned> owned = new ConcurrentHashMap<>();
+	private final LockOwners owners;
 
 	/**
 	 * Creates locks without a prefix, with a time to live of 10 seconds.
@@ -79,6 +77,7 @@ public final class KvLocks implements AutoCloseable {
 		this.client = client;
 		this.prefix = prefix;
 		this.sessions = new Sessions(client, timeToLive, IDLE_LEASES_MAX);
+		this.owners = new LockOwners(client.parts().timer());
 		client.closeActions().add(this.closeAction);
 	}
 
@@ -139,16 +138,17 @@ public final class KvLocks implements AutoCloseable {
 	/**
 	 * The same lock as a {@link Lock} of Java. It belongs to a thread and is reentrant.
 	 * Use a {@link KvHold} instead if you need the fencing token, or notifications of a
-	 * loss. {@code lock()} ignores interrupts. {@code unlock()} waits for the server. It
-	 * throws an {@link IllegalMonitorStateException} if the thread does not hold the
-	 * lock, and a {@link java.util.ConcurrentModificationException} if the lock was lost.
-	 * The latter is also thrown if the thread acquires a lost lock once more. Conditions
-	 * are not supported.
+	 * loss. {@code lock()} and {@code unlock()} ignore interrupts, and keep the interrupt
+	 * flag. {@code unlock()} waits for the server. It throws an
+	 * {@link IllegalMonitorStateException} if the thread does not hold the lock, and a
+	 * {@link java.util.ConcurrentModificationException} if the lock was lost. The latter
+	 * is also thrown if the thread acquires a lost lock once more. If the thread ends
+	 * without unlocking, the lock is released. Conditions are not supported.
 	 * @param name the name of the lock, not empty
 	 * @return the lock; objects with the same name are the same lock
 	 */
 	public Lock lock(String name) {
-		return new KvLock(this, name, this.owned);
+		return new KvLock(this, name, this.owners);
 	}
 
 	/**

@@ -4,8 +4,10 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * An instance of a service that the client keeps registered. If its lease is lost,
- * because the server could not be reached or has lost its data, it is registered again as
- * soon as the server responds. Thread-safe; no method blocks.
+ * because the server could not be reached or has lost its data, or if its key is deleted
+ * or overwritten, it is registered again as soon as the server responds. If another
+ * instance registers with the same id, this one waits until that is gone. Thread-safe; no
+ * method blocks.
  */
 public interface KvRegistration extends AutoCloseable {
 

@@ -9,10 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import static java.util.Objects.requireNonNull;
+
 /**
- * Keeps a key with a lease, and sets it again with a new lease when that is lost. If it
- * is unknown whether the key was set, its lease is revoked, and the key is deleted with
- * it.
+ * Keeps a key with a lease, and sets it again with a new lease when that is lost, or the
+ * key is deleted or changed. A key with another lease belongs to an instance with the
+ * same id, and is left alone as long as it exists: otherwise, the two would replace each
+ * other all the time. If it is unknown whether the key was set, its lease is revoked, and
+ * the key is deleted with it.
  */
 final class Registration implements KvRegistration, KvLeaseListener {
 
@@ -33,6 +37,12 @@ final class Registration implements KvRegistration, KvLeaseListener {
 
 	/** The lease of the key that was set. Guarded by this. */
 	private @Nullable KvLease lease;
+
+	/** The watch of the key that was set. Guarded by this. */
+	private @Nullable OwnKeyWatch watch;
+
+	/** Whether another instance has the key. Guarded by this. */
+	private boolean replaced;
 
 	private volatile boolean closed;
 
@@ -82,21 +92,58 @@ final class Registration implements KvRegistration, KvLeaseListener {
 	}
 
 	private void done(KvLease next) {
+		OwnKeyWatch changes = new OwnKeyWatch(this.client, Keys.of(this.key), (entry) -> compare(next, entry));
 		synchronized (this) {
 			this.backoff.reset();
 			this.lease = next;
+			this.watch = changes;
+			this.replaced = false;
 		}
 		if (this.closed) {
-			next.close();
+			end(next);
 		}
 		else if (!next.isAlive()) {
 			// It was lost before the field was set.
-			register();
+			onLost(next);
 		}
 		else {
 			logger.debug("{} is registered", this.key);
+			changes.start();
 			this.first.complete(null);
 		}
+	}
+
+	private void compare(KvLease own, @Nullable KvEntry entry) {
+		if (entry != null && entry.lease() != 0 && entry.lease() != own.id()) {
+			replaced(own);
+		}
+		else if ((entry == null || entry.lease() == 0 || !entry.value().equals(this.value)) && end(own)) {
+			logger.warn("{} was deleted or overwritten, and is registered again", this.key);
+			register();
+		}
+	}
+
+	private synchronized void replaced(KvLease own) {
+		if (this.lease == own && !this.replaced) {
+			this.replaced = true;
+			logger.warn("{} was replaced by another instance with the same id", this.key);
+		}
+	}
+
+	/** Revokes a lease and ends its watch; returns whether it was the current one. */
+	private boolean end(KvLease ended) {
+		OwnKeyWatch changes;
+		synchronized (this) {
+			if (this.lease != ended) {
+				return false;
+			}
+			changes = requireNonNull(this.watch);
+			this.lease = null;
+			this.watch = null;
+		}
+		changes.close();
+		ended.close();
+		return true;
 	}
 
 	private void tryLater(Throwable failure) {
@@ -113,11 +160,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 
 	@Override
 	public void onLost(KvLease ended) {
-		boolean mine;
-		synchronized (this) {
-			mine = this.lease == ended;
-		}
-		if (mine) {
+		if (end(ended)) {
 			register();
 		}
 	}
@@ -129,7 +172,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 
 	@Override
 	public synchronized boolean isRegistered() {
-		return !this.closed && this.lease != null && this.lease.isAlive();
+		return !this.closed && !this.replaced && this.lease != null && this.lease.isAlive();
 	}
 
 	@Override
@@ -141,7 +184,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 			current = this.lease;
 		}
 		if (current != null) {
-			current.close();
+			end(current);
 		}
 	}
 

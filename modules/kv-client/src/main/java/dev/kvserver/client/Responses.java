@@ -7,8 +7,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.KvTimeoutException;
+import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the request timeout to futures, and waits for them. */
@@ -54,6 +56,20 @@ final class Responses {
 	@SuppressWarnings("FutureReturnValueIgnored") // the receiver handles both outcomes
 	static <T> void onDone(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> receiver) {
 		future.whenComplete(receiver);
+	}
+
+	/**
+	 * Sends a request that releases something. The caller may be a gRPC service whose own
+	 * call was cancelled, which would cancel this request as well.
+	 */
+	static <T> CompletableFuture<T> cleanUp(Supplier<CompletableFuture<T>> request) {
+		Context previous = Context.ROOT.attach();
+		try {
+			return request.get();
+		}
+		finally {
+			Context.ROOT.detach(previous);
+		}
 	}
 
 	/** Blocks until a future with a timeout is done. */

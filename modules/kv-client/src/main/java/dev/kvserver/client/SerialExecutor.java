@@ -58,14 +58,20 @@ final class SerialExecutor implements Executor {
 		return Thread.currentThread().equals(this.thread);
 	}
 
+	/** An interrupt flag that a task leaves would make the next one fail. */
 	private void runAll() {
+		boolean interrupted = false;
 		do {
+			interrupted |= Thread.interrupted();
 			Runnable task = this.tasks.poll();
 			if (task != null) {
 				run(task);
 			}
 		}
 		while (this.waiting.decrementAndGet() > 0);
+		if (interrupted) {
+			Thread.currentThread().interrupt();
+		}
 	}
 
 	/** A failure must not stop later tasks. Listeners can throw any exception. */

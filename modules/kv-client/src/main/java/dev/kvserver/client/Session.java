@@ -19,6 +19,8 @@ final class Session implements KvLeaseListener {
 	/** Guarded by this. */
 	private boolean lost;
 
+	private volatile boolean retired;
+
 	/** Sets the lease when it was granted. */
 	Session begin(KvLease granted) {
 		this.lease = granted;
@@ -38,6 +40,15 @@ final class Session implements KvLeaseListener {
 			}
 		}
 		onLost.run();
+	}
+
+	/** Prevents that the lease is used for another hold. */
+	void retire() {
+		this.retired = true;
+	}
+
+	boolean isRetired() {
+		return this.retired;
 	}
 
 	long id() {

@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Provides a lease for each hold. If a request has no response, it may have created a
  * key. Its lease is revoked then, which deletes the key; with a shared lease, such a key
  * would block the lock as long as the client runs. A lease that certainly has no key is
- * reused.
+ * reused, but only for a while: if the server is restored from a snapshot, a key that was
+ * deleted is there again, and blocks its lock as long as its lease is renewed.
  */
 final class Sessions {
+
+	/** How long a lease is reused, as a multiple of its time to live. */
+	private static final int REUSED_TTLS = 3;
 
 	private final KvClient client;
 
@@ -48,10 +52,30 @@ final class Sessions {
 		}
 		Session session = new Session();
 		try {
-			return this.client.leaseAsync(this.timeToLive, session).thenApply(session::begin);
+			return this.client.leaseAsync(this.timeToLive, session)
+				.thenApply(session::begin)
+				.thenApply(this::retireLater);
 		}
 		catch (IllegalStateException ex) {
 			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	private Session retireLater(Session session) {
+		if (this.idleMax > 0) {
+			this.client.parts().timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
+		}
+		return session;
+	}
+
+	private void retire(Session session) {
+		boolean unused;
+		synchronized (this.idle) {
+			session.retire();
+			unused = this.idle.remove(session);
+		}
+		if (unused) {
+			session.end();
 		}
 	}
 
@@ -64,7 +88,7 @@ final class Sessions {
 	/** Takes back a lease that certainly has no key any more. */
 	void giveBack(Session session) {
 		synchronized (this.idle) {
-			if (this.idle.size() < this.idleMax) {
+			if (this.idle.size() < this.idleMax && !session.isRetired()) {
 				this.idle.push(session);
 				return;
 			}

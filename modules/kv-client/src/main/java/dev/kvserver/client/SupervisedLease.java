@@ -122,7 +122,7 @@ final class SupervisedLease implements KvLease {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	CompletableFuture<?> release() {
 		if (end()) {
-			this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(this.id).build())
+			Responses.cleanUp(() -> this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(this.id).build()))
 				.whenComplete((response, failure) -> {
 					if (failure != null) {
 						logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);

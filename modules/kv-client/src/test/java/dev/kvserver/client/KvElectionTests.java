@@ -52,6 +52,7 @@ class KvElectionTests {
 	private KvElection blue() {
 		KvElection election = KvElection.join(this.near, "e", "blue", TTL, Duration.ofSeconds(20), this.blue);
 		EventLog.next(this.blue.granted);
+		this.timer.advance(OwnKeyWatch.DELAY);
 		return election;
 	}
 
@@ -252,12 +253,64 @@ class KvElectionTests {
 	@Test
 	void leaderStepsDownWhenItsKeyWasDeletedWithoutAWatch() {
 		String key = ((Hold) requireNonNull(blue().leadership())).key().toStringUtf8();
+		await().until(() -> this.line.watches() == 2);
 		int tasks = this.timer.waiting();
 		this.line.rejectWatches(EtcdError.PERMISSION_DENIED);
-		await().until(() -> this.timer.waiting() > tasks);
+		await().until(() -> this.timer.waiting() == tasks + 2);
 		assertThat(this.far.delete(key)).isTrue();
 		this.timer.advance(TTL.dividedBy(2));
 		EventLog.next(this.blue.revoked);
+	}
+
+	@Test
+	void leaderWhoseListenerFailsHandsOver() {
+		KvElection.join(this.near, "e", "blue", (leadership) -> {
+			this.blue.onGranted(leadership);
+			throw new AssertionError("on purpose");
+		});
+		EventLog.next(this.blue.granted);
+		KvElection second = KvElection.join(this.far, "e", "green", this.green);
+		EventLog.next(this.green.granted);
+		second.close();
+		// It only joins again when time has passed.
+		assertThat(this.far.getAll("e/")).isEmpty();
+		assertThat(this.blue.granted).isEmpty();
+		await().until(() -> {
+			this.timer.advance(Duration.ofMillis(100));
+			return !this.blue.granted.isEmpty();
+		});
+	}
+
+	@Test
+	void leaderThatClosesItsLeadershipJoinsAgain() {
+		KvElection election = KvElection.join(this.far, "e", "green", this.green);
+		KvHold first = EventLog.next(this.green.granted);
+		first.close();
+		assertThat(EventLog.next(this.green.revoked)).isSameAs(first);
+		KvHold second = EventLog.next(this.green.granted);
+		election.giveUp(first);
+		assertThat(election.leadership()).isSameAs(second);
+	}
+
+	@Test
+	void interruptFlagOfOneCallOfTheListenerDoesNotReachTheNext() {
+		CompletableFuture<KvElection> joined = new CompletableFuture<>();
+		CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+		joined.complete(KvElection.join(this.far, "e", "green", new KvElectionListener() {
+
+			@Override
+			public void onGranted(KvHold leadership) {
+				joined.join().close();
+				Thread.currentThread().interrupt();
+			}
+
+			@Override
+			public void onRevoked(KvHold leadership) {
+				interrupted.complete(Thread.currentThread().isInterrupted());
+			}
+
+		}));
+		assertThat(interrupted).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
 	}
 
 	@Test

@@ -14,6 +14,7 @@ import java.util.concurrent.locks.Lock;
 
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import io.grpc.Context;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -274,6 +275,41 @@ class KvLocksTests {
 		lock.unlock();
 		assertThat(this.others.lock("a").tryLock()).isTrue();
 		assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
+	}
+
+	@Test
+	void lockOfAThreadThatHasEndedIsReleased() throws Exception {
+		Lock living = this.locks.lock("b");
+		assertThat(living.tryLock()).isTrue();
+		Thread thread = new Thread(this.locks.lock("a")::lock);
+		thread.start();
+		thread.join();
+		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
+		assertThat(this.others.tryAcquire("b")).isNull();
+		living.unlock();
+	}
+
+	@Test
+	void interruptedThreadReleasesItsLocksAndClosesItsClient() throws Exception {
+		Lock lock = this.others.lock("a");
+		assertThat(lock.tryLock()).isTrue();
+		this.others.acquire("b");
+		Thread.currentThread().interrupt();
+		lock.unlock();
+		this.far.close();
+		assertThat(Thread.interrupted()).isTrue();
+		assertThat(this.near.getAll("")).isEmpty();
+	}
+
+	@Test
+	void cancelledCallOfAGrpcServiceReleasesItsLock() {
+		Lock lock = this.others.lock("a");
+		assertThat(lock.tryLock()).isTrue();
+		try (Context.CancellableContext call = Context.current().withCancellation()) {
+			call.cancel(null);
+			call.run(lock::unlock);
+		}
+		assertThat(this.near.getAll("a/")).isEmpty();
 	}
 
 }

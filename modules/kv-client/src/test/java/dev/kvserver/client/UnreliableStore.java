@@ -46,6 +46,11 @@ final class UnreliableStore extends ForwardingStore {
 		this.losesResponse = true;
 	}
 
+	/** The number of watches that were opened and not rejected. */
+	int watches() {
+		return this.watches.size();
+	}
+
 	/** Rejects all watches that are open, of which there must be one at least. */
 	void rejectWatches(EtcdError error) {
 		await().until(() -> !this.watches.isEmpty());

@@ -1,0 +1,123 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports what the server has under a key that the client has written and relies on. A
+ * lease that is renewed says nothing about its key: anybody can delete or overwrite that,
+ * and the server can be restored from a snapshot.
+ * <p>
+ * The watch starts after a short delay, so a key that is only needed briefly, as for most
+ * locks, costs no request. Thread-safe.
+ */
+final class OwnKeyWatch {
+
+	static final Duration DELAY = Duration.ofMillis(100);
+
+	private static final Logger logger = LoggerFactory.getLogger(OwnKeyWatch.class);
+
+	private final KvClient client;
+
+	private final ByteString key;
+
+	private final Consumer<@Nullable KvEntry> listener;
+
+	/** Cancels the next start, or closes the watch. Guarded by this. */
+	private Runnable stop = () -> {
+	};
+
+	/** Guarded by this. */
+	private boolean closed;
+
+	/**
+	 * Creates a watch, which does not start yet.
+	 * @param client the client
+	 * @param key the key
+	 * @param listener receives the current entry and each later one, {@code null} if the
+	 * key does not exist; on a thread of the client's listeners
+	 */
+	OwnKeyWatch(KvClient client, ByteString key, Consumer<@Nullable KvEntry> listener) {
+		this.client = client;
+		this.key = key;
+		this.listener = listener;
+	}
+
+	/** Starts, unless it is closed. Called once, after the key was written. */
+	void start() {
+		openIn(DELAY);
+	}
+
+	private synchronized void openIn(Duration delay) {
+		if (!this.closed) {
+			this.stop = this.client.parts().timer().schedule(this::open, delay);
+		}
+	}
+
+	/** The watch is opened without the lock, since it may call the listener at once. */
+	private void open() {
+		Changes changes = new Changes();
+		KvWatch watch;
+		try {
+			watch = this.client.watch(KvWatchRequest.range(this.key, ByteString.EMPTY).initialValues(), changes);
+		}
+		catch (IllegalStateException ex) {
+			logger.debug("{} is not watched, since the client is closed", this.key.toStringUtf8(), ex);
+			return;
+		}
+		if (!keep(watch)) {
+			watch.close();
+		}
+		Responses.onDone(watch.started(), (revision, failure) -> {
+			if (revision != null && !changes.received) {
+				this.client.parts().listeners().execute(() -> this.listener.accept(null));
+			}
+		});
+	}
+
+	/** Returns whether the watch is still needed. */
+	private synchronized boolean keep(KvWatch watch) {
+		if (watch.isRunning()) {
+			this.stop = watch::close;
+		}
+		return !this.closed;
+	}
+
+	/** Ends the watch. The listener may still be called. */
+	void close() {
+		Runnable action;
+		synchronized (this) {
+			this.closed = true;
+			action = this.stop;
+		}
+		action.run();
+	}
+
+	/** The listener of one watch. */
+	private final class Changes implements KvWatchListener {
+
+		/** There is no event for a key that is missing from the start. */
+		private volatile boolean received;
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			this.received = true;
+			events.forEach((event) -> OwnKeyWatch.this.listener.accept(event.isDelete() ? null : event.entry()));
+		}
+
+		/** Retries even permanent errors, since an administrator may resolve them. */
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.debug("The server rejects the watch of {}", OwnKeyWatch.this.key.toStringUtf8(), cause);
+			openIn(OwnKeyWatch.this.client.parts().longestBackoff());
+		}
+
+	}
+
+}
