@@ -7,7 +7,6 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 import dev.kvserver.client.KvEvent;
-
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
@@ -23,6 +22,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  * It is called for one event after the other, on a thread of the client. It may block,
  * which does not delay other listeners. Exceptions are logged, and the next event is
  * delivered.
+ * <p>
+ * The method can be a suspending function of Kotlin, and can return a
+ * {@code CompletionStage} or a reactive type such as {@code Mono} or {@code Flux}, which
+ * is subscribed to. The next event is then delivered when it has completed, and an error
+ * is logged like an exception. The stop of the context cancels the subscription.
  * <p>
  * Methods are called from the end of the start of the context until its stop begins.
  * After a lost connection or a restart of the server, no event is lost or delivered

@@ -2,11 +2,10 @@ package dev.kvserver.spring.boot.listener;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvWatch;
-
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.SmartLifecycle;
@@ -30,11 +29,11 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	private final List<KvWatch> watches = new ArrayList<>();
 
 	/**
-	 * Whether the listeners are running. Each start has its own flag, so that a listener
-	 * that is still active after a stop does not continue after the next start. Written
-	 * with the lock of this.
+	 * Done while the listeners are not running. Each start has its own future, so that a
+	 * listener that is still active after a stop does not continue after the next start.
+	 * Written with the lock of this.
 	 */
-	private volatile AtomicBoolean running = new AtomicBoolean();
+	private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
 
 	/**
 	 * Creates the lifecycle.
@@ -53,10 +52,10 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	@Override
 	public void start() {
 		synchronized (this) {
-			if (this.running.get()) {
+			if (isRunning()) {
 				return;
 			}
-			this.running = new AtomicBoolean(true);
+			this.stopped = new CompletableFuture<>();
 		}
 		this.listeners.attach(this::watch);
 	}
@@ -66,8 +65,8 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		KvClient client = client(listener);
 		KvValueConverter converter = this.converters.getObject();
 		synchronized (this) {
-			if (this.running.get()) {
-				this.watches.add(client.watch(listener.request(), listener.listener(this.running::get, converter)));
+			if (isRunning()) {
+				this.watches.add(client.watch(listener.request(), listener.listener(this.stopped, converter)));
 			}
 		}
 	}
@@ -87,7 +86,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 	public void stop() {
 		this.listeners.detach();
 		synchronized (this) {
-			this.running.set(false);
+			this.stopped.complete(null);
 			this.watches.forEach(KvWatch::close);
 			this.watches.clear();
 		}
@@ -95,7 +94,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	@Override
 	public boolean isRunning() {
-		return this.running.get();
+		return !this.stopped.isDone();
 	}
 
 	@Override

@@ -4,7 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvWatchListener;
@@ -12,6 +12,7 @@ import dev.kvserver.client.KvWatchRequest;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -57,6 +58,10 @@ final class KvListenerMethod {
 					+ ClassUtils.resolvePrimitiveIfNecessary(type).getSimpleName() + " instead of " + type
 					+ ", or only the type PUT");
 		}
+		if (ListenerResult.lacksAdapter(method.getReturnType())) {
+			throw new IllegalStateException(
+					this.name + " returns a Flow, which cannot be collected: add kotlinx-coroutines-reactor");
+		}
 		this.parameters = found;
 		ReflectionUtils.makeAccessible(method);
 	}
@@ -72,32 +77,40 @@ final class KvListenerMethod {
 
 	/**
 	 * Returns the listener for a watch.
-	 * @param running checked before each call of the method, also between events that
-	 * were received together
+	 * @param stopped when it is done, the method is not called again, not even for events
+	 * that were received together, and a subscription to its result is cancelled
 	 * @param converter converts values
 	 * @return the listener
 	 * @throws IllegalStateException if the converter does not support the type of the
 	 * value
 	 */
-	KvWatchListener listener(BooleanSupplier running, KvValueConverter converter) {
+	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter) {
 		Type type = this.parameters.value();
 		if (type != null && !converter.supports(type)) {
 			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
 					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
 		}
-		return new WatchListener(running, converter);
+		return new WatchListener(stopped, converter);
 	}
 
-	private void invoke(List<KvEvent> events, @Nullable Object... arguments) {
+	/** Calls the method. The result is done when its work is. */
+	private CompletableFuture<Void> call(@Nullable Object[] arguments) {
+		CompletableFuture<Void> end = new CompletableFuture<>();
 		try {
-			this.method.invoke(this.bean, arguments);
+			if (KotlinDetector.isSuspendingFunction(this.method)) {
+				SuspendingCall.start(this.bean, this.method, arguments, end);
+			}
+			else {
+				ListenerResult.follow(this.method.invoke(this.bean, arguments), end);
+			}
 		}
 		catch (InvocationTargetException ex) {
-			logger.error(this.name + " has failed with " + describe(events), ex.getTargetException());
+			end.completeExceptionally(ex.getTargetException());
 		}
-		catch (IllegalAccessException ex) {
-			logger.error(this.name + " cannot be called", ex);
+		catch (ReflectiveOperationException | RuntimeException ex) {
+			end.completeExceptionally(ex);
 		}
+		return end;
 	}
 
 	/** Returns keys and revisions, but no values, which may be secret. */
@@ -110,12 +123,12 @@ final class KvListenerMethod {
 	/** Calls the method for the events of a watch. */
 	private final class WatchListener implements KvWatchListener {
 
-		private final BooleanSupplier running;
+		private final CompletableFuture<?> stopped;
 
 		private final KvValueConverter converter;
 
-		WatchListener(BooleanSupplier running, KvValueConverter converter) {
-			this.running = running;
+		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter) {
+			this.stopped = stopped;
 			this.converter = converter;
 		}
 
@@ -124,13 +137,13 @@ final class KvListenerMethod {
 			if (KvListenerMethod.this.parameters.form() != KvListenerParameters.Form.EVENTS) {
 				events.forEach(this::deliver);
 			}
-			else if (this.running.getAsBoolean()) {
+			else if (!this.stopped.isDone()) {
 				invoke(events, events);
 			}
 		}
 
 		private void deliver(KvEvent event) {
-			if (!this.running.getAsBoolean()) {
+			if (this.stopped.isDone()) {
 				return;
 			}
 			@Nullable Object[] arguments;
@@ -145,6 +158,20 @@ final class KvListenerMethod {
 				return;
 			}
 			invoke(List.of(event), arguments);
+		}
+
+		/**
+		 * Waits for the result, so that events are processed in order, and further ones
+		 * wait on the server.
+		 */
+		private void invoke(List<KvEvent> events, @Nullable Object... arguments) {
+			CompletableFuture<Void> end = call(arguments);
+			Throwable failure = CompletableFuture.anyOf(end, this.stopped).handle((any, ex) -> ex).join();
+			end.cancel(false);
+			if (failure != null) {
+				// The future wraps each failure.
+				logger.error(KvListenerMethod.this.name + " has failed with " + describe(events), failure.getCause());
+			}
 		}
 
 		@Override

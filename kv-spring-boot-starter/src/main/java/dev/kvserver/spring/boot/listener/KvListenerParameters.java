@@ -7,6 +7,7 @@ import java.util.List;
 
 import dev.kvserver.client.KvEvent;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -19,7 +20,8 @@ record KvListenerParameters(Form form, @Nullable Type value) {
 
 	/** Returns the parameters, or {@code null} if they are not supported. */
 	static @Nullable KvListenerParameters of(Method method, Class<?> beanType) {
-		int count = method.getParameterCount();
+		// The last parameter of a suspending function is its continuation.
+		int count = method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
 		if (Modifier.isStatic(method.getModifiers()) || count < 1 || count > 2) {
 			return null;
 		}

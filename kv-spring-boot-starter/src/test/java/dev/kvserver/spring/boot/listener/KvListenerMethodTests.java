@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvEntry;
@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 class KvListenerMethodTests {
 
-	private final AtomicBoolean running = new AtomicBoolean(true);
+	private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
 	private final List<String> received = new ArrayList<>();
 
@@ -51,7 +51,7 @@ class KvListenerMethodTests {
 		Listener bean = new Listener();
 		return new KvListenerMethod(bean, "bean", Listener.class.getDeclaredMethod(method, parameter),
 				KvWatchRequest.prefix(""))
-			.listener(this.running::get, new NoValues());
+			.listener(this.stopped, new NoValues());
 	}
 
 	private static KvEvent event(String key) {
@@ -80,7 +80,7 @@ class KvListenerMethodTests {
 		void changed(KvEvent event) {
 			KvListenerMethodTests.this.received.add(event.keyText());
 			if (event.keyText().equals("stop")) {
-				KvListenerMethodTests.this.running.set(false);
+				KvListenerMethodTests.this.stopped.complete(null);
 			}
 		}
 
