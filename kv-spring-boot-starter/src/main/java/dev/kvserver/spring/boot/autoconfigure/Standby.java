@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,9 @@ public final class Standby {
 	}
 
 	private void check() {
+		if (this.opened != null) {
+			return;
+		}
 		this.failures = ServerProbe.isRunning(this.url) ? 0 : this.failures + 1;
 		// Another instance may be starting a server.
 		if (this.failures < FAILURES_MAX || !PortLock.tryAcquire(this.url)) {
@@ -69,7 +73,6 @@ public final class Standby {
 		}
 		try {
 			this.opened = open();
-			this.thread.shutdown();
 			logger.info("The KV server at " + this.url + " has stopped. This application has started a new one");
 		}
 		catch (RuntimeException ex) {
@@ -100,10 +103,17 @@ public final class Standby {
 		return context;
 	}
 
-	/** Waits for the thread, which may be starting a server. */
-	public void close() throws InterruptedException {
-		this.thread.shutdown();
-		this.thread.awaitTermination(1, TimeUnit.MINUTES);
+	/**
+	 * Waits for the thread, which may be starting a server, and closes that server, also
+	 * if the calling thread is interrupted.
+	 */
+	public void close() {
+		if (this.thread.isShutdown()) {
+			return;
+		}
+		CompletableFuture.runAsync(this.thread::shutdown, this.thread)
+			.completeOnTimeout(null, 1, TimeUnit.MINUTES)
+			.join();
 		if (this.opened != null) {
 			this.opened.close();
 			PortLock.release(this.url);

@@ -18,7 +18,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * another instance can become the leader. When the application is closed, the method can
  * finish within {@code kv.leader.hand-over-timeout} before another instance becomes the
  * leader, and is interrupted after that. If the method returns a publisher, the
- * leadership is checked at each subscription, and a subscription is not interrupted.
+ * leadership is checked at each subscription, and instead of the interruption, the
+ * subscription is cancelled and fails with a {@code CancellationException}.
  * <p>
  * If this interruption ends a {@code @Scheduled} method, or an {@code @Async} method
  * without a result, one line is logged at the level INFO instead of an error. Other

@@ -14,7 +14,6 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvHold;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -133,6 +132,20 @@ public final class KvLeadership implements SmartLifecycle, ApplicationListener<C
 	public CompletableFuture<Void> stepDown(String role) {
 		KvElection election = election(role);
 		return (election != null) ? election.stepDown() : CompletableFuture.completedFuture(null);
+	}
+
+	/**
+	 * Hands over a leadership whose work has failed, as {@link #stepDown} does. This
+	 * instance becomes a candidate again after a delay, which grows up to
+	 * {@code kv.leader.time-to-live} while the work keeps failing. Does not block.
+	 * @param role the role, not empty
+	 * @param failed the leadership of that role; nothing happens if it has already ended
+	 */
+	public void giveUp(String role, KvHold failed) {
+		KvElection election = election(role);
+		if (election != null) {
+			election.giveUp(failed);
+		}
 	}
 
 	/** Returns the election of a role, without becoming a candidate. */

@@ -17,8 +17,8 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.aop.support.AopUtils;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -52,7 +52,12 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 		// Outer work needs the exception, since it has to end as well.
 		boolean nested = role.work().isRunningHere();
 		boolean done = role.run(() -> result[0] = nested ? invocation.proceed() : proceed(invocation, method, role));
-		return done ? result[0] : emptyResult(type);
+		Object value = result[0];
+		if (REACTIVE && value != null && KotlinDetector.isSuspendingFunction(method)) {
+			// Spring has turned the function into a publisher, which has not started yet.
+			return LeaderPublisher.wrap(role, value.getClass(), value);
+		}
+		return done ? value : emptyResult(type);
 	}
 
 	/** Spring would log the expected interruption of a job as an error. */

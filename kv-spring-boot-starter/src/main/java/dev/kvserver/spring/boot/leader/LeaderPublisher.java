@@ -1,17 +1,18 @@
 package dev.kvserver.spring.boot.leader;
 
+import java.util.concurrent.CancellationException;
+
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
 import org.reactivestreams.Subscription;
-
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 
 /**
  * A publisher that is empty if this instance is not the leader at the time of the
- * subscription. Spring calls a scheduled method that returns a publisher only once, and
- * subscribes to it repeatedly.
+ * subscription, and fails when the leadership ends. Spring calls a scheduled method that
+ * returns a publisher only once, and subscribes to it repeatedly.
  *
  * @param <T> what is published
  */
@@ -40,24 +41,100 @@ final class LeaderPublisher<T> implements Publisher<T> {
 
 	@Override
 	public void subscribe(Subscriber<? super T> subscriber) {
-		if (this.role.leadership() != null) {
-			this.publisher.subscribe(subscriber);
-			return;
+		Guard<T> guard = new Guard<>(this.role, subscriber);
+		if (this.role.work().add(this.role::leadership, guard)) {
+			this.publisher.subscribe(guard);
 		}
-		subscriber.onSubscribe(new Subscription() {
+		else {
+			subscriber.onSubscribe(guard);
+			subscriber.onComplete();
+		}
+	}
 
-			@Override
-			public void request(long count) {
-				// The publisher is empty.
+	/**
+	 * A subscription that is work of the leader. Running it ends that work. The
+	 * subscriber is called with the lock of this, since that can happen on any thread.
+	 */
+	private static final class Guard<T> implements Subscriber<T>, Subscription, Runnable {
+
+		private final LeaderRole role;
+
+		private final Subscriber<? super T> subscriber;
+
+		private volatile @Nullable Subscription upstream;
+
+		private volatile boolean revoked;
+
+		/** Whether the subscriber has received its last signal. Guarded by this. */
+		private boolean ended;
+
+		Guard(LeaderRole role, Subscriber<? super T> subscriber) {
+			this.role = role;
+			this.subscriber = subscriber;
+		}
+
+		@Override
+		public void run() {
+			this.revoked = true;
+			if (this.upstream != null) {
+				cancel();
+				onError(new CancellationException("The leadership of '" + this.role.name() + "' has ended"));
 			}
+		}
 
-			@Override
-			public void cancel() {
-				// The publisher is empty.
+		@Override
+		public void onSubscribe(Subscription subscription) {
+			synchronized (this) {
+				this.upstream = subscription;
+				this.subscriber.onSubscribe(this);
 			}
+			if (this.revoked) {
+				run();
+			}
+		}
 
-		});
-		subscriber.onComplete();
+		@Override
+		public synchronized void onNext(T value) {
+			if (!this.ended) {
+				this.subscriber.onNext(value);
+			}
+		}
+
+		@Override
+		public void onError(Throwable failure) {
+			end(() -> this.subscriber.onError(failure));
+		}
+
+		@Override
+		public void onComplete() {
+			end(this.subscriber::onComplete);
+		}
+
+		private synchronized void end(Runnable signal) {
+			this.role.work().remove(this);
+			if (!this.ended) {
+				this.ended = true;
+				signal.run();
+			}
+		}
+
+		@Override
+		public void request(long count) {
+			Subscription subscription = this.upstream;
+			if (subscription != null) {
+				subscription.request(count);
+			}
+		}
+
+		@Override
+		public void cancel() {
+			Subscription subscription = this.upstream;
+			if (subscription != null) {
+				subscription.cancel();
+			}
+			this.role.work().remove(this);
+		}
+
 	}
 
 }

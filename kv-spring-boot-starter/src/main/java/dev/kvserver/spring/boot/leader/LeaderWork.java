@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.leader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import dev.kvserver.client.KvHold;
 import org.jspecify.annotations.Nullable;
 
-/** The threads that run work of the leader. Thread-safe. */
+/** The threads and subscriptions that run work of the leader. Thread-safe. */
 final class LeaderWork {
 
 	/** With the leadership under which each has started; guarded by this. */
@@ -19,6 +20,25 @@ final class LeaderWork {
 
 	/** Those of the threads that this has interrupted; guarded by this. */
 	private final Set<Thread> interrupted = new HashSet<>();
+
+	/** The actions that cancel the active subscriptions; guarded by this. */
+	private final Set<Runnable> subscriptions = new HashSet<>();
+
+	/**
+	 * Adds a subscription if this instance is the leader.
+	 * @param leadership as for {@link #run}
+	 * @param cancel ends the subscription, called by {@link #interrupt}
+	 * @return whether it was added; {@link #remove} must be called at its end then
+	 */
+	synchronized boolean add(Supplier<@Nullable KvHold> leadership, Runnable cancel) {
+		return leadership.get() != null && this.subscriptions.add(cancel);
+	}
+
+	/** Removes a subscription that has ended. */
+	synchronized void remove(Runnable cancel) {
+		this.subscriptions.remove(cancel);
+		notifyAll();
+	}
 
 	/**
 	 * Runs work on the calling thread if this instance is the leader. While it hands over
@@ -67,10 +87,19 @@ final class LeaderWork {
 		return this.interrupted.contains(Thread.currentThread());
 	}
 
-	/** Interrupts all active work. */
-	synchronized void interrupt() {
-		this.interrupted.addAll(this.threads.keySet());
-		this.threads.keySet().forEach(Thread::interrupt);
+	/** Interrupts all threads, and cancels all subscriptions. */
+	void interrupt() {
+		List<Runnable> cancellations;
+		synchronized (this) {
+			this.interrupted.addAll(this.threads.keySet());
+			this.threads.keySet().forEach(Thread::interrupt);
+			cancellations = List.copyOf(this.subscriptions);
+		}
+		cancellations.forEach(Runnable::run);
+	}
+
+	private synchronized boolean isActive() {
+		return !this.threads.isEmpty() || !this.subscriptions.isEmpty();
 	}
 
 	/**
@@ -81,7 +110,7 @@ final class LeaderWork {
 		long nanos = TimeUnit.NANOSECONDS.convert(limit);
 		long end = System.nanoTime() + nanos;
 		try {
-			for (long left = nanos; !this.threads.isEmpty() && left > 0; left = end - System.nanoTime()) {
+			for (long left = nanos; isActive() && left > 0; left = end - System.nanoTime()) {
 				TimeUnit.NANOSECONDS.timedWait(this, left);
 			}
 		}

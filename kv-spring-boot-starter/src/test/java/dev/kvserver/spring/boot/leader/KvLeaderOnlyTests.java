@@ -30,8 +30,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.publisher.Flux;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -43,6 +41,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Flux;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -174,6 +173,18 @@ class KvLeaderOnlyTests {
 				blue.getSourceApplicationContext().stop();
 				assertThat(working).failsWithin(Duration.ofSeconds(30));
 			});
+	}
+
+	@Test
+	void subscriptionIsCancelledWhenTheLeadershipIsLost() {
+		instance("blue").run((blue) -> {
+			Jobs jobs = leading(blue);
+			CompletableFuture<Void> cancelled = new CompletableFuture<>();
+			CompletableFuture<Void> working = jobs.endless(() -> cancelled.complete(null)).then().toFuture();
+			blue.getBean(KvClient.class).deleteAll("leaders/");
+			assertThat(cancelled).succeedsWithin(Duration.ofSeconds(30));
+			await().until(working::isCancelled);
+		});
 	}
 
 	@Test
@@ -352,6 +363,11 @@ class KvLeaderOnlyTests {
 		@KvLeaderOnly
 		Flux<String> many() {
 			return Flux.just("done");
+		}
+
+		@KvLeaderOnly
+		Flux<String> endless(Runnable onCancel) {
+			return Flux.<String>never().doOnCancel(onCancel);
 		}
 
 		@KvLeaderOnly

@@ -7,7 +7,6 @@ import dev.kvserver.client.KvRegistration;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrar;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
@@ -46,7 +45,14 @@ final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
 		this.application.setInstance(instance);
 		this.publisher.publishEvent(new InstancePreRegisteredEvent(this, this.application));
 		this.registry.register(this.application);
-		this.publisher.publishEvent(new InstanceRegisteredEvent<>(this, this.application));
+		try {
+			this.publisher.publishEvent(new InstanceRegisteredEvent<>(this, this.application));
+		}
+		catch (RuntimeException | Error ex) {
+			// The caller gets no registration that it could close.
+			this.registry.deregister(this.application);
+			throw ex;
+		}
 		return new WebRegistration();
 	}
 

@@ -10,7 +10,6 @@ import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.event.EventListener;
@@ -19,11 +18,13 @@ import org.springframework.core.annotation.Order;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 
 /**
  * Notifies Spring Integration's candidates of leadership, and publishes its events, which
  * start and stop the endpoints of a role. Each candidate runs on a thread of its own,
- * which is interrupted when the leadership ends.
+ * which is interrupted when the leadership ends. If a candidate fails, or an endpoint
+ * does not start, another instance gets the leadership.
  */
 final class IntegrationCandidates implements SmartInitializingSingleton {
 
@@ -35,13 +36,17 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 
 	private final ObjectProvider<Candidate> candidates;
 
+	private final ObjectProvider<SmartLifecycleRoleController> controllers;
+
 	private final LeaderEventPublisher events;
 
 	private final Map<Candidate, Thread> working = new ConcurrentHashMap<>();
 
-	IntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates, LeaderEventPublisher events) {
+	IntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates,
+			ObjectProvider<SmartLifecycleRoleController> controllers, LeaderEventPublisher events) {
 		this.leadership = leadership;
 		this.candidates = candidates;
+		this.controllers = controllers;
 		this.events = events;
 	}
 
@@ -61,24 +66,40 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 	void granted(KvLeadershipGrantedEvent event) {
 		Context context = new RoleContext(this.leadership, event.role());
 		for (Candidate candidate : candidates(event.role())) {
-			Thread thread = new Thread(() -> work(candidate, context), "kv-leader-" + event.role());
+			Thread thread = new Thread(() -> work(candidate, context, event), "kv-leader-" + event.role());
 			this.working.put(candidate, thread);
 			thread.start();
 		}
-		try {
-			this.events.publishOnGranted(this, context, event.role());
+		this.events.publishOnGranted(this, context, event.role());
+		this.controllers.forEach((controller) -> checkStarted(controller, event.role()));
+	}
+
+	/**
+	 * The controller only logs if an endpoint fails to start. It has not even tried yet
+	 * if events are delivered asynchronously.
+	 */
+	private static void checkStarted(SmartLifecycleRoleController controller, String role) {
+		if (controller.getEndpointsRunningStatus(role).containsValue(false)) {
+			controller.startLifecyclesInRole(role);
 		}
-		catch (RuntimeException ex) {
-			logger.error("A listener for the leadership of '" + event.role() + "' has failed", ex);
+		Map<String, Boolean> running = controller.getEndpointsRunningStatus(role);
+		if (running.containsValue(false)) {
+			throw new IllegalStateException("Not all endpoints of the role '" + role + "' are running: " + running);
 		}
 	}
 
-	private static void work(Candidate candidate, Context context) {
+	private void work(Candidate candidate, Context context, KvLeadershipGrantedEvent event) {
 		try {
 			candidate.onGranted(context);
 		}
-		catch (InterruptedException ex) {
-			logger.debug("The work of '" + candidate.getId() + "' was interrupted", ex);
+		catch (Throwable ex) {
+			if (ex instanceof InterruptedException && !context.isLeader()) {
+				logger.debug("The work of '" + candidate.getId() + "' was interrupted", ex);
+			}
+			else {
+				logger.error("The candidate '" + candidate.getId() + "' has failed, and steps down", ex);
+			}
+			this.leadership.giveUp(event.role(), event.leadership());
 		}
 	}
 
@@ -97,7 +118,7 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 		try {
 			this.events.publishOnRevoked(this, context, event.role());
 		}
-		catch (RuntimeException ex) {
+		catch (Throwable ex) {
 			logger.error("A listener for the end of the leadership of '" + event.role() + "' has failed", ex);
 		}
 		revoked.forEach((candidate) -> end(candidate, context));
@@ -116,7 +137,7 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 		try {
 			candidate.onRevoked(context);
 		}
-		catch (RuntimeException ex) {
+		catch (Throwable ex) {
 			logger.error("The candidate '" + candidate.getId() + "' has failed to handle the end of its leadership",
 					ex);
 		}

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.autoconfigure.coordination;
 
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.spring.boot.leader.KvLeadership;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -14,6 +13,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
@@ -35,8 +35,8 @@ public final class KvIntegrationAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	IntegrationCandidates kvIntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates,
-			ApplicationEventPublisher events) {
-		return new IntegrationCandidates(leadership, candidates, new DefaultLeaderEventPublisher(events));
+			ObjectProvider<SmartLifecycleRoleController> controllers, ApplicationEventPublisher events) {
+		return new IntegrationCandidates(leadership, candidates, controllers, new DefaultLeaderEventPublisher(events));
 	}
 
 }

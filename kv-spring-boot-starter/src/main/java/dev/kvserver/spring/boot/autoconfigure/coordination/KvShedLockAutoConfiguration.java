@@ -1,8 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.coordination;
 
+import java.util.List;
+import java.util.concurrent.Executor;
+
 import dev.kvserver.client.KvClient;
 import net.javacrumbs.shedlock.core.LockProvider;
-
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the locks of ShedLock.
@@ -20,9 +24,21 @@ import org.springframework.context.annotation.Bean;
 @EnableConfigurationProperties(KvLockProperties.class)
 public final class KvShedLockAutoConfiguration {
 
-	@Bean
+	private static final String PROVIDER = "kvShedLockProvider";
+
+	/**
+	 * Executors interrupt their jobs when they are destroyed. That has to happen before
+	 * the provider is closed, which waits for these jobs to release their locks.
+	 */
+	@Bean(PROVIDER)
 	@ConditionalOnMissingBean(LockProvider.class)
-	ShedLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties) {
+	ShedLockProvider kvShedLockProvider(KvClient client, KvLockProperties properties,
+			ConfigurableListableBeanFactory beans) {
+		for (Class<?> type : List.of(Executor.class, TaskScheduler.class)) {
+			for (String executor : beans.getBeanNamesForType(type, false, false)) {
+				beans.registerDependentBean(PROVIDER, executor);
+			}
+		}
 		return new ShedLockProvider(client, properties.getPrefix());
 	}
 

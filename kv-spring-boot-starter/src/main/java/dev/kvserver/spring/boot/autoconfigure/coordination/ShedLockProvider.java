@@ -4,16 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -26,6 +33,8 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 
 /**
  * ShedLock's provider of locks, which are the same as those of {@code KvLocks}. A lock
@@ -34,8 +43,19 @@ import net.javacrumbs.shedlock.support.LockException;
  * so this instance revokes the latter at the exact time if it is still running. The end
  * is also the value of the key, since leases start again when the leader of a cluster
  * changes.
+ * <p>
+ * A lock that is not unlocked can remain for hours. So no method reacts to interrupts, a
+ * release that has failed is repeated in the background, and {@link #close()} waits for
+ * jobs that are about to end.
  */
-final class ShedLockProvider implements ExtensibleLockProvider {
+final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
+
+	private static final Log logger = LogFactory.getLog(ShedLockProvider.class);
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+	/** How long a job can take to end after the shutdown has interrupted it. */
+	private static final Duration LAST_MOMENT = Duration.ofSeconds(5);
 
 	/** The clocks of other instances may be ahead by so much. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
@@ -43,6 +63,11 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 	private final KvClient client;
 
 	private final String prefix;
+
+	/** The locks that have not been unlocked, by their keys. */
+	private final Map<ByteString, Held> locks = new ConcurrentHashMap<>();
+
+	private volatile boolean closed;
 
 	ShedLockProvider(KvClient client, String prefix) {
 		this.client = client;
@@ -57,7 +82,7 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 		if (isTaken(queue)) {
 			return Optional.empty();
 		}
-		long lease = grant(configuration.getLockAtMostUntil());
+		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
 		ByteString key = QueueKeys.key(queue, lease);
 		TxnRequest take = TxnRequest.newBuilder()
 			.addCompare(QueueKeys.none(queue))
@@ -67,19 +92,29 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 		try {
 			TxnResponse response = write(take);
 			if (response.getSucceeded()) {
-				taken = Optional.of(new Held(configuration, key, response.getHeader().getRevision(), lease));
+				taken = Optional.of(keep(new Held(configuration, key, response.getHeader().getRevision(), lease,
+						new CompletableFuture<>())));
 			}
 			return taken;
 		}
 		finally {
 			if (taken.isEmpty()) {
-				revokeLater(lease);
+				// Without a response, the key may exist.
+				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil());
 			}
 		}
 	}
 
+	/** Also forgets locks that have ended without being unlocked. */
+	private Held keep(Held lock) {
+		this.locks.values().removeIf(Held::isOver);
+		this.locks.put(lock.key, lock);
+		return lock;
+	}
+
 	private boolean isTaken(ByteString queue) {
-		List<KeyValue> oldest = await(this.client.store().range(QueueKeys.oldest(queue)), "The lock cannot be read")
+		List<KeyValue> oldest = await(limited(this.client.store().range(QueueKeys.oldest(queue))),
+				"The lock cannot be read")
 			.getKvsList();
 		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
 	}
@@ -109,25 +144,36 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 			.build()).getSucceeded();
 	}
 
-	private <T> T await(CompletableFuture<T> response, String problem) {
+	private <T> CompletableFuture<T> limited(CompletableFuture<T> response) {
+		return response.copy()
+			.orTimeout(TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS);
+	}
+
+	/** Ignores interrupts, and keeps the interrupt flag. */
+	private static <T> T await(CompletableFuture<T> response, String problem) {
 		try {
-			return BlockingCall.await(response, this.client.requestTimeout());
+			return response.join();
 		}
-		catch (RuntimeException ex) {
-			throw new LockException(problem, ex);
+		catch (CompletionException | CancellationException ex) {
+			throw new LockException(problem, cause(ex));
 		}
 	}
 
-	private long grant(Instant until) {
+	private static Throwable cause(Throwable failure) {
+		Throwable cause = failure.getCause();
+		return (failure instanceof CompletionException && cause != null) ? cause : failure;
+	}
+
+	private CompletableFuture<Long> grant(Instant until) {
 		Duration timeToLive = Duration.between(ClockProvider.now(), until);
 		LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
 			.setTTL(Math.max(1, timeToLive.plusSeconds(1).minusNanos(1).toSeconds()))
 			.build();
-		return await(this.client.store().leaseGrant(request), "No lease was granted").getID();
+		return limited(this.client.store().leaseGrant(request)).thenApply(LeaseGrantResponse::getID);
 	}
 
 	private TxnResponse write(TxnRequest request) {
-		return await(this.client.store().txn(request), "The lock cannot be written");
+		return await(limited(this.client.store().txn(request)), "The lock cannot be written");
 	}
 
 	/** If this fails, the lease expires. */
@@ -137,7 +183,44 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 	}
 
 	private CompletableFuture<LeaseRevokeResponse> revoke(long lease) {
-		return this.client.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+		return limited(this.client.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+	}
+
+	/** Repeats a release until it succeeds, or the lock ends by itself. */
+	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until) {
+		attempt.whenComplete((response, failure) -> {
+			if (failure != null && !isLeaseGone(cause(failure))) {
+				later(RETRY_DELAY, () -> {
+					if (!this.closed && ClockProvider.now().isBefore(until)) {
+						repeatAfterFailure(next.get(), next, until);
+					}
+				});
+			}
+		});
+	}
+
+	private static boolean isLeaseGone(Throwable failure) {
+		return failure instanceof EtcdException etcd && etcd.error() == EtcdError.LEASE_NOT_FOUND;
+	}
+
+	private static void later(Duration delay, Runnable task) {
+		CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task);
+	}
+
+	/**
+	 * Waits a moment for the locks of running jobs. Those that remain are not released,
+	 * since their jobs may continue.
+	 */
+	@Override
+	public void close() {
+		this.locks.values().removeIf(Held::isOver);
+		CompletableFuture
+			.allOf(this.locks.values().stream().map((lock) -> lock.unlocked).toArray(CompletableFuture<?>[]::new))
+			.completeOnTimeout(null, LAST_MOMENT.toMillis(), TimeUnit.MILLISECONDS)
+			.join();
+		this.closed = true;
+		this.locks.values().forEach(Held::warnOfRemaining);
 	}
 
 	/** An acquired lock. */
@@ -149,46 +232,72 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 
 		private final long lease;
 
-		Held(LockConfiguration configuration, ByteString key, long token, long lease) {
+		/** Done after the first attempt to release this lock, or an extension of it. */
+		private final CompletableFuture<Void> unlocked;
+
+		Held(LockConfiguration configuration, ByteString key, long token, long lease,
+				CompletableFuture<Void> unlocked) {
 			super(configuration);
 			this.key = key;
 			this.token = token;
 			this.lease = lease;
+			this.unlocked = unlocked;
 		}
 
+		private boolean isOver() {
+			return !ClockProvider.now().isBefore(this.lockConfiguration.getLockAtMostUntil());
+		}
+
+		private void warnOfRemaining() {
+			logger.warn("The lock '" + this.lockConfiguration.getName() + "' remains until "
+					+ this.lockConfiguration.getLockAtMostUntil() + ", since its job has not ended");
+		}
+
+		/** By ShedLock's contract, it is no failure to unlock after the end. */
 		@Override
 		protected void doUnlock() {
-			Duration rest = Duration.between(ClockProvider.now(), this.lockConfiguration.getLockAtLeastUntil());
-			if (rest.isNegative() || rest.isZero()) {
-				release();
-				return;
+			try {
+				CompletableFuture<Boolean> released = release();
+				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil());
+				if (!await(released, "The lock cannot be released now. This is retried") && !isOver()) {
+					throw new LockException("The lock '" + this.lockConfiguration.getName()
+							+ "' was lost before it was released: its key was deleted");
+				}
 			}
-			long last = move(this.lockConfiguration.getLockAtLeastUntil());
-			if (last != 0) {
-				CompletableFuture.delayedExecutor(rest.toMillis(), TimeUnit.MILLISECONDS)
-					.execute(() -> revokeLater(last));
+			finally {
+				ShedLockProvider.this.locks.remove(this.key);
+				this.unlocked.complete(null);
 			}
 		}
 
-		/**
-		 * Deletes the key, which may have another lease if the result of an extension was
-		 * unknown.
-		 */
-		private void release() {
-			write(TxnRequest.newBuilder()
-				.addCompare(QueueKeys.createdAt(this.key, this.token))
-				.addSuccess(QueueKeys.delete(this.key))
-				.build());
-			revokeLater(this.lease);
+		/** Ends the lock now or after its minimum time. Returns whether it existed. */
+		private CompletableFuture<Boolean> release() {
+			Instant until = this.lockConfiguration.getLockAtLeastUntil();
+			if (!ClockProvider.now().isBefore(until)) {
+				// The key may have another lease if the result of an extension was
+				// unknown.
+				return writeIfHeld(QueueKeys.delete(this.key)).thenApply((held) -> {
+					revokeLater(this.lease);
+					return held;
+				});
+			}
+			return move(until).thenApply((last) -> {
+				if (last != 0) {
+					later(Duration.between(ClockProvider.now(), until), () -> revokeLater(last));
+				}
+				return last != 0;
+			});
 		}
 
 		@Override
 		protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-			if (this.lockConfiguration.getLockAtMostUntil().isBefore(ClockProvider.now())) {
+			long next = isOver() ? 0 : await(move(extended.getLockAtMostUntil()), "The lock cannot be extended");
+			if (next == 0) {
+				ShedLockProvider.this.locks.remove(this.key);
+				this.unlocked.complete(null);
 				return Optional.empty();
 			}
-			long next = move(extended.getLockAtMostUntil());
-			return (next != 0) ? Optional.of(new Held(extended, this.key, this.token, next)) : Optional.empty();
+			return Optional.of(keep(new Held(extended, this.key, this.token, next, this.unlocked)));
 		}
 
 		/**
@@ -196,19 +305,20 @@ final class ShedLockProvider implements ExtensibleLockProvider {
 		 * If the result is unknown, the key may have the new lease, which must not be
 		 * revoked then, since the lock is still held.
 		 */
-		private long move(Instant until) {
-			long next = grant(until);
-			RequestOp put = QueueKeys.put(this.key, end(until), next);
-			TxnRequest move = TxnRequest.newBuilder()
+		private CompletableFuture<Long> move(Instant until) {
+			return grant(until)
+				.thenCompose((next) -> writeIfHeld(QueueKeys.put(this.key, end(until), next)).thenApply((held) -> {
+					revokeLater(held ? this.lease : next);
+					return held ? next : 0L;
+				}));
+		}
+
+		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
+			TxnRequest request = TxnRequest.newBuilder()
 				.addCompare(QueueKeys.createdAt(this.key, this.token))
-				.addSuccess(put)
+				.addSuccess(write)
 				.build();
-			if (!write(move).getSucceeded()) {
-				revokeLater(next);
-				return 0;
-			}
-			revokeLater(this.lease);
-			return next;
+			return limited(ShedLockProvider.this.client.store().txn(request)).thenApply(TxnResponse::getSucceeded);
 		}
 
 	}

@@ -26,6 +26,8 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import net.javacrumbs.shedlock.test.support.FuzzTester;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -106,7 +108,13 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		sleepFor(configuration.getLockAtMostFor());
 		assertUnlocked("job");
 		assertThat(getLockProvider().lock(configuration)).isPresent();
-		lock.unlock();
+		ClockProvider.setClock(java.time.Clock.offset(java.time.Clock.systemUTC(), configuration.getLockAtMostFor()));
+		try {
+			lock.unlock();
+		}
+		finally {
+			ClockProvider.setClock(java.time.Clock.systemUTC());
+		}
 		assertLocked("job");
 	}
 
@@ -152,6 +160,49 @@ class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTes
 		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(this.server.store()).build(), "locks/");
 		this.server.close();
 		assertThatExceptionOfType(LockException.class).isThrownBy(() -> provider.lock(lockConfig("job")));
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 5 })
+	void interruptedJobReleasesItsLock(int atLeastSeconds) {
+		Duration atLeast = Duration.ofSeconds(atLeastSeconds);
+		SimpleLock lock = getLockProvider().lock(lockConfig("job", Duration.ofHours(12), atLeast)).orElseThrow();
+		Thread.currentThread().interrupt();
+		try {
+			lock.unlock();
+		}
+		finally {
+			assertThat(Thread.interrupted()).isTrue();
+		}
+		sleepFor(atLeast);
+		assertUnlocked("job");
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 60 })
+	void unlockReportsThatTheKeyWasDeleted(int atLeastSeconds) {
+		LockConfiguration configuration = lockConfig("job", Duration.ofHours(12), Duration.ofSeconds(atLeastSeconds));
+		SimpleLock lock = getLockProvider().lock(configuration).orElseThrow();
+		this.client.deleteAll(this.prefix);
+		assertThat(getLockProvider().lock(configuration)).isPresent();
+		assertThatExceptionOfType(LockException.class).isThrownBy(lock::unlock).withMessageContaining("was lost");
+		assertLocked("job");
+	}
+
+	@Test
+	void releaseThatHasFailedIsRepeated() {
+		AtomicBoolean failing = new AtomicBoolean();
+		KvStore store = (KvStore) Proxy.newProxyInstance(KvStore.class.getClassLoader(),
+				new Class<?>[] { KvStore.class },
+				(proxy, method, arguments) -> failing.get()
+						? CompletableFuture.failedFuture(new KvTimeoutException("expected"))
+						: method.invoke(this.client.store(), arguments));
+		ExtensibleLockProvider provider = new ShedLockProvider(KvClient.builder(store).build(), this.prefix);
+		SimpleLock lock = provider.lock(lockConfig("job", Duration.ofHours(12), Duration.ZERO)).orElseThrow();
+		failing.set(true);
+		assertThatExceptionOfType(LockException.class).isThrownBy(lock::unlock);
+		failing.set(false);
+		Waiting.await().until(() -> this.client.getAll(this.prefix).isEmpty());
 	}
 
 	@Test
