@@ -1,7 +1,6 @@
 package dev.kvserver.server;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -96,26 +95,6 @@ class ClientMemoryTests {
 	}
 
 	@Test
-	void requestOfGatewayThatIsNotCompleteCounts() throws Exception {
-		Server server = new Server(4 << 20);
-		List<Socket> requests = new ArrayList<>();
-		for (int i = 1; i <= 4; i++) {
-			requests.add(server.socket("/v3/watch", "Transfer-Encoding: chunked"));
-			begin(requests.get(i - 1), 1_000_000);
-			int begun = i;
-			await("request " + i).until(() -> server.engine.memory().bytes() > begun * 1_000_000L);
-		}
-		Socket refused = server.socket("/v3/watch", "Transfer-Encoding: chunked");
-		begin(refused, 300_000);
-		assertThat(new String(refused.getInputStream().readNBytes(300), StandardCharsets.US_ASCII))
-			.contains("etcdserver: too many requests");
-		for (Socket request : requests) {
-			request.close();
-		}
-		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
-	}
-
-	@Test
 	void requestOfGatewayIsReleasedWithTrailingSpace() throws Exception {
 		Server server = new Server(4 << 20);
 		String body = "{\"key\":\"aw==\"}" + " ".repeat(100_000);
@@ -144,12 +123,6 @@ class ClientMemoryTests {
 		}
 		server.fill(1, 1_000_000);
 		await("all memory is free").until(() -> server.engine.memory().bytes() == 0);
-	}
-
-	private static void begin(Socket request, int bytes) throws IOException {
-		OutputStream out = request.getOutputStream();
-		String begun = "{\"create_request\":{\"key\":\"" + "A".repeat(bytes);
-		out.write((Integer.toHexString(begun.length()) + "\r\n" + begun + "\r\n").getBytes(StandardCharsets.US_ASCII));
 	}
 
 	/** Ends a request that uses memory. */

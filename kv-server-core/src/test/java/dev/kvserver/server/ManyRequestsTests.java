@@ -97,12 +97,10 @@ class ManyRequestsTests {
 			for (int i = 0; i < LARGE_PUTS; i++) {
 				puts.add(KVGrpc.newFutureStub(channel).put(put));
 			}
-			awaitWaiting(() -> engine.consensus().proposals().pending().value() == LARGE_PUTS, puts, () -> {
-				// Each arrives in many parts, which do not count in addition to the
-				// request.
-				assertThat(engine.memory().bytes()).isBetween((long) LARGE_PUTS * MEGABYTE,
-						3L * LARGE_PUTS * MEGABYTE / 2);
-			});
+			awaitWaiting(() -> engine.consensus().proposals().pending().value() == LARGE_PUTS, puts,
+					// Each has arrived in many parts, which are released when it is
+					// parsed.
+					() -> assertThat(engine.memory().bytes()).isLessThan(MEGABYTE));
 			for (Future<PutResponse> each : puts) {
 				assertThat(each.get(60, TimeUnit.SECONDS).getHeader().getRevision()).isPositive();
 			}
@@ -153,7 +151,7 @@ class ManyRequestsTests {
 	private KvServerOptions options() {
 		return KvServerOptions.builder()
 			.dataDirectory(this.directory)
-			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(2L * LARGE_PUTS * MEGABYTE)).build())
+			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(5L * LARGE_PUTS * MEGABYTE)).build())
 			.build();
 	}
 

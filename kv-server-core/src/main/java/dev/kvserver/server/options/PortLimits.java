@@ -9,15 +9,15 @@ package dev.kvserver.server.options;
  * KiB
  * @param maxConcurrentStreams concurrent calls per connection; 0, the default, for no
  * limit
- * @param maxConnections concurrent connections, further ones are closed at once; 0 for no
- * limit. Default half of the files that the process can open, at most 16,384
- * @param maxResets calls that a connection can reset within 30 seconds before it is
- * closed; 0 for no limit. Default 10,000: clients reset that many when all their
+ * @param maxConnections concurrent connections; a further one displaces one without a
+ * login, or is closed if there is none; 0 for no limit. Default half of the files that
+ * the process can open, at most 16,384
+ * @param maxResets calls that a connection can reset within 30 seconds before it gets no
+ * further calls; 0 for no limit. Default 10,000: clients reset that many when all their
  * deadlines pass at once, and an attack is above that within a moment
  * @param maxBufferedBytes memory for requests and responses in transit. When it is used
- * up, calls of connections that use much of it wait, and connections that do not read
- * their responses are closed; no call is refused. 0, the default, for a quarter of the
- * heap
+ * up, large requests and responses wait, and calls whose responses are not read are
+ * ended. 0, the default, for a quarter of the heap
  * @param windowBytes HTTP/2 flow-control window per connection and per stream. Default 1
  * MiB
  */

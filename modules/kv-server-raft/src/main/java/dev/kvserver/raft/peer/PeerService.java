@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.grpc.Metadata;
@@ -102,6 +103,10 @@ public final class PeerService {
 						headers.get(PeerMethods.CLUSTER), reason.equals(REMOVED) ? "it was removed" : reason);
 			}
 			return reject(call, Status.FAILED_PRECONDITION.withDescription(reason));
+		}
+		ResponseHolder holder = ResponseHolder.CURRENT.get();
+		if (holder != null) {
+			holder.holding().logIn();
 		}
 		return listener.apply(receiver);
 	}

@@ -203,9 +203,9 @@ class SmallHeapTests {
 				watch.create(WatchCreateRequest.newBuilder().setKey(own).build());
 			}
 			assertThat(watch.await((response) -> response.getCreated(), 94, Duration.ofSeconds(60))).isNotNull();
-			assertThat(watch.take((response) -> response.getCanceled())).hasSize(79)
+			assertThat(watch.take((response) -> response.getCanceled())).hasSize(87)
 				.allMatch((response) -> response.getCancelReason()
-					.equals("kvserver: all watches together would take too much memory"));
+					.equals("kvserver: the watches of this stream would take too much memory"));
 			PutRequest put = put("watched", ByteString.EMPTY).getRequestPut();
 			watch.create(WatchCreateRequest.newBuilder().setKey(put.getKey()).build());
 			assertThat(connection.run(Call.of(KVGrpc.getPutMethod(), put)).isOk()).isTrue();

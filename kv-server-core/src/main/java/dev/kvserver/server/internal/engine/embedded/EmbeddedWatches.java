@@ -36,9 +36,7 @@ public final class EmbeddedWatches {
 		ListenerSink sink = new ListenerSink(listener);
 		WatchStream stream = this.loop.open(sink, this.authorizer);
 		sink.stream = stream;
-		if (!stream.request(WatchRequest.newBuilder().setCreateRequest(request).build())) {
-			stream.close();
-		}
+		stream.request(WatchRequest.newBuilder().setCreateRequest(request).build());
 		return sink;
 	}
 

@@ -68,7 +68,7 @@ public final class ClientPort implements AutoCloseable {
 		CallMetrics calls = engine.metrics().calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				engine.memory());
+				engine.memory(), KvPort.holdings(portOptions, () -> engine.auth().store().state().enabled()));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> engine.failure().report("kv-serve", failure));

@@ -70,4 +70,13 @@ public interface Completion {
 		return ResponseMemory.uncounted(Long.MAX_VALUE);
 	}
 
+	/**
+	 * Registers an action for the case that the caller no longer waits.
+	 * @param action called at most once, on any thread, possibly also after the outcome;
+	 * must not block
+	 */
+	default void onAbandoned(Runnable action) {
+		// The caller waits for the outcome.
+	}
+
 }

@@ -109,9 +109,26 @@ public final class AuthInterceptor implements ServerInterceptor {
 		}
 		Credentials known = KNOWN.get();
 		Credentials credentials = (known != null) ? known : read(call, headers);
+		noteLogin(credentials);
 		Context context = Context.current().withValue(CREDENTIALS, credentials);
 		ServerCall.Listener<Q> listener = Contexts.interceptCall(context, call, headers, next);
 		return (guarded && rule.isCheckedByInterceptor()) ? new Guard<>(call, listener, credentials, rule) : listener;
+	}
+
+	/** Calls of users may keep more memory than those of strangers. */
+	private void noteLogin(Credentials credentials) {
+		ResponseHolder holder = this.auth.state().enabled() ? ResponseHolder.CURRENT.get() : null;
+		if (holder == null || holder.holding().isLoggedIn()) {
+			return;
+		}
+		try {
+			if (!this.access.identify(credentials).isAnonymous()) {
+				holder.holding().logIn();
+			}
+		}
+		catch (EtcdException ex) {
+			// An invalid token, which is rejected with the request.
+		}
 	}
 
 	/**

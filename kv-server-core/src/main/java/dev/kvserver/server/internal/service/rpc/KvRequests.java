@@ -200,8 +200,8 @@ public final class KvRequests {
 		}
 	}
 
-	private static ResponseMemory inline() {
-		return ResponseMemory.uncounted(BYTES_INLINE_MAX);
+	private ResponseMemory inline() {
+		return ResponseMemory.uncounted(this.large.isShort() ? ResponseMemory.FREE_BYTES : BYTES_INLINE_MAX);
 	}
 
 	private void readFromDisk(RangeRequest request, AuthInfo info, long begin, Completion completion) {

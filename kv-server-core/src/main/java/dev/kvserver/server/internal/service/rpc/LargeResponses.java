@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.rpc;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.MemoryShortageException;
@@ -38,10 +39,22 @@ final class LargeResponses {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
 			return;
 		}
-		this.budget.whenFree(bytes, () -> {
+		MemoryBudget.Waiter waiter = this.budget.whenFree(bytes, () -> {
 			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, bytes));
 			Attempt.now(counted, () -> step.accept(counted));
 		});
+		if (waiter != null) {
+			completion.onAbandoned(() -> {
+				if (waiter.cancel()) {
+					completion.failed(EtcdError.TIMEOUT.exception());
+				}
+			});
+		}
+	}
+
+	/** Whether even responses of medium size have to wait for memory. */
+	boolean isShort() {
+		return this.budget.isUsedUp();
 	}
 
 	/**

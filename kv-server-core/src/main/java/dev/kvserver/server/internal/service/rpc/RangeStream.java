@@ -83,6 +83,8 @@ final class RangeStream implements ReadBarrier.Reader {
 	 */
 	private volatile boolean closed;
 
+	private volatile MemoryBudget.@Nullable Waiter waiter;
+
 	private @Nullable StoreView pinned;
 
 	private ByteString position;
@@ -126,7 +128,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	 */
 	private void readLater(Runnable turn) {
 		release();
-		this.memory.whenFree(this.turnBytes, () -> {
+		this.waiter = this.memory.whenFree(this.turnBytes, () -> {
 			count(this.turnBytes);
 			try {
 				this.readers.execute(turn);
@@ -174,6 +176,10 @@ final class RangeStream implements ReadBarrier.Reader {
 
 	void onCancel() {
 		this.ended = true;
+		MemoryBudget.Waiter last = this.waiter;
+		if (last != null) {
+			last.cancel();
+		}
 		onClose();
 	}
 

@@ -1,13 +1,13 @@
 package dev.kvserver.server.internal.service.rpc;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.Context;
 
 /**
- * Keeps the memory that was reserved for a response until the response has been sent. It
- * is part of the gRPC context of the call, since services only have gRPC's types.
+ * Counts the memory of a call, such as that of a response until it has been sent. It is
+ * part of the gRPC context of the call, since services only have gRPC's types.
  */
-@FunctionalInterface
 public interface ResponseHolder {
 
 	/** The holder of the current call, or {@code null} if its transport has none. */
@@ -18,5 +18,8 @@ public interface ResponseHolder {
 	 * @param taken the memory, which the holder releases
 	 */
 	void hold(ResponseMemory taken);
+
+	/** Counts what is kept for the call until it ends. Any thread. */
+	Holding holding();
 
 }

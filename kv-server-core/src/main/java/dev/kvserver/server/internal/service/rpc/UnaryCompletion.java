@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.Message;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,9 @@ final class UnaryCompletion<T extends Message> implements Completion {
 
 	private final StreamObserver<T> caller;
 
-	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
+	private final Context context = Context.current();
+
+	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get(this.context);
 
 	UnaryCompletion(StreamObserver<T> caller) {
 		this.caller = caller;
@@ -52,6 +55,11 @@ final class UnaryCompletion<T extends Message> implements Completion {
 	@Override
 	public void failed(Throwable failure) {
 		this.caller.onError(Statuses.of(failure));
+	}
+
+	@Override
+	public void onAbandoned(Runnable action) {
+		this.context.addListener((cancelled) -> action.run(), Runnable::run);
 	}
 
 }

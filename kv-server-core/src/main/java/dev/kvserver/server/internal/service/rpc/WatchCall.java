@@ -34,14 +34,13 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	 */
 	private static final int READY_BYTES = 1 << 20;
 
-	private static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED
-		.withDescription("kvserver: all waiting watch requests together would take too much memory");
-
 	private final ServerCall<WatchRequest, InputStream> call;
 
 	private final WatchService service;
 
 	private final WatchStream stream;
+
+	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
 
 	/** Whether the transport supports {@link EncodedMessages}. */
 	private final boolean takesMany;
@@ -70,8 +69,13 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public void onMessage(WatchRequest request) {
-		if (!this.stream.request(request)) {
-			end(NO_MEMORY);
+		this.stream.request(UnknownFields.without(request));
+	}
+
+	@Override
+	public void keep(long bytes) {
+		if (this.holder != null) {
+			this.holder.holding().keep(bytes);
 		}
 	}
 

@@ -16,7 +16,6 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 import dev.kvserver.server.report.SlowWatcher;
@@ -78,9 +77,6 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final long watchersBytesMax;
 
-	/** Counts the requests that were not handled yet. */
-	private final MemoryBudget requestMemory;
-
 	private final int chunkBytesMax;
 
 	private long position;
@@ -113,7 +109,7 @@ public final class WatchLoop implements Agent, EventSink {
 		this.position = view.revision();
 		this.clock = clock;
 		this.watchersBytesMax = options.watchersBytesMax();
-		this.requestMemory = new MemoryBudget(Math.max(1, options.watchersBytesMax()));
+
 		this.chunkBytesMax = options.chunkBytesMax();
 		this.history = new EventHistory(options.historyEventsMax(), options.historyBytesMax());
 		this.stored = new StoredHistory(options.chunkRevisionsMax(), options.chunkBytesMax());
@@ -152,7 +148,7 @@ public final class WatchLoop implements Agent, EventSink {
 	 */
 	public WatchStream open(WatchSink sink, WatchAuthorizer authorizer) {
 		return new WatchStream(this.streamNumbers.incrementAndGet(), sink, authorizer, this::signalled,
-				() -> this.views.get().revision(), this.requestMemory);
+				() -> this.views.get().revision());
 	}
 
 	private void signalled(WatchStream stream) {
@@ -376,9 +372,9 @@ public final class WatchLoop implements Agent, EventSink {
 		return this.queue.newest();
 	}
 
-	/** Whether there is memory for another watcher. Loop thread. */
-	boolean hasRoomFor(KeyRange range) {
-		return this.group.bytes() + Watcher.heapBytes(range) <= this.watchersBytesMax;
+	/** Whether a stream may have another watcher. Loop thread. */
+	boolean hasRoomFor(WatchStream stream, KeyRange range) {
+		return stream.watchersBytes() + Watcher.heapBytes(range) <= this.watchersBytesMax;
 	}
 
 	/** Adds a watcher after its {@code created} response was written. */

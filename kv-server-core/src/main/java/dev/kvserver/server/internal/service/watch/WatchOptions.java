@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  * the watcher accepts fragments
  * @param progressIntervalNanos the interval of progress notifications in nanoseconds;
  * raised to 100 ms if lower
- * @param watchersBytesMax the maximum memory use of all watchers in bytes, including
- * their keys; further ones are rejected
+ * @param watchersBytesMax the maximum memory use of the watchers of a stream in bytes,
+ * including their keys; further ones are rejected
  */
 public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int historyEventsMax, long historyBytesMax,
 		int chunkRevisionsMax, int chunkBytesMax, int responseBytesMax, int batchBytesMax, int fragmentBytes,
@@ -45,8 +45,8 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 
 	/**
 	 * The defaults, with etcd's maximum request size of 1.5 MiB. Events may take a
-	 * sixteenth of the heap in the queue and in the history, at most 32 MiB each, and
-	 * watchers an eighth.
+	 * sixteenth of the heap in the queue and in the history, at most 32 MiB each, and the
+	 * watchers of a stream an eighth.
 	 */
 	public static WatchOptions defaults() {
 		long heapBytes = Runtime.getRuntime().maxMemory();

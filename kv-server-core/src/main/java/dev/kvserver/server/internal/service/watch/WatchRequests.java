@@ -30,7 +30,7 @@ final class WatchRequests {
 
 	private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
-	private static final String NO_MEMORY = "kvserver: all watches together would take too much memory";
+	private static final String NO_MEMORY = "kvserver: the watches of this stream would take too much memory";
 
 	private static final ByteString SMALLEST_KEY = ByteString.copyFrom(new byte[1]);
 
@@ -143,7 +143,7 @@ final class WatchRequests {
 		if (request.getWatchId() != 0 && stream.watcher(request.getWatchId()) != null) {
 			return DUPLICATE_ID;
 		}
-		return this.loop.hasRoomFor(range) ? null : NO_MEMORY;
+		return this.loop.hasRoomFor(stream, range) ? null : NO_MEMORY;
 	}
 
 	/** An unknown ID gets no response, but one that a compaction has cancelled does. */

@@ -31,4 +31,13 @@ public interface WatchSink {
 	 */
 	void ended();
 
+	/**
+	 * Counts the memory of watchers and of requests that wait. May be called on any
+	 * thread.
+	 * @param bytes the additional memory, negative if some was released
+	 */
+	default void keep(long bytes) {
+		// Only the memory of remote clients is counted.
+	}
+
 }

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * owns the remaining state.
  */
 public final class WatchStream {
+
+	private static final int REQUEST_BYTES = 256;
 
 	private final long number;
 
@@ -31,9 +32,6 @@ public final class WatchStream {
 	private final Consumer<WatchStream> signal;
 
 	private final LongSupplier revision;
-
-	/** Counts the requests of all streams that were not handled yet. */
-	private final MemoryBudget memory;
 
 	/** Limited by the sink, which accepts a new request for each one that was handled. */
 	private final Queue<Received> inbox = new ConcurrentLinkedQueue<>();
@@ -54,6 +52,8 @@ public final class WatchStream {
 
 	private long nextId;
 
+	private long watchersBytes;
+
 	private boolean blocked;
 
 	private boolean ended;
@@ -69,34 +69,36 @@ public final class WatchStream {
 	private long progressDeadline;
 
 	WatchStream(long number, WatchSink sink, WatchAuthorizer authorizer, Consumer<WatchStream> signal,
-			LongSupplier revision, MemoryBudget memory) {
+			LongSupplier revision) {
 		this.number = number;
 		this.sink = sink;
 		this.authorizer = authorizer;
 		this.signal = signal;
 		this.revision = revision;
-		this.memory = memory;
+
 	}
 
 	/**
 	 * Adds a request. Requests are handled in order when the sink is ready. A watch
 	 * without start revision begins after the revision that the store has during this
 	 * call. It therefore includes everything that the client writes after its request.
-	 * @return {@code false} if there is not enough memory, so that the stream should end
+	 *
 	 */
-	public boolean request(WatchRequest request) {
-		if (!this.memory.tryTake(request.getSerializedSize())) {
-			return false;
-		}
+	public void request(WatchRequest request) {
+		this.sink.keep(heapBytes(request));
 		this.inbox.add(new Received(request, this.revision.getAsLong()));
 		signal();
-		return true;
+	}
+
+	private static long heapBytes(WatchRequest request) {
+		return REQUEST_BYTES + request.getSerializedSize()
+				+ (long) Long.BYTES * request.getCreateRequest().getFiltersCount();
 	}
 
 	/** Removes the next request. */
 	Received takeRequest() {
 		Received next = this.requests.remove();
-		this.memory.release(next.request.getSerializedSize());
+		this.sink.keep(-heapBytes(next.request));
 		return next;
 	}
 
@@ -173,10 +175,25 @@ public final class WatchStream {
 
 	void add(Watcher watcher) {
 		this.watchers.put(watcher.id(), watcher);
+		count(Watcher.heapBytes(watcher.range()));
 	}
 
 	@Nullable Watcher remove(long id) {
-		return this.watchers.remove(id);
+		Watcher removed = this.watchers.remove(id);
+		if (removed != null) {
+			count(-Watcher.heapBytes(removed.range()));
+		}
+		return removed;
+	}
+
+	private void count(long bytes) {
+		this.watchersBytes += bytes;
+		this.sink.keep(bytes);
+	}
+
+	/** The memory of the watchers, including those that a compaction has cancelled. */
+	long watchersBytes() {
+		return this.watchersBytes;
 	}
 
 	Collection<Watcher> watchers() {

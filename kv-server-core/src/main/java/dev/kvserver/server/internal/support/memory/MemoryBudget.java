@@ -1,7 +1,8 @@
 package dev.kvserver.server.internal.support.memory;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,7 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the memory of requests and responses in transit: responses being built, and
  * those that clients have not read yet. If the size of a response is known before it is
- * built, it can wait in a queue until there is enough memory.
+ * built, it can wait in a queue until there is enough memory. The oldest and the newest
+ * waiter take turns, so that thousands of requests of a client that does not read do not
+ * delay later ones.
  * <p>
  * Thread-safe; no method blocks. Everything that is taken must be released exactly once.
  */
@@ -20,12 +23,27 @@ public final class MemoryBudget {
 
 	private static final Logger logger = LoggerFactory.getLogger(MemoryBudget.class);
 
+	/** How long a client may read nothing while others wait for its memory. */
+	private static final int PATIENCE_SECONDS = 5;
+
 	private final long bytesMax;
 
 	private final AtomicLong bytes = new AtomicLong();
 
 	/** Guarded by itself. */
-	private final Queue<Waiter> waiters = new ArrayDeque<>();
+	private final NavigableSet<Waiter> waiters = new TreeSet<>(Comparator.comparingLong((each) -> each.number));
+
+	/** Guarded by the waiters. */
+	private long lastNumber;
+
+	/**
+	 * Taken by newer waiters since the oldest one has had its turn. Guarded by the
+	 * waiters.
+	 */
+	private long overtakenBytes;
+
+	/** Whether a client has stalled since the queue was last empty. */
+	private volatile boolean impatient;
 
 	/** The size of the queue, so that the lock is not needed while it is empty. */
 	private volatile int waiting;
@@ -60,6 +78,32 @@ public final class MemoryBudget {
 		return this.bytes.get();
 	}
 
+	/** Whether the budget is used up. */
+	public boolean isUsedUp() {
+		return bytes() >= this.bytesMax;
+	}
+
+	/** Whether the budget is exceeded by a quarter, with memory that could not wait. */
+	public boolean isOverdrawn() {
+		return bytes() - this.bytesMax >= this.bytesMax / 4;
+	}
+
+	/**
+	 * Decides whether the response of a client that does not read has to be discarded.
+	 * After the first one, the others get less time, until nobody waits any more.
+	 * @param stalledSeconds for how long the client has hardly read
+	 * @return {@code true} if others need its memory now
+	 */
+	public boolean givesUpAfter(int stalledSeconds) {
+		boolean due = this.waiting > 0 && stalledSeconds > (this.impatient ? 1 : PATIENCE_SECONDS);
+		if (due) {
+			synchronized (this.waiters) {
+				this.impatient = this.waiting > 0;
+			}
+		}
+		return due;
+	}
+
 	/**
 	 * Returns how many callers of {@link #whenFree} are waiting.
 	 * @return the number, 0 for none
@@ -86,26 +130,30 @@ public final class MemoryBudget {
 	}
 
 	/**
-	 * Takes memory as soon as it is available. Callers wait in the order of their calls.
+	 * Takes memory as soon as it is available.
 	 * @param wanted bytes, from 0 to {@link #bytesMax()}
 	 * @param taken called when the memory was taken, on this thread or on a thread that
 	 * releases memory; must not block
+	 * @return the waiter, {@code null} if the memory was taken at once
 	 * @throws IllegalArgumentException if more is wanted than the whole budget
 	 */
-	public void whenFree(long wanted, Runnable taken) {
+	public @Nullable Waiter whenFree(long wanted, Runnable taken) {
 		if (wanted > this.bytesMax) {
 			throw new IllegalArgumentException("wanted: %d (expected: at most %d)".formatted(wanted, this.bytesMax));
 		}
 		if (tryTake(wanted)) {
 			taken.run();
-			return;
+			return null;
 		}
+		Waiter waiter;
 		synchronized (this.waiters) {
-			this.waiters.add(new Waiter(wanted, taken));
+			waiter = new Waiter(++this.lastNumber, wanted, taken);
+			this.waiters.add(waiter);
 			this.waiting = this.waiters.size();
 		}
 		// Memory may have been released while the queue still seemed to be empty.
 		admit();
+		return waiter;
 	}
 
 	/**
@@ -150,13 +198,45 @@ public final class MemoryBudget {
 
 	private @Nullable Waiter takeNext() {
 		synchronized (this.waiters) {
-			Waiter first = this.waiters.peek();
-			if (first == null || !reserve(first.bytes)) {
+			if (this.waiters.isEmpty()) {
 				return null;
 			}
-			this.waiters.remove();
+			Waiter next = (this.overtakenBytes == 0) ? overtake() : null;
+			if (next == null && reserve(this.waiters.first().bytes)) {
+				this.overtakenBytes = 0;
+				next = this.waiters.first();
+			}
+			else if (next == null) {
+				next = overtake();
+			}
+			if (next != null) {
+				remove(next);
+			}
+			return next;
+		}
+	}
+
+	/**
+	 * The oldest waiter is overtaken by the size of the budget at most. Under the lock.
+	 */
+	private @Nullable Waiter overtake() {
+		Waiter newest = this.waiters.last();
+		if (this.waiters.size() == 1 || this.overtakenBytes + newest.bytes > this.bytesMax || !reserve(newest.bytes)) {
+			return null;
+		}
+		this.overtakenBytes += newest.bytes;
+		return newest;
+	}
+
+	private boolean remove(Waiter waiter) {
+		synchronized (this.waiters) {
+			boolean removed = this.waiters.remove(waiter);
 			this.waiting = this.waiters.size();
-			return first;
+			if (this.waiters.isEmpty()) {
+				this.overtakenBytes = 0;
+				this.impatient = false;
+			}
+			return removed;
 		}
 	}
 
@@ -176,7 +256,30 @@ public final class MemoryBudget {
 	}
 
 	/** A caller that waits for memory. */
-	private record Waiter(long bytes, Runnable taken) {
+	public final class Waiter {
+
+		private final long number;
+
+		private final long bytes;
+
+		private final Runnable taken;
+
+		private Waiter(long number, long bytes, Runnable taken) {
+			this.number = number;
+			this.bytes = bytes;
+			this.taken = taken;
+		}
+
+		/**
+		 * Stops waiting.
+		 * @return {@code false} if it is too late, and the memory is taken
+		 */
+		public boolean cancel() {
+			boolean removed = remove(this);
+			admit();
+			return removed;
+		}
+
 	}
 
 }

@@ -7,15 +7,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http.PendingReply;
 import io.grpc.Attributes;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -39,6 +44,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	/** Larger messages are not converted from or to JSON on an event loop. */
 	static final int LARGE_BYTES = 64 << 10;
+
+	/** The memory for a message and its JSON, relative to the encoded message. */
+	static final long JSON_FACTOR = 3;
 
 	private static final Logger logger = LoggerFactory.getLogger(GatewayCall.class);
 
@@ -77,20 +85,27 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private boolean halfClosed;
 
-	/** Whether a check for a stalled request is scheduled. */
-	private boolean checkScheduled;
+	/** The context of the interceptors and the service. */
+	private final Context.CancellableContext context;
 
 	private final AtomicBoolean cancelled = new AtomicBoolean();
+
+	/** Reserved for the response until the call is closed. */
+	private final AtomicReference<@Nullable ResponseMemory> response = new AtomicReference<>();
 
 	/**
 	 * Creates a call.
 	 * @param method the method
 	 * @param query the HTTP request
+	 * @param holding counts what is kept for the call, {@code null} for none
 	 */
-	GatewayCall(GatewayMethod<Q, S> method, HttpQuery query) {
+	GatewayCall(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
 		this.method = method;
 		this.query = query;
-		this.requests = method.requests(query);
+		this.requests = method.requests(query, holding);
+		this.context = ((holding != null) ? Context.ROOT.withValue(ResponseHolder.CURRENT, new Holder(holding))
+				: Context.ROOT)
+			.withCancellation();
 	}
 
 	/**
@@ -152,6 +167,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (this.requests.isStream()) {
 			ended().whenComplete((nothing, failure) -> execute(this.requests::close));
 		}
+		else {
+			ended().whenComplete((nothing, failure) -> this.requests.release());
+		}
 		if (!begun) {
 			this.ended.complete(null);
 			complete(GatewayErrors.reply(overloaded()));
@@ -200,7 +218,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** Runs a task. A failure only cancels this call. */
 	final void run(Runnable task) {
 		try {
-			task.run();
+			this.context.run(task);
 		}
 		catch (Throwable ex) {
 			FAILURES.report("A call of " + getMethodDescriptor().getFullMethodName() + " failed", ex);
@@ -239,9 +257,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (this.requests.isTooLarge()) {
 			cancel(EtcdError.REQUEST_TOO_LARGE.status());
 		}
-		else if (this.requests.isOutOfMemory()) {
-			cancel(overloaded());
-		}
+
 		else if (this.one == null && this.requests.isComplete() && !this.halfClosed) {
 			this.halfClosed = true;
 			target.onHalfClose();
@@ -249,26 +265,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		else if (this.wanted > 0 && !this.halfClosed) {
 			this.requests.read((bytes, task) -> execute(task), this::deliver);
 		}
-		scheduleCheck();
-	}
 
-	/** A large part that waits must not block memory that other requests wait for. */
-	private void scheduleCheck() {
-		if (!this.checkScheduled && this.requests.hasLargePart()) {
-			this.checkScheduled = true;
-			CompletableFuture.delayedExecutor(GatewayRequests.STALLED_SECONDS_MAX, TimeUnit.SECONDS, this.executor)
-				.execute(() -> run(this::checkStalled));
-		}
-	}
-
-	private void checkStalled() {
-		this.checkScheduled = false;
-		if (this.requests.isStalled()) {
-			cancel(overloaded());
-		}
-		else {
-			scheduleCheck();
-		}
 	}
 
 	private @Nullable Message nextRequest() {
@@ -298,6 +295,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			this.ended.complete(null);
 			end(why);
 			notifyListener(ServerCall.Listener::onCancel);
+			this.context.cancel(null);
 		}
 	}
 
@@ -312,8 +310,16 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	@Override
 	public final void close(Status status, Metadata trailers) {
 		this.ended.complete(null);
-		if (!this.cancelled.get()) {
-			end(status);
+		try {
+			if (!this.cancelled.get()) {
+				end(status);
+			}
+		}
+		finally {
+			ResponseMemory taken = this.response.getAndSet(null);
+			if (taken != null) {
+				taken.release();
+			}
 		}
 	}
 
@@ -336,6 +342,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	final void complete(HttpReply with) {
+		if (!this.requests.isStream() && with.stream() == null) {
+			this.requests.release();
+		}
 		this.reply.complete(with);
 	}
 
@@ -349,6 +358,27 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	static Status overloaded() {
 		return EtcdError.TOO_MANY_REQUESTS.status();
+	}
+
+	/** Counts the memory of the call for its service. */
+	private final class Holder implements ResponseHolder {
+
+		private final Holding holding;
+
+		Holder(Holding holding) {
+			this.holding = holding;
+		}
+
+		@Override
+		public void hold(ResponseMemory taken) {
+			GatewayCall.this.response.set(taken);
+		}
+
+		@Override
+		public Holding holding() {
+			return this.holding;
+		}
+
 	}
 
 }

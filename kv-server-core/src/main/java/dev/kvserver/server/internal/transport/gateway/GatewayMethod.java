@@ -10,9 +10,12 @@ import com.google.protobuf.Message;
 import dev.kvserver.server.extension.HttpHandler;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.transport.http.HeldBody;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
+import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -62,7 +65,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 			}
 			query = sent.withoutBody();
 		}
-		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query) : new GatewayUnary<>(this, query);
+		Holding holding = (sent.content() instanceof HeldBody held) ? held.holding() : null;
+		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query, holding)
+				: new GatewayUnary<>(this, query, holding);
 		call.start();
 		return call.reply();
 	}
@@ -84,9 +89,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	/** Creates the reader for the requests in a body. */
-	GatewayRequests requests(HttpQuery query) {
+	GatewayRequests requests(HttpQuery query, @Nullable Holding holding) {
 		return new GatewayRequests(query.content(), this.requestPrototype, this.maxBodyBytes,
-				this.descriptor.isClientStreaming(), this.jobs.memory());
+				this.descriptor.isClientStreaming(), holding);
 	}
 
 	@SuppressWarnings("unchecked") // it was created from the request's prototype

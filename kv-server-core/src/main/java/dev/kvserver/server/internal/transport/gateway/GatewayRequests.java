@@ -1,12 +1,12 @@
 package dev.kvserver.server.internal.transport.gateway;
 
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.HttpBody;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,11 +20,8 @@ final class GatewayRequests {
 
 	private static final Logger logger = LoggerFactory.getLogger(GatewayRequests.class);
 
-	/** Smaller requests are read even if the memory budget is exhausted. */
-	private static final int SMALL_BYTES = 1 << 10;
-
-	/** How long an incomplete request can block memory that others wait for. */
-	static final int STALLED_SECONDS_MAX = 5;
+	/** The memory for a value of a parsed request. */
+	private static final int VALUE_BYTES = 80;
 
 	private final HttpBody body;
 
@@ -39,19 +36,13 @@ final class GatewayRequests {
 	/** Whether the rest of the body is ignored. */
 	private boolean ended;
 
-	private final MemoryBudget memory;
+	private final @Nullable Holding holding;
 
 	/**
-	 * The counted memory of the incomplete request. For calls with a single request, the
-	 * connection counts the body.
+	 * The counted memory: the incomplete request of a stream, or the objects of a single
+	 * request, of which the connection counts the body.
 	 */
-	private int takenBytes;
-
-	/** When the waiting part exceeded the size of a small request, or was read last. */
-	private long largeNanos;
-
-	/** Whether the memory budget was exhausted. */
-	private boolean outOfMemory;
+	private final AtomicLong keptBytes = new AtomicLong();
 
 	private boolean closed;
 
@@ -61,14 +52,14 @@ final class GatewayRequests {
 	 * @param prototype an empty request
 	 * @param maxBytes the maximum size of a request in JSON
 	 * @param stream whether the method has request streaming
-	 * @param memory counts the memory of incomplete requests
+	 * @param holding counts the memory of requests, {@code null} for none
 	 */
-	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, MemoryBudget memory) {
+	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, @Nullable Holding holding) {
 		this.body = body;
 		this.prototype = prototype;
 		this.splitter = new JsonSplitter(maxBytes);
 		this.stream = stream;
-		this.memory = memory;
+		this.holding = holding;
 	}
 
 	/** Whether the method has request streaming. */
@@ -105,57 +96,36 @@ final class GatewayRequests {
 			this.reading = false;
 			if (!this.closed) {
 				this.splitter.add(piece, last);
-				this.outOfMemory = this.stream && !count();
-				this.ended = last || isTooLarge() || this.outOfMemory || this.splitter.hasFailed();
+				count();
+				this.ended = last || isTooLarge() || this.splitter.hasFailed();
 				then.run();
 			}
 		}));
 	}
 
-	private boolean count() {
-		int bytes = this.splitter.waitingBytes();
-		int more = bytes - this.takenBytes;
-		if (more <= 0) {
-			this.memory.release(-more);
+	private void count() {
+		if (this.stream) {
+			keep(this.closed ? 0 : this.splitter.heapBytes());
 		}
-		else if (bytes <= SMALL_BYTES || this.splitter.hasObject()) {
-			// Complete requests are processed next.
-			this.memory.take(more);
-		}
-		else if (!this.memory.tryTake(more)) {
-			return false;
-		}
-		if (bytes > SMALL_BYTES && this.takenBytes <= SMALL_BYTES) {
-			this.largeNanos = System.nanoTime();
-		}
-		this.takenBytes = bytes;
-		return true;
 	}
 
-	/** Whether the memory budget was exhausted by a request. */
-	boolean isOutOfMemory() {
-		return this.outOfMemory;
-	}
-
-	/** Whether a part of a large request was read. */
-	boolean hasLargePart() {
-		return this.takenBytes > SMALL_BYTES;
-	}
-
-	/**
-	 * Whether an incomplete request has blocked memory for too long that others wait for.
-	 */
-	boolean isStalled() {
-		return hasLargePart() && this.memory.waiting() > 0
-				&& System.nanoTime() - this.largeNanos >= TimeUnit.SECONDS.toNanos(STALLED_SECONDS_MAX);
+	private void keep(long bytes) {
+		long more = bytes - this.keptBytes.getAndSet(bytes);
+		if (this.holding != null && more != 0) {
+			this.holding.keep(more);
+		}
 	}
 
 	/** Releases the memory, and ignores the rest of the body. */
 	void close() {
 		this.closed = true;
 		this.splitter.clear();
-		this.memory.release(this.takenBytes);
-		this.takenBytes = 0;
+		release();
+	}
+
+	/** Releases the memory. Any thread. */
+	void release() {
+		keep(0);
 	}
 
 	/** Runs tasks that process a part of a body. */
@@ -181,6 +151,7 @@ final class GatewayRequests {
 		if (isTooLarge()) {
 			throw EtcdError.REQUEST_TOO_LARGE.status().asRuntimeException();
 		}
+		keep((long) VALUE_BYTES * this.splitter.objectValues());
 		ByteString object = this.splitter.poll();
 		this.splitter.clear();
 		if (object == null && this.splitter.hasFailed()) {
@@ -200,7 +171,7 @@ final class GatewayRequests {
 			return null;
 		}
 		count();
-		this.largeNanos = System.nanoTime();
+
 		try {
 			return JsonRequest.read(object, this.prototype);
 		}

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.gateway;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +10,9 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,10 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 
 	private final AtomicInteger waitingBytes = new AtomicInteger();
 
+	private final AtomicBoolean waitsForMemory = new AtomicBoolean();
+
+	private volatile MemoryBudget.@Nullable Waiter waiter;
+
 	private volatile @Nullable HttpSink sink;
 
 	// The fields below are only used by tasks of the executor.
@@ -42,8 +50,8 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 
 	private boolean closed;
 
-	GatewayStream(GatewayMethod<Q, S> method, HttpQuery query) {
-		super(method, query);
+	GatewayStream(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
+		super(method, query, holding);
 	}
 
 	@Override
@@ -59,7 +67,24 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 	@Override
 	public boolean isReady() {
 		HttpSink current = this.sink;
-		return this.waitingBytes.get() < WAITING_BYTES_MAX && (current == null || current.isWritable());
+		return this.waitingBytes.get() < WAITING_BYTES_MAX && (current == null || current.isWritable()) && hasMemory();
+	}
+
+	/** Many streams can get a large message at once. */
+	private boolean hasMemory() {
+		MemoryBudget budget = jobs().memory();
+		if (!budget.isOverdrawn() || isCancelled()) {
+			return true;
+		}
+		if (this.waitsForMemory.compareAndSet(false, true)) {
+			this.waiter = budget.whenFree(1, () -> {
+				budget.release(1);
+				this.waitsForMemory.set(false);
+				notifyListener(ServerCall.Listener::onReady);
+			});
+
+		}
+		return false;
 	}
 
 	@Override
@@ -69,15 +94,26 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 		}
 		int bytes = size(message);
 		this.waitingBytes.addAndGet(bytes);
-		execute(() -> {
+		long counted = (bytes > ResponseMemory.FREE_BYTES) ? JSON_FACTOR * bytes : 0;
+		jobs().memory().take(counted);
+		if (!execute(() -> convert(message, bytes, counted))) {
+			jobs().memory().release(counted);
+		}
+	}
+
+	private void convert(S message, int bytes, long counted) {
+		try {
 			if (!this.closed) {
 				send(message);
 			}
-			int before = this.waitingBytes.getAndAdd(-bytes);
-			if (before >= WAITING_BYTES_MAX && before - bytes < WAITING_BYTES_MAX) {
-				ready();
-			}
-		});
+		}
+		finally {
+			jobs().memory().release(counted);
+		}
+		int before = this.waitingBytes.getAndAdd(-bytes);
+		if (before >= WAITING_BYTES_MAX && before - bytes < WAITING_BYTES_MAX) {
+			ready();
+		}
 	}
 
 	private void send(S message) {
@@ -106,6 +142,10 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 
 	@Override
 	void end(Status status) {
+		MemoryBudget.Waiter last = this.waiter;
+		if (last != null) {
+			last.cancel();
+		}
 		execute(() -> finish(status));
 	}
 

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.support.memory.Holding;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
-	/** The memory for a message and its JSON, relative to the encoded message. */
-	private static final long JSON_FACTOR = 3;
-
 	private volatile @Nullable Message response;
 
-	GatewayUnary(GatewayMethod<Q, S> method, HttpQuery query) {
-		super(method, query);
+	GatewayUnary(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
+		super(method, query, holding);
 	}
 
 	@Override

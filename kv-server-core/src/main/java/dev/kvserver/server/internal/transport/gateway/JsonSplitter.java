@@ -40,6 +40,9 @@ final class JsonSplitter {
 	/** The number of values in the object so far. */
 	private int values;
 
+	/** The number of values in the next object. */
+	private int objectValues;
+
 	private boolean failed;
 
 	private boolean tooLarge;
@@ -72,6 +75,7 @@ final class JsonSplitter {
 				this.object = this.begun.concat(this.rest.substring(0, i + 1));
 				this.begun = ByteString.EMPTY;
 				this.rest = shrink(this.rest.substring(i + 1));
+				this.objectValues = this.values;
 				this.values = 0;
 				return;
 			}
@@ -137,6 +141,16 @@ final class JsonSplitter {
 	/** The size of the incomplete object so far, and of everything after the next one. */
 	int waitingBytes() {
 		return this.begun.size() + this.rest.size();
+	}
+
+	/** The memory of all bytes that were added and not removed. */
+	long heapBytes() {
+		return 2L * (waitingBytes() + ((this.object != null) ? this.object.size() : 0));
+	}
+
+	/** The number of values in the object that was found last. */
+	int objectValues() {
+		return this.objectValues;
 	}
 
 	/** Whether an object is complete. */

@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -41,13 +41,17 @@ public final class Exchange {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Exchange.class));
 
+	private static final int REQUEST_BYTES = 3 << 10;
+
+	private static final int FIELD_BYTES = 320;
+
 	private final Channel channel;
 
 	private final HttpRequest head;
 
 	private final RequestFilter filter;
 
-	private final MemoryBudget bodies;
+	private final Holding holding;
 
 	private final HttpTransport transport;
 
@@ -69,15 +73,14 @@ public final class Exchange {
 	 * @param channel the connection
 	 * @param head the head, in the form of HTTP/1
 	 * @param filter decides which requests of the connection are served
-	 * @param bodies the budget for the bodies of all requests
+	 * @param holding counts the body
 	 * @param transport sends the response
 	 */
-	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, MemoryBudget bodies,
-			HttpTransport transport) {
+	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, Holding holding, HttpTransport transport) {
 		this.channel = channel;
 		this.head = head;
 		this.filter = filter;
-		this.bodies = bodies;
+		this.holding = holding;
 		this.transport = transport;
 	}
 
@@ -100,7 +103,7 @@ public final class Exchange {
 		}
 		HttpReply refusal = this.filter.refusal(this.head, target);
 		HttpRoute route = (refusal != null) ? HttpRoute.always(refusal) : router.apply(this.head, target);
-		RequestBody body = new RequestBody(this.channel, this.head, route, this.bodies, this.transport::onPartWanted);
+		RequestBody body = new RequestBody(this.channel, this.head, route, this.holding, this.transport::onPartWanted);
 		this.routed = new Routed(target, route, body, (refusal != null) ? null : this.filter.origin(this.head));
 		boolean waits = HttpUtil.is100ContinueExpected(this.head);
 		boolean skipsBody = body.isTooLong() || (waits && !body.isWanted());
@@ -110,6 +113,22 @@ public final class Exchange {
 		if (skipsBody || body.isStreamed()) {
 			handle(this.routed);
 		}
+	}
+
+	/**
+	 * Returns the memory of a request without its body: its headers in three forms, its
+	 * parameters, and the call of the gateway.
+	 * @param head the head
+	 * @return the number of bytes
+	 */
+	public static long heapBytes(HttpRequest head) {
+		long bytes = REQUEST_BYTES + 3L * head.uri().length()
+				+ FIELD_BYTES * head.uri().chars().filter((next) -> next == '&').count();
+		for (var fields = head.headers().iteratorCharSequence(); fields.hasNext();) {
+			Map.Entry<CharSequence, CharSequence> field = fields.next();
+			bytes += FIELD_BYTES + 3L * (field.getKey().length() + field.getValue().length());
+		}
+		return bytes;
 	}
 
 	/** Ends a malformed request. */

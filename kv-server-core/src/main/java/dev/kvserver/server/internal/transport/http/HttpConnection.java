@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -65,13 +65,27 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private static final Logger logger = LoggerFactory.getLogger(HttpConnection.class);
 
+	/** The memory for a part of a body, in addition to its content. */
+	private static final int PART_BYTES = 256;
+
 	private final HttpRoutes routes;
 
 	private final long idleNanos;
 
 	private final HttpAccess access;
 
-	private final MemoryBudget bodies;
+	private final Holding holding;
+
+	private final RequestDecoder decoder;
+
+	/** The memory of the current request, without its body. */
+	private long requestBytes;
+
+	/** The memory of the messages in the queue. */
+	private long queuedBytes;
+
+	/** The memory that was last counted. */
+	private long keptBytes;
 
 	/** Decoded messages that wait until the current response is written. */
 	private final ArrayDeque<HttpObject> queue = new ArrayDeque<>();
@@ -101,11 +115,12 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** Whether all further input is discarded. */
 	private boolean ended;
 
-	private HttpConnection(HttpRoutes routes, HttpOptions options) {
+	private HttpConnection(HttpRoutes routes, HttpOptions options, Holding holding) {
 		this.routes = routes;
 		this.idleNanos = options.idleTimeout().toNanos();
 		this.access = options.access();
-		this.bodies = options.bodies();
+		this.holding = holding;
+		this.decoder = new RequestDecoder(options.maxHeadBytes());
 	}
 
 	/**
@@ -113,12 +128,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * @param pipeline the pipeline, at the end of which they are added
 	 * @param routes the routes
 	 * @param options the options
+	 * @param holding counts what is kept for the connection
 	 */
-	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options) {
+	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options, Holding holding) {
 		pipeline.channel().config().setAutoRead(false);
 		pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-		pipeline.addLast(new UnreadResponses(options.memory()), new RequestDecoder(options.maxHeadBytes()),
-				new HttpResponseEncoder(), new HttpConnection(routes, options));
+		HttpConnection connection = new HttpConnection(routes, options, holding);
+		pipeline.addLast(new UnreadResponses(options.memory(), holding), connection.decoder, new HttpResponseEncoder(),
+				connection);
 	}
 
 	@Override
@@ -132,7 +149,29 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	@Override
 	public void channelRead(ChannelHandlerContext context, Object message) {
 		this.queue.add((HttpObject) message);
+		this.queuedBytes += heapBytes((HttpObject) message);
 		process(context);
+	}
+
+	private static long heapBytes(HttpObject message) {
+		if (message instanceof HttpRequest head) {
+			return Exchange.heapBytes(head);
+		}
+		int trailers = (message instanceof LastHttpContent last) ? last.trailingHeaders().size() : 0;
+		return PART_BYTES * (1L + trailers) + ((HttpContent) message).content().readableBytes();
+	}
+
+	@Override
+	public void channelReadComplete(ChannelHandlerContext context) {
+		this.holding.touch(System.nanoTime());
+		count();
+		this.holding.evictIfNeeded();
+	}
+
+	private void count() {
+		long bytes = this.requestBytes + this.queuedBytes + this.decoder.heapBytes();
+		this.holding.keep(bytes - this.keptBytes);
+		this.keptBytes = bytes;
 	}
 
 	@Override
@@ -199,6 +238,11 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		this.processing = true;
 		while (wantsInput() && !this.queue.isEmpty()) {
 			HttpObject message = this.queue.remove();
+			long bytes = heapBytes(message);
+			this.queuedBytes -= bytes;
+			if (message instanceof HttpRequest) {
+				this.requestBytes = bytes;
+			}
 			try {
 				process(context, message);
 			}
@@ -207,6 +251,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			}
 		}
 		this.processing = false;
+		count();
 		if (context.isRemoved()) {
 			return;
 		}
@@ -250,7 +295,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		boolean isFirst = this.first;
 		this.first = false;
 		this.upgrade = null;
-		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.bodies,
+		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.holding,
 				new Response(context, HttpUtil.isKeepAlive(head)));
 		this.exchange = current;
 		if (this.inputEnded) {
@@ -269,7 +314,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		HttpReply refused = request.refusal();
 		if (refused == null) {
 			this.upgrade = () -> WebSocketConnection.takeOver(context, request, webSocketRoute, target, this.idleNanos,
-					this.bodies);
+					this.holding);
 		}
 		return HttpRoute.always((refused != null) ? refused : WebSocketUpgrade.TOO_EARLY);
 	}
@@ -296,6 +341,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	private void onWritten(ChannelHandlerContext context, boolean keepAlive, boolean success) {
 		boolean unread = !requireNonNull(this.exchange).isBodyComplete();
 		this.exchange = null;
+		this.requestBytes = 0;
 		if (!success || !keepAlive || this.draining) {
 			end(context, success && unread);
 		}

@@ -12,11 +12,8 @@ import dev.kvserver.server.options.HttpAccess;
  * @param idleTimeout how long a client may take to complete its next request, and to read
  * a response; positive
  * @param access the hosts and origins that are allowed
- * @param bodies the budget for request bodies and WebSocket messages that were not
- * processed yet
  * @param memory counts responses that clients have not read yet
  */
-public record HttpOptions(int maxHeadBytes, Duration idleTimeout, HttpAccess access, MemoryBudget bodies,
-		MemoryBudget memory) {
+public record HttpOptions(int maxHeadBytes, Duration idleTimeout, HttpAccess access, MemoryBudget memory) {
 
 }

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpBody;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
@@ -22,7 +22,8 @@ final class RequestBody {
 	/** How much of a body is read and discarded if the route does not need it. */
 	static final int MAX_UNWANTED_BYTES = 256 * 1024;
 
-	private static final int SMALL_BYTES = 4 << 10;
+	/** A body is collected, copied for its handler, and parsed. */
+	private static final int COPIES = 3;
 
 	private final HttpRoute route;
 
@@ -31,13 +32,10 @@ final class RequestBody {
 
 	private final ByteString.Output collected = ByteString.newOutput();
 
-	private final MemoryBudget memory;
+	private final Holding holding;
 
 	/** Memory taken for the body. */
 	private long takenBytes;
-
-	/** Whether the body was truncated for lack of memory. */
-	private boolean cut;
 
 	private long receivedBytes;
 
@@ -54,13 +52,13 @@ final class RequestBody {
 	 * @param channel the connection
 	 * @param head a head that has passed {@link HeadCheck}
 	 * @param route its route
-	 * @param memory the budget for the bodies of all requests
+	 * @param holding counts the body
 	 * @param onWanted called when the handler requests a part of the body
 	 */
-	RequestBody(Channel channel, HttpRequest head, HttpRoute route, MemoryBudget memory, Runnable onWanted) {
+	RequestBody(Channel channel, HttpRequest head, HttpRoute route, Holding holding, Runnable onWanted) {
 		this.declaredBytes = HttpUtil.getContentLength(head, 0L);
 		this.route = route;
-		this.memory = memory;
+		this.holding = holding;
 		this.streamed = route.readsBody() ? new StreamedBody(channel, onWanted) : null;
 	}
 
@@ -84,7 +82,7 @@ final class RequestBody {
 			return false;
 		}
 		int max = isWanted() ? this.route.maxBodyBytes() : MAX_UNWANTED_BYTES;
-		return this.cut || Math.max(this.receivedBytes, this.declaredBytes) > max;
+		return Math.max(this.receivedBytes, this.declaredBytes) > max;
 	}
 
 	/** The size of the part of the body that was collected for the handler. */
@@ -119,25 +117,19 @@ final class RequestBody {
 
 	/** The body as the handler reads it, given the result of {@link #collected()}. */
 	HttpBody content(ByteString collected) {
-		return (this.streamed != null) ? this.streamed : HttpBody.of(collected);
+		return new HeldBody((this.streamed != null) ? this.streamed : HttpBody.of(collected), this.holding);
 	}
 
 	/** Releases the memory of the body. Has no effect if called again. */
 	void release() {
-		this.memory.release(this.takenBytes);
+		this.holding.keep(-this.takenBytes);
 		this.takenBytes = 0;
 	}
 
-	/** Small bodies are accepted even if others have exhausted the memory. */
 	private void copy(ByteBuf part) {
-		if (this.receivedBytes <= SMALL_BYTES) {
-			this.memory.take(part.readableBytes());
-		}
-		else if (!this.memory.tryTake(part.readableBytes())) {
-			this.cut = true;
-			return;
-		}
-		this.takenBytes += part.readableBytes();
+		long bytes = (long) COPIES * part.readableBytes();
+		this.holding.keep(bytes);
+		this.takenBytes += bytes;
 		try {
 			part.getBytes(part.readerIndex(), this.collected, part.readableBytes());
 		}

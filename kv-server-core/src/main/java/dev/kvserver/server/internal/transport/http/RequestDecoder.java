@@ -1,12 +1,18 @@
 package dev.kvserver.server.internal.transport.http;
 
+import java.util.List;
+
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
 
 /**
  * Netty's decoder in its strictest configuration: a request that two parsers read
@@ -17,11 +23,51 @@ final class RequestDecoder extends HttpRequestDecoder {
 
 	private static final int MAX_LINE_BYTES = 8 * 1024;
 
+	/** A header of three bytes needs a hundred. */
+	private static final int HEADERS_MAX = 500;
+
+	private static final int HEADER_BYTES = 128;
+
+	/* Of the head or the trailers that are being decoded. */
+	private int headers;
+
+	private int headBytes;
+
+	/** The buffer for a line keeps its size. */
+	private int headBytesMax;
+
 	RequestDecoder(int maxHeadBytes) {
 		super(new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)
 			.setMaxHeaderSize(maxHeadBytes)
 			.setAllowDuplicateContentLengths(false)
 			.setStrictLineParsing(true));
+	}
+
+	@Override
+	protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
+		int before = in.readableBytes();
+		super.decode(context, in, out);
+		if (out.isEmpty() || out.get(0) instanceof HttpMessage) {
+			this.headBytes += before - in.readableBytes();
+			this.headBytesMax = Math.max(this.headBytesMax, this.headBytes);
+		}
+		if (!out.isEmpty()) {
+			this.headers = 0;
+			this.headBytes = 0;
+		}
+	}
+
+	@Override
+	protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+		if (++this.headers > HEADERS_MAX) {
+			throw new TooLongHttpHeaderException("More than " + HEADERS_MAX + " headers");
+		}
+		return super.splitHeaderName(line, start, length);
+	}
+
+	/** The memory of what has arrived and is not decoded completely. */
+	int heapBytes() {
+		return internalBuffer().capacity() + this.headBytesMax + this.headBytes + HEADER_BYTES * this.headers;
 	}
 
 	/** Netty would ignore the length and continue. */

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.buffer.ByteBuf;
@@ -12,25 +13,30 @@ import io.netty.channel.ChannelPromise;
 import org.slf4j.Logger;
 
 /**
- * Counts the memory of large responses until the client of an HTTP/1 connection has read
- * them. The connection is closed if the client reads nothing for some seconds while
- * others wait for memory. Comes before all handlers that write. The connection's event
- * loop.
+ * Counts the memory of responses until the client of an HTTP/1 connection has read them.
+ * The connection is closed if the client reads nothing for some seconds while others wait
+ * for memory. Comes before all handlers that write. The connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
 	private static final Logger logger = LimitedLogger.getLogger(UnreadResponses.class);
 
-	/** Smaller pieces are not counted. */
+	/** Smaller pieces do not use the budget. */
 	private static final int SMALL_BYTES = 16 << 10;
 
-	private static final int STALLED_SECONDS_MAX = 5;
+	/** The memory for a piece, in addition to its content. */
+	private static final int PIECE_BYTES = 256;
+
+	/** A larger piece has waited for the budget before it was created. */
+	private static final int EXCESS_BYTES_MAX = 4 << 20;
 
 	/** Less progress in a second counts as none. */
 	private static final int PROGRESS_BYTES_MIN = 1024;
 
 	private final MemoryBudget memory;
+
+	private final Holding holding;
 
 	/** Counted, but not written yet. */
 	private long countedBytes;
@@ -39,7 +45,8 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
 	private long offeredBytes;
 
-	UnreadResponses(MemoryBudget memory) {
+	UnreadResponses(MemoryBudget memory, Holding holding) {
+		this.holding = holding;
 		this.memory = memory;
 	}
 
@@ -47,19 +54,27 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
 		int bytes = (message instanceof ByteBuf part) ? part.readableBytes() : 0;
 		this.offeredBytes += bytes;
-		if (bytes <= SMALL_BYTES) {
-			context.write(message, promise);
-			return;
-		}
-		this.memory.take(bytes);
-		this.countedBytes += bytes;
-		context.write(message, promise.unvoid().addListener((written) -> {
-			this.countedBytes -= bytes;
-			this.memory.release(bytes);
-		}));
-		if (!this.checking) {
+		int counted = (bytes > SMALL_BYTES) ? bytes : 0;
+		// What has not waited for the budget and does not fit into it is limited by
+		// eviction.
+		int kept = PIECE_BYTES + ((counted == 0 || this.memory.isOverdrawn()) ? Math.min(bytes, EXCESS_BYTES_MAX) : 0);
+		count(counted, kept);
+		context.write(message, promise.unvoid().addListener((written) -> count(-counted, -kept)));
+		if (counted > 0 && !this.checking) {
 			this.checking = true;
 			checkLater(context, 0, 0);
+		}
+	}
+
+	private void count(int counted, int kept) {
+		this.holding.keep(kept);
+		this.holding.inTransit(counted);
+		this.countedBytes += counted;
+		if (counted > 0) {
+			this.memory.take(counted);
+		}
+		else if (counted < 0) {
+			this.memory.release(-counted);
 		}
 	}
 
@@ -75,7 +90,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 		}
 		long now = this.offeredBytes - queue.totalPendingWriteBytes() + queue.currentProgress();
 		int stalled = (now - readBytes < PROGRESS_BYTES_MIN) ? stalledSeconds + 1 : 0;
-		if (stalled > STALLED_SECONDS_MAX && this.memory.waiting() > 0) {
+		if (this.memory.givesUpAfter(stalled)) {
 			logger.warn("Connection {} is closed: it does not read responses, and others need the memory",
 					context.channel());
 			context.close();

@@ -9,7 +9,7 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -54,8 +54,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	private static final ByteString NEWLINE = ByteString.copyFromUtf8("\n");
 
-	/** Messages up to this size are received even if there is no memory left. */
-	private static final int SMALL_BYTES = 64 << 10;
+	/** The memory for a line, in addition to its content. */
+	private static final int LINE_BYTES = 128;
 
 	private final Channel channel;
 
@@ -63,7 +63,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	private final long idleNanos;
 
-	private final MemoryBudget memory;
+	private final Holding holding;
 
 	private final Frames frames;
 
@@ -103,11 +103,11 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** Whether the client has not sent a message yet. */
 	private boolean silent = true;
 
-	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, MemoryBudget memory) {
+	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, Holding holding) {
 		this.channel = channel;
 		this.maxBytes = maxBytes;
 		this.idleNanos = idleNanos;
-		this.memory = memory;
+		this.holding = holding;
 		this.frames = new Frames(maxBytes);
 		this.body = new StreamedBody(channel, this::giveLines);
 	}
@@ -121,20 +121,20 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	 * @param target the target of the request
 	 * @param idleNanos how long the client may take to send its first message, and to
 	 * complete a message
-	 * @param memory counts messages that the handler has not read yet
+	 * @param holding counts messages that the handler has not read yet
 	 */
 	static void takeOver(ChannelHandlerContext http, WebSocketUpgrade upgrade, HttpRoute route, RequestTarget target,
-			long idleNanos, MemoryBudget memory) {
+			long idleNanos, Holding holding) {
 		http.writeAndFlush(upgrade.response());
 		WebSocketConnection connection = new WebSocketConnection(http.channel(), Math.max(1, route.maxBodyBytes()),
-				idleNanos, memory);
+				idleNanos, holding);
 		ChannelPipeline pipeline = http.pipeline();
 		pipeline.addLast(new WebSocket13FrameEncoder(false), connection.frames, connection);
 		pipeline.remove(http.handler());
 		pipeline.remove(HttpResponseEncoder.class);
 		pipeline.remove(RequestDecoder.class);
 		connection.handle(route, new HttpQuery(route.method(), target.path(), target.parameters(), upgrade.headers(),
-				ByteString.EMPTY, connection.body, http.channel().remoteAddress()));
+				ByteString.EMPTY, new HeldBody(connection.body, holding), http.channel().remoteAddress()));
 	}
 
 	@Override
@@ -145,7 +145,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void handlerRemoved(ChannelHandlerContext context) {
-		this.memory.release(this.takenBytes);
+		this.holding.keep(-this.takenBytes);
 		this.takenBytes = 0;
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel(false);
@@ -229,24 +229,17 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void channelReadComplete(ChannelHandlerContext context) {
+		this.holding.touch(System.nanoTime());
 		count();
 		readMore();
+		this.holding.evictIfNeeded();
 	}
 
 	/** Counts what has arrived and was not passed to the handler. */
 	private void count() {
-		long bytes = this.receivedBytes + this.frames.bytes();
-		long more = bytes - this.takenBytes;
-		if (more <= 0) {
-			this.memory.release(-more);
-		}
-		else if (bytes <= SMALL_BYTES) {
-			this.memory.take(more);
-		}
-		else if (!this.memory.tryTake(more)) {
-			cutOff(WebSocketCloseStatus.TRY_AGAIN_LATER);
-			return;
-		}
+		long bytes = this.receivedBytes + (long) LINE_BYTES * this.received.size()
+				+ Holding.arrayBytes(this.frames.bytes());
+		this.holding.keep(bytes - this.takenBytes);
 		if (this.takenBytes == 0 && !this.silent) {
 			this.heldNanos = now();
 		}

@@ -4,8 +4,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Closes connections that cause work without purpose, such as streams that are reset at
- * once and frames without effect. The cost of single frames is already limited by the
- * duration of a turn. Confined to the connection's event loop.
+ * once and frames without effect. After too many resets, open streams may finish, since
+ * they may belong to other clients of a proxy. The cost of single frames is already
+ * limited by the duration of a turn. Confined to the connection's event loop.
  */
 final class FloodGuard {
 
@@ -39,13 +40,29 @@ final class FloodGuard {
 			this.beginNanos = now;
 			this.resets = 0;
 		}
-		if (++this.resets > this.resetsMax) {
+		if (++this.resets <= this.resetsMax) {
+			return;
+		}
+		if (this.connection.streams().count() == 0) {
 			this.connection.fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too many resets"));
+		}
+		else if (this.resets / 2 > this.resetsMax) {
+			this.connection.stop();
+		}
+		else {
+			this.connection.drain();
 		}
 	}
 
+	/**
+	 * Allows for the frames that a client sends for a stream that the server has ended.
+	 */
+	void evicted() {
+		this.useless = Math.max(-USELESS_MAX * 100, this.useless - 2);
+	}
+
 	void useful() {
-		this.useless = 0;
+		this.useless = Math.min(0, this.useless);
 	}
 
 	void useless() {

@@ -54,6 +54,11 @@ final class FrameReader {
 		this.headerBytesMax = headerBytesMax;
 	}
 
+	/** The memory of the header table, and of an incomplete header block. */
+	int heapBytes() {
+		return this.decoder.heapBytes() + ((this.block != null) ? this.block.length : 0);
+	}
+
 	boolean hasSettings() {
 		return this.settingsSeen;
 	}
@@ -88,6 +93,7 @@ final class FrameReader {
 			}
 			frame(in, at, length);
 			at += Frames.HEAD_BYTES + length;
+			this.connection.holding().evictIfNeeded();
 			if (this.connection.isOver() || ((length >= UNTIMED_BYTES_MAX || ++this.frames % FRAMES_UNTIMED == 0)
 					&& this.connection.isTurnOver())) {
 				break;

@@ -57,6 +57,11 @@ public final class HeaderField {
 		return !this.name.isEmpty() && this.name.charAt(0) == ':';
 	}
 
+	/** The memory of the field, and of its copy in metadata. */
+	int heapBytes() {
+		return 2 * sizeBytes() + 2 * OVERHEAD_BYTES;
+	}
+
 	int sizeBytes() {
 		return OVERHEAD_BYTES + this.name.length() + this.value.length();
 	}

@@ -1,18 +1,15 @@
 package dev.kvserver.server.internal.transport.http2;
 
-import java.util.ArrayDeque;
-
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that a connection uses for its client: requests that are incomplete or being
- * processed, and responses that were not sent yet. Confined to the connection's event
- * loop.
+ * The memory that a connection uses for its client: requests that were not parsed yet,
+ * and responses that were not sent yet. Confined to the connection's event loop.
  * <p>
  * A small amount is free, so that ordinary clients are not counted. The rest is taken
- * from the shared budget in steps. A connection that uses half of the budget, or any of
- * it while it is exhausted, does not start further calls until some of its memory is
- * released.
+ * from the shared budget in steps. Unread responses never hold back other calls of the
+ * connection, since those may belong to other clients of a proxy.
  * <p>
  * Incomplete requests alone can exhaust the budget. Then one connection at a time may
  * receive the rest of its oldest request, which releases memory when it completes.
@@ -22,6 +19,9 @@ final class HeldMemory {
 	private static final int FREE_BYTES = 16 << 10;
 
 	private static final int STEP_BYTES = 16 << 10;
+
+	/** A connection that has its turn may exceed a small budget by this much. */
+	private static final int TURN_BYTES_MIN = 4 << 20;
 
 	private final Http2Connection connection;
 
@@ -34,13 +34,15 @@ final class HeldMemory {
 	/** Bytes taken from the budget. */
 	private long taken;
 
-	/** Streams with a complete request that wait for memory. */
-	private final ArrayDeque<Http2Stream> waiting = new ArrayDeque<>(0);
+	/** The part of the held memory that is used by requests. */
+	private long requestBytes;
 
 	/** Whether a callback is registered with the budget. */
 	private boolean requested;
 
-	private boolean admitting;
+	private MemoryBudget.@Nullable Waiter room;
+
+	private MemoryBudget.@Nullable Waiter nextTurn;
 
 	/** Whether a window update is withheld from the client. */
 	private boolean withholding;
@@ -53,16 +55,21 @@ final class HeldMemory {
 		this.turns = memory.turns();
 	}
 
-	void add(int bytes) {
-		this.held += bytes;
+	void addRequest(int bytes) {
+		this.requestBytes += bytes;
+		add(bytes);
 		if (bytes < 0 && this.turn == Turn.TAKEN) {
 			endTurn();
 		}
+		if (bytes < 0) {
+			this.connection.streams().returnWindows();
+		}
+	}
+
+	void add(int bytes) {
+		this.held += bytes;
 		if (this.held > FREE_BYTES + this.taken || this.taken > 0) {
 			adjust();
-		}
-		if (bytes < 0 && (this.withholding || !this.waiting.isEmpty() || this.connection.streams().isWithholding())) {
-			admit();
 		}
 	}
 
@@ -83,9 +90,14 @@ final class HeldMemory {
 		}
 	}
 
-	/** The bytes in use. */
-	long held() {
-		return this.held;
+	/** The bytes that requests use. */
+	long requestBytes() {
+		return this.requestBytes;
+	}
+
+	/** The bytes in use that are not taken from the budget. */
+	long uncountedBytes() {
+		return Math.max(0, this.held - this.taken);
 	}
 
 	/** Whether the connection uses any of the budget. */
@@ -93,82 +105,54 @@ final class HeldMemory {
 		return this.taken > 0;
 	}
 
-	/** Whether other work waits for the budget. */
-	boolean hasWaiters() {
-		return this.budget.waiting() > 0;
-	}
-
 	/** Whether the memory of this connection blocks its client or others. */
 	boolean isBlocking() {
-		return this.withholding || hasWaiters();
+		return this.withholding || this.budget.waiting() > 0;
 	}
 
 	/**
 	 * Whether the client may receive a window update. If not, it is sent when memory is
-	 * released. A client that has read all responses may continue as long as there is
-	 * memory, since only complete requests release theirs.
+	 * released. A client may continue as long as there is memory, since only complete
+	 * requests release theirs.
 	 */
 	boolean isReceiving() {
-		this.withholding = isThrottled() || (this.taken > 0 && isUsedUp() && !mayExceed());
+		this.withholding = this.requestBytes > FREE_BYTES && this.budget.isUsedUp() && !mayExceed();
 		if (this.withholding) {
 			requestRoom();
 		}
 		return !this.withholding;
 	}
 
-	/** To complete its requests, one connection at a time may use twice the budget. */
+	/** To complete its requests, one connection at a time may exceed the budget. */
 	private boolean mayExceed() {
-		return this.turn == Turn.TAKEN && this.budget.bytes() < 2 * this.budget.bytesMax();
+		long max = this.budget.bytesMax();
+		return this.turn == Turn.TAKEN && this.budget.bytes() - max < Math.max(max / 2, TURN_BYTES_MIN);
 	}
 
 	/** Whether requests should be completed one at a time. */
 	boolean isFull() {
-		return this.taken > 0 && (this.held > this.budget.bytesMax() / 2 || isUsedUp());
+		return this.requestBytes > FREE_BYTES
+				&& (this.requestBytes > this.budget.bytesMax() / 2 || this.budget.isUsedUp());
 	}
 
 	boolean isWithholding() {
 		return this.withholding;
 	}
 
-	private boolean isUsedUp() {
-		return this.budget.bytes() >= this.budget.bytesMax();
-	}
-
-	boolean isAdmitted(Http2Stream stream) {
-		if (this.admitting || (this.waiting.isEmpty() && !isThrottled())) {
-			return true;
-		}
-		this.waiting.add(stream);
-		requestRoom();
-		return false;
-	}
-
-	/**
-	 * A client that has read all responses is not throttled, since only further responses
-	 * release its memory.
-	 */
-	private boolean isThrottled() {
-		return isFull() && this.connection.output().isWaiting();
-	}
-
-	/**
-	 * Does not involve the budget if only this connection exceeds its share: then its own
-	 * responses have to be sent first.
-	 */
 	private void requestRoom() {
-		if (!this.requested && isUsedUp()) {
+		if (!this.requested) {
 			this.requested = true;
 			int bytes = (int) Math.min(STEP_BYTES, this.budget.bytesMax());
-			this.budget.whenFree(bytes, () -> this.connection.worker().submit(new Room(bytes), 0));
+			this.room = this.budget.whenFree(bytes, () -> this.connection.worker().submit(new Room(bytes), 0));
 		}
-		if (this.turn == Turn.NONE && isUsedUp() && !isThrottled()) {
+		if (this.turn == Turn.NONE) {
 			this.turn = Turn.REQUESTED;
-			this.turns.whenFree(1, () -> this.connection.worker().submit(new Next(), 0));
+			this.nextTurn = this.turns.whenFree(1, () -> this.connection.worker().submit(new Next(), 0));
 		}
 	}
 
 	private void beginTurn() {
-		if (this.taken == 0) {
+		if (this.requestBytes <= FREE_BYTES) {
 			endTurn();
 			return;
 		}
@@ -181,30 +165,15 @@ final class HeldMemory {
 		this.turns.release(1);
 	}
 
-	/** Starts one stream at a time, since each may use up the memory. */
-	private void admit() {
-		while (!this.admitting && !this.waiting.isEmpty()) {
-			if (isThrottled()) {
-				requestRoom();
-				return;
-			}
-			Http2Stream next = this.waiting.remove();
-			if (!next.isOver()) {
-				this.admitting = true;
-				try {
-					next.fire(Http2Stream.Event.ADMITTED);
-				}
-				finally {
-					this.admitting = false;
-				}
-			}
-		}
-		this.connection.streams().returnWindows();
-	}
-
 	/** Releases all memory. */
 	void close() {
-		this.waiting.clear();
+		if (this.room != null) {
+			this.room.cancel();
+		}
+		if (this.nextTurn != null) {
+			this.nextTurn.cancel();
+		}
+		this.requestBytes = 0;
 		this.budget.release(this.taken);
 		this.taken = 0;
 		this.held = 0;
@@ -253,7 +222,7 @@ final class HeldMemory {
 		protected void run() {
 			HeldMemory.this.requested = false;
 			HeldMemory.this.budget.release(this.bytes);
-			admit();
+			HeldMemory.this.connection.streams().returnWindows();
 		}
 
 		@Override

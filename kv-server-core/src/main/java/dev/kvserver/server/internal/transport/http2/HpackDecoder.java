@@ -88,6 +88,11 @@ final class HpackDecoder {
 		}
 	}
 
+	/** The memory of the tables; a field needs up to four times its size. */
+	int heapBytes() {
+		return 4 * this.tableBytes + this.recent.heapBytes();
+	}
+
 	private HeaderField literal(int prefixBits) {
 		int index = integer(prefixBits);
 		String name = (index == 0) ? string() : field(index).name();

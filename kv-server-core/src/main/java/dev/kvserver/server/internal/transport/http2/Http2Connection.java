@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
@@ -45,6 +46,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	private static final long DRAIN_PING = 0x6b762d647261696eL;
 
 	private final Http2Worker worker;
+
+	private final Holding holding;
+
+	/** The memory that was last counted for the connection itself. */
+	private long keptBytes;
 
 	private final Http2Limits limits;
 
@@ -97,8 +103,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * @param worker shared by the connections of the event loop
 	 * @param limits the limits
 	 * @param requests handles the requests
+	 * @param holding counts what is kept for the connection
 	 */
-	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests) {
+	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests, Holding holding) {
+		this.holding = holding;
 		this.worker = worker;
 		this.limits = limits;
 		this.reader = new FrameReader(this, limits.headerBytesMax());
@@ -112,6 +120,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	Http2Worker worker() {
 		return this.worker;
+	}
+
+	Holding holding() {
+		return this.holding;
 	}
 
 	Http2Streams streams() {
@@ -166,6 +178,24 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		return this.limits.memory().budget();
 	}
 
+	/** The memory that all connections share. Thread-safe. */
+	public Http2Memory shared() {
+		return this.limits.memory();
+	}
+
+	/** Whether the client has hardly read a response in the last second. Thread-safe. */
+	public boolean isBehind() {
+		return this.watchdog.isBehind();
+	}
+
+	/** Counts the buffers and tables of the connection, which a client can make grow. */
+	void count() {
+		long bytes = this.memory.uncountedBytes() + this.rest.length + this.reader.heapBytes()
+				+ this.streams.heapBytes() + output().heapBytes();
+		this.holding.keep(bytes - this.keptBytes);
+		this.keptBytes = bytes;
+	}
+
 	/**
 	 * When the input that is being processed was read.
 	 * @return the value of {@code System.nanoTime()}
@@ -183,6 +213,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.deadlines = new Deadlines(added.executor(), this.streams);
 		writeSettings();
 		this.watchdog.begin(added);
+		this.holding.setHolder(this::evict);
 	}
 
 	private void writeSettings() {
@@ -226,6 +257,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			this.inTurn = true;
 			this.turnNanos = System.nanoTime();
 			this.watchdog.onReceived(this.turnNanos);
+			this.holding.touch(this.turnNanos);
 		}
 	}
 
@@ -292,6 +324,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	private void endTurn() {
 		this.inTurn = false;
 		output().flush();
+		count();
 		this.congested = output().isCongested();
 		updateAutoRead();
 	}
@@ -389,7 +422,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 	}
 
-	private void drain() {
+	/** Lets the client move to another connection, without losing a request. */
+	void drain() {
 		if (!this.draining && !this.over) {
 			this.draining = true;
 			goAway(Integer.MAX_VALUE, Http2Error.NO_ERROR, "");
@@ -399,7 +433,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	/** Accepts no further requests. */
-	private void stop() {
+	void stop() {
 		if (!this.stopped && !this.over) {
 			this.stopped = true;
 			this.streams.stop();
@@ -464,7 +498,17 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		close();
 	}
 
+	/**
+	 * Releases the memory at once: the event loop reports the end of the channel later.
+	 */
+	private void evict() {
+		this.over = true;
+		close();
+		context().close();
+	}
+
 	private void close() {
+		this.rest = NONE;
 		this.streams.cancelAll();
 		deadlines().close();
 		output().close();

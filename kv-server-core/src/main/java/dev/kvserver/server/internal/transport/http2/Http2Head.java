@@ -30,6 +30,8 @@ public final class Http2Head {
 
 	private long contentLength = -1;
 
+	private int heapBytes;
+
 	private @Nullable Object attachment;
 
 	private Http2Head(HeaderField[] fields) {
@@ -49,6 +51,7 @@ public final class Http2Head {
 		for (int i = 0; i < fields.length && valid; i++) {
 			HeaderField field = list.get(i);
 			fields[i] = field;
+			head.heapBytes += field.heapBytes();
 			if (field.isPseudo()) {
 				valid = !regular && head.setPseudo(field);
 			}
@@ -109,6 +112,10 @@ public final class Http2Head {
 	private boolean isComplete() {
 		return TOKEN.matcher(this.method).matches()
 				&& (this.method.equals("CONNECT") || (!this.scheme.isEmpty() && !this.path.isEmpty()));
+	}
+
+	int heapBytes() {
+		return this.heapBytes;
 	}
 
 	boolean matches(HeaderList list) {

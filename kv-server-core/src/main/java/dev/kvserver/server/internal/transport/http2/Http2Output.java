@@ -21,6 +21,9 @@ final class Http2Output {
 	/** More than the acknowledgements that a client can cause in one turn. */
 	private static final int CONGESTED_BYTES = 256 << 10;
 
+	/** The objects of a payload, which are larger than a small message. */
+	private static final int PAYLOAD_BYTES = 128;
+
 	private final ChannelHandlerContext context;
 
 	private final Http2Worker worker;
@@ -74,9 +77,14 @@ final class Http2Output {
 		return this.bodyBytes;
 	}
 
-	/** Whether output waits for the client. */
+	/** Whether a body waits for the client. */
 	boolean isWaiting() {
-		return this.pendingBytes > 0 || this.waitingStreams > 0;
+		return this.waitingStreams > 0;
+	}
+
+	/** The memory of the encoder, and of what the socket has not written. */
+	int heapBytes() {
+		return this.fields.block().length + this.pendingBytes;
 	}
 
 	/** Whether so much output is pending that no more input should be read. */
@@ -167,6 +175,8 @@ final class Http2Output {
 		this.window -= bytes;
 		stream.sendWindow -= bytes;
 		this.bodyBytes += bytes;
+		stream.sentBytes = (int) Math.min(Integer.MAX_VALUE, (long) stream.sentBytes + bytes);
+		stream.holding().touch(this.connection.readNanos());
 		this.connection.pings().clear();
 		return at;
 	}
@@ -179,8 +189,9 @@ final class Http2Output {
 		if (stream.isOver()) {
 			return;
 		}
-		payload.heldBytes = payload.heapBytes();
-		stream.hold(payload.heldBytes);
+		payload.heldBytes = (int) Math.min(Integer.MAX_VALUE, (long) PAYLOAD_BYTES + payload.heapBytes());
+		stream.holdResponse(payload.heldBytes);
+		this.connection.watchdog().watchProgress();
 		if (stream.lastPayload == null) {
 			stream.firstPayload = payload;
 			this.waitingStreams++;
@@ -280,7 +291,7 @@ final class Http2Output {
 			stream.lastPayload = null;
 			this.waitingStreams--;
 		}
-		stream.hold(-written);
+		stream.holdResponse(-written);
 	}
 
 	/** Discards the data of a stream that was not sent. */
@@ -395,11 +406,8 @@ final class Http2Output {
 	private void watchPending() {
 		var queue = this.context.channel().unsafe().outboundBuffer();
 		int pending = (queue != null) ? (int) Math.min(Integer.MAX_VALUE, queue.totalPendingWriteBytes()) : 0;
-		if (pending != this.pendingBytes) {
-			int more = pending - this.pendingBytes;
-			this.pendingBytes = pending;
-			this.connection.memory().add(more);
-		}
+		this.pendingBytes = pending;
+		this.connection.count();
 		if (pending > 0 && !this.pendingIsWatched) {
 			this.pendingIsWatched = true;
 			this.context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((written) -> watchPendingLater());

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -11,11 +12,16 @@ import org.slf4j.LoggerFactory;
  * Parts of the body that exceed the client's flow-control window wait here, followed by
  * the end of the stream.
  */
-public abstract class Http2Stream extends Handoff {
+public abstract class Http2Stream extends Handoff implements Holding.Holder {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Stream.class));
 
+	/** A larger part of a body has waited for the budget before it was created. */
+	private static final int EXCESS_BYTES_MAX = 4 << 20;
+
 	private final Http2Connection connection;
+
+	private final Holding holding;
 
 	private final int id;
 
@@ -31,8 +37,23 @@ public abstract class Http2Stream extends Handoff {
 	/** The rest of the declared body, -1 if its length was not declared. */
 	long missingBytes;
 
-	/** Counted by the connection's memory. */
-	private int heldBytes;
+	/** The memory of the request, counted by the connection's memory. */
+	private int requestBytes;
+
+	/** The same for the response. */
+	int responseBytes;
+
+	/** The part of both that has not fitted into the budget, and counts as kept. */
+	private int excessBytes;
+
+	/** Bytes of the response that were sent since the last check. */
+	int sentBytes;
+
+	/** Whether data has arrived since the last check. */
+	boolean hasReceived;
+
+	/** For how long the client has hardly read the response. */
+	int stalledSeconds;
 
 	/** The deadline by {@code System.nanoTime()}, 0 for none. */
 	long deadlineNanos;
@@ -60,13 +81,12 @@ public abstract class Http2Stream extends Handoff {
 
 	@Nullable Http2Stream nextQueued;
 
-	/** The size of large metadata, 0 if it is small. */
-	int headBytes;
-
 	/** Creates a stream, which is not open before {@link #onOpen()}. */
+	@SuppressWarnings("this-escape") // not evicted before it is open
 	protected Http2Stream(Http2Connection connection, int id) {
 		this.connection = connection;
 		this.id = id;
+		this.holding = connection.holding().newStream(id, this);
 	}
 
 	final int id() {
@@ -82,7 +102,7 @@ public abstract class Http2Stream extends Handoff {
 			switch (event) {
 				case OPEN -> onOpen();
 				case END -> onEnd();
-				case ADMITTED -> onAdmitted();
+				case EVICTED -> onEvicted();
 				case FINISHED -> onFinished();
 				case DEADLINE -> onDeadline();
 				case CANCELLED -> onCancelled();
@@ -177,11 +197,26 @@ public abstract class Http2Stream extends Handoff {
 	}
 
 	/**
-	 * Called when there is memory again, after {@link #isAdmitted()} has returned {@code
-	 * false}.
+	 * Called when the stream has to end because clients keep too much, unless a part of
+	 * the response is waiting. The stream is reset unless this method ends it.
 	 */
-	protected void onAdmitted() {
-		// Nothing to do.
+	protected void onEvicted() {
+		// The reset is all that the client gets.
+	}
+
+	/** Whether the response has waited for the budget before it was created. */
+	protected boolean isPaced() {
+		return false;
+	}
+
+	@Override
+	public final void evict() {
+		this.connection.streams().evict(this);
+	}
+
+	/** Counts what is kept for this stream until it ends. Thread-safe. */
+	public final Holding holding() {
+		return this.holding;
 	}
 
 	/**
@@ -306,28 +341,43 @@ public abstract class Http2Stream extends Handoff {
 	}
 
 	/**
-	 * Counts memory that is used for this stream, at most until it ends.
+	 * Counts parts of the request that wait to be processed, at most until the stream
+	 * ends.
 	 * @param bytes the additional memory, negative if some was released
 	 */
 	protected final void hold(int bytes) {
-		this.heldBytes += bytes;
+		this.requestBytes += bytes;
+		count(bytes, false);
+		this.connection.memory().addRequest(bytes);
+	}
+
+	final void holdResponse(int bytes) {
+		this.responseBytes += bytes;
+		count(bytes, isPaced());
 		this.connection.memory().add(bytes);
 	}
 
-	final void releaseHeld() {
-		if (this.heldBytes != 0) {
-			this.connection.memory().add(-this.heldBytes);
-			this.heldBytes = 0;
+	/** What neither waits for the budget nor fits into it is limited by eviction. */
+	private void count(int bytes, boolean paced) {
+		this.holding.inTransit(bytes);
+		int excess = 0;
+		if (bytes < 0) {
+			excess = Math.max(bytes, -this.excessBytes);
 		}
+		else if (!paced && this.connection.budget().isOverdrawn()) {
+			excess = Math.min(bytes, EXCESS_BYTES_MAX);
+		}
+		this.excessBytes += excess;
+		this.holding.keep(excess);
 	}
 
-	/**
-	 * Whether there is memory to process the request. If not, {@link #onAdmitted()} is
-	 * called later.
-	 * @return {@code true} to proceed
-	 */
-	protected final boolean isAdmitted() {
-		return this.connection.memory().isAdmitted(this);
+	final void releaseHeld() {
+		if (this.responseBytes != 0) {
+			holdResponse(-this.responseBytes);
+		}
+		if (this.requestBytes != 0) {
+			hold(-this.requestBytes);
+		}
 	}
 
 	/** Sends a window update if more of the body can be processed. */
@@ -342,8 +392,8 @@ public abstract class Http2Stream extends Handoff {
 		OPEN,
 		/** The request is complete. */
 		END,
-		/** There is memory to process the request. */
-		ADMITTED,
+		/** Others need the memory of the stream. */
+		EVICTED,
 		/** The response was sent. */
 		FINISHED,
 		/** The deadline has passed. */

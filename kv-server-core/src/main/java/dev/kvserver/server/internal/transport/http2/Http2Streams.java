@@ -27,6 +27,9 @@ final class Http2Streams {
 	/** How many requests may be incomplete after their response was sent. */
 	private static final int RESPONDED_MAX = 100;
 
+	/** The objects of a stream, its interceptors and its service, without its head. */
+	private static final int STREAM_BYTES = 1536;
+
 	private final Http2Connection connection;
 
 	private final Http2Requests requests;
@@ -102,6 +105,9 @@ final class Http2Streams {
 			if (id <= this.lastIdAccepted) {
 				begin(id, fields, end);
 			}
+			else {
+				this.connection.guard().useless();
+			}
 		}
 	}
 
@@ -134,18 +140,15 @@ final class Http2Streams {
 			refuse(id, Http2Error.PROTOCOL_ERROR, end);
 			return;
 		}
-		int headBytes = (fields.sizeBytes() <= RecentHeads.KEPT_BYTES_MAX) ? 0 : (int) fields.sizeBytes();
-		if (headBytes > 0 && !this.limits.memory().heads().tryTake(headBytes)) {
-			refuse(id, Http2Error.REFUSED_STREAM, end);
-			return;
-		}
+
 		Http2Stream stream = open(id, head, fields.perRequest());
 		if (stream == null) {
-			releaseHead(headBytes);
+
 			refuse(id, Http2Error.INTERNAL_ERROR, end);
 			return;
 		}
-		stream.headBytes = headBytes;
+		stream.holding().open();
+		stream.holding().keep(STREAM_BYTES + head.heapBytes());
 		stream.sendWindow = this.connection.output().streamWindow();
 		stream.receiveWindow = Frames.FIRST_WINDOW;
 		stream.missingBytes = head.contentLength();
@@ -218,6 +221,8 @@ final class Http2Streams {
 		}
 		if (from < to) {
 			this.connection.guard().useful();
+			stream.hasReceived = true;
+			stream.holding().touch(this.connection.readNanos());
 			stream.receive(in, from, to - from);
 		}
 		else if (!end) {
@@ -306,6 +311,7 @@ final class Http2Streams {
 	private void forget(Http2Stream stream) {
 		if (this.open.remove(stream)) {
 			this.responded--;
+			stream.holding().close();
 		}
 	}
 
@@ -325,6 +331,8 @@ final class Http2Streams {
 		}
 		stream.remoteEnded = true;
 		cancel(stream);
+		// Proxies written in Go send a ping with a reset.
+		this.connection.pings().clear();
 		this.connection.guard().reset();
 	}
 
@@ -369,7 +377,10 @@ final class Http2Streams {
 			output.endBody(stream);
 		}
 		close(stream);
-		if (!stream.remoteEnded) {
+		if (stream.remoteEnded) {
+			stream.holding().close();
+		}
+		else {
 			endRequest(stream);
 		}
 		stream.fire(Http2Stream.Event.FINISHED);
@@ -379,15 +390,16 @@ final class Http2Streams {
 	/**
 	 * Handles a response that is complete before the request. The end of the request may
 	 * be on its way, so the server waits for it, unless the request has caused the end of
-	 * the stream, or has large metadata.
+	 * the stream.
 	 */
 	private void endRequest(Http2Stream stream) {
 		if (stream.isClientFault()) {
 			this.connection.guard().reset();
 		}
-		if (stream.isClientFault() || stream.headBytes > 0 || this.responded >= RESPONDED_MAX) {
+		if (stream.isClientFault() || this.responded >= RESPONDED_MAX) {
 			this.connection.output().frame(Frames.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
 			abandon(stream.id());
+			stream.holding().close();
 		}
 		else {
 			this.open.add(stream);
@@ -397,9 +409,6 @@ final class Http2Streams {
 
 	/** Ends a stream before request and response are complete. */
 	void reset(Http2Stream stream, Http2Error error) {
-		if (error.isFault()) {
-			this.connection.guard().reset();
-		}
 		this.connection.output().frame(Frames.RST_STREAM, stream.id(), error.code());
 		if (!stream.remoteEnded) {
 			abandon(stream.id());
@@ -410,26 +419,55 @@ final class Http2Streams {
 		else {
 			cancel(stream);
 		}
+		if (error.isFault()) {
+			this.connection.guard().reset();
+		}
+	}
+
+	/**
+	 * Ends a stream because others need its memory. Clients of etcd repeat a call that
+	 * ends with INTERNAL_ERROR, but give up a watch after the other codes.
+	 */
+	void evict(Http2Stream stream) {
+		this.connection.guard().evicted();
+		if (!stream.isOver() && stream.firstPayload == null) {
+			stream.fire(Http2Stream.Event.EVICTED);
+		}
+		if (this.open.get(stream.id()) == stream) {
+			reset(stream, stream.isOver() ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
+		}
 	}
 
 	/**
 	 * Resets requests that stay incomplete while the memory of this connection blocks
-	 * others. Called once a second.
+	 * others, or while the client could send and later requests wait. Called once a
+	 * second.
 	 */
 	void refuseIncomplete(int secondsMax) {
+		boolean blocking = this.connection.memory().isBlocking();
 		for (Http2Stream stream : this.open.all()) {
 			Http2Error error = stream.isOver() ? null : stream.incomplete();
+			boolean silent = !stream.hasReceived && stream.receiveWindow > 0;
+			stream.hasReceived = false;
 			if (error == null) {
 				stream.incompleteSeconds = 0;
 			}
-			else if (this.connection.memory().isBlocking() && ++stream.incompleteSeconds > secondsMax) {
+			else if ((blocking || (this.withholding && silent)) && ++stream.incompleteSeconds > secondsMax) {
 				reset(stream, error);
 			}
 		}
+		// An older request that held no memory may have ended.
+		returnWindows();
+	}
+
+	/** The memory of the tables, without the streams. */
+	int heapBytes() {
+		return this.open.heapBytes() + this.heads.heapBytes();
 	}
 
 	private void cancel(Http2Stream stream) {
 		close(stream);
+		stream.holding().close();
 		stream.fire(Http2Stream.Event.CANCELLED);
 		this.connection.onStreamEnd();
 	}
@@ -439,14 +477,7 @@ final class Http2Streams {
 		this.connection.output().discard(stream);
 		this.open.remove(stream);
 		stream.releaseHeld();
-		releaseHead(stream.headBytes);
-	}
 
-	/** Most streams have small metadata, and must not touch the shared budget. */
-	private void releaseHead(int bytes) {
-		if (bytes > 0) {
-			this.limits.memory().heads().release(bytes);
-		}
 	}
 
 	/** Cancels all streams when the connection ends. */
@@ -454,6 +485,7 @@ final class Http2Streams {
 		for (Http2Stream stream : this.open.all()) {
 			if (!stream.isOver()) {
 				close(stream);
+				stream.holding().close();
 				stream.fire(Http2Stream.Event.CANCELLED);
 			}
 		}

@@ -26,6 +26,9 @@ public final class Http2Worker {
 
 	private static final int CHUNKS_KEPT = 8;
 
+	/** Each connection with unsent output has a buffer. */
+	private static final int UNSENT_MAX = 32;
+
 	/** Smaller tasks are not counted in the memory budget. */
 	private static final int FREE_BYTES = 16 << 10;
 
@@ -56,6 +59,8 @@ public final class Http2Worker {
 
 	/** A linked list of the connections with unsent output. */
 	private @Nullable Http2Connection unsent;
+
+	private int unsentCount;
 
 	/**
 	 * Creates the state of an event loop.
@@ -121,6 +126,9 @@ public final class Http2Worker {
 			Handoff next = task.next;
 			task.next = null;
 			run(task);
+			if (this.unsentCount >= UNSENT_MAX) {
+				sendAll();
+			}
 			task = next;
 		}
 		this.working = false;
@@ -175,12 +183,14 @@ public final class Http2Worker {
 		}
 		connection.nextUnsent = this.unsent;
 		this.unsent = connection;
+		this.unsentCount++;
 	}
 
 	private void sendAll() {
 		while (this.unsent != null) {
 			Http2Connection connection = this.unsent;
 			this.unsent = connection.nextUnsent;
+			this.unsentCount--;
 			connection.nextUnsent = null;
 			connection.isUnsent = false;
 			try {

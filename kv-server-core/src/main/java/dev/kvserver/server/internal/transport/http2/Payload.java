@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,12 +8,6 @@ import org.jspecify.annotations.Nullable;
  * sent, in one or more steps. Confined to the connection's event loop.
  */
 public abstract class Payload {
-
-	/**
-	 * From this size on, an array can be alone in regions of the heap, and leave up to
-	 * half of them unused.
-	 */
-	private static final int LARGE_BYTES = 512 << 10;
 
 	@Nullable Payload next;
 
@@ -32,7 +27,7 @@ public abstract class Payload {
 	 * @return the number of bytes on the heap
 	 */
 	protected static int heapBytes(int bytes) {
-		return (bytes < LARGE_BYTES) ? bytes : (int) Math.min(Integer.MAX_VALUE, 2L * bytes);
+		return (int) Math.min(Integer.MAX_VALUE, Holding.arrayBytes(bytes));
 	}
 
 	/**

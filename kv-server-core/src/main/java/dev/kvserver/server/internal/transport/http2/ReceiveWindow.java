@@ -69,7 +69,7 @@ final class ReceiveWindow {
 	 */
 	private int grow() {
 		int more = Math.min(this.bytes, this.bytesMax - this.bytes);
-		boolean small = isUsedFast() || this.connection.memory().held() >= this.bytes / 4;
+		boolean small = isUsedFast() || this.connection.memory().requestBytes() >= this.bytes / 4;
 		if (more <= 0 || !small || !this.windows.tryTake(more)) {
 			return 0;
 		}

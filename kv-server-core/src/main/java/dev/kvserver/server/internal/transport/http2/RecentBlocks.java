@@ -17,6 +17,10 @@ final class RecentBlocks {
 
 	private static final int KEPT_BYTES_MAX = 256;
 
+	private static final int KEPT_FIELDS_MAX = 16;
+
+	private static final int FIELD_BYTES = 128;
+
 	/** Hashes of blocks that occurred once. A block is stored when it occurs again. */
 	private final int[] hashes = new int[KEPT];
 
@@ -49,7 +53,8 @@ final class RecentBlocks {
 
 	/** Stores the fields of a block that has not changed the table. */
 	void decoded(byte[] in, int from, int to, HeaderList fields) {
-		if (to - from > KEPT_BYTES_MAX || fields.perRequest() != null || fields.isTooLarge()) {
+		if (to - from > KEPT_BYTES_MAX || fields.perRequest() != null || fields.isTooLarge()
+				|| fields.count() > KEPT_FIELDS_MAX) {
 			return;
 		}
 		int hash = 1;
@@ -66,6 +71,11 @@ final class RecentBlocks {
 		}
 		this.hashes[this.nextHash] = hash;
 		this.nextHash = (this.nextHash + 1) % KEPT;
+	}
+
+	/** The memory of the blocks, at most. */
+	int heapBytes() {
+		return this.empty ? 0 : KEPT * KEPT_FIELDS_MAX * FIELD_BYTES;
 	}
 
 	/** Called when the header table has changed. */

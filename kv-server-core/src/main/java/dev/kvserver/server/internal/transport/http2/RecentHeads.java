@@ -11,11 +11,13 @@ final class RecentHeads {
 	private static final int KEPT = 8;
 
 	/** Larger heads are not stored, to limit the memory of many connections. */
-	static final int KEPT_BYTES_MAX = 4096;
+	private static final int KEPT_BYTES_MAX = 4096;
 
 	private @Nullable Http2Head @Nullable [] heads;
 
 	private int next;
+
+	private int heapBytes;
 
 	/**
 	 * Finds or creates a head.
@@ -42,8 +44,14 @@ final class RecentHeads {
 		if (this.heads == null) {
 			this.heads = new Http2Head[KEPT];
 		}
+		Http2Head replaced = this.heads[this.next];
+		this.heapBytes += head.heapBytes() - ((replaced != null) ? replaced.heapBytes() : 0);
 		this.heads[this.next] = head;
 		this.next = (this.next + 1) % KEPT;
+	}
+
+	int heapBytes() {
+		return this.heapBytes;
 	}
 
 }

@@ -14,6 +14,10 @@ final class StreamMap {
 
 	private int size;
 
+	int heapBytes() {
+		return Long.BYTES * this.places.length;
+	}
+
 	int size() {
 		return this.size;
 	}

@@ -1,25 +1,31 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Closes a connection if the client does not send its settings, does not respond to a
- * ping, or does not read its responses while others need the memory. Confined to the
- * connection's event loop.
+ * Closes a connection if the client does not send its settings, or does not respond to a
+ * ping. Resets streams that stall while others need their memory; the other streams of
+ * the connection continue. Confined to the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // closing is asynchronous
 final class Watchdog {
 
 	private static final Logger logger = LimitedLogger.getLogger(Watchdog.class);
 
-	/** How long a client may read nothing while others wait for its memory. */
-	private static final int STALLED_SECONDS_MAX = 5;
+	private static final LogLimit WARNINGS = new LogLimit(1, System::nanoTime);
+
+	/** How long a request may be incomplete while others wait for its memory. */
+	private static final int INCOMPLETE_SECONDS_MAX = 5;
 
 	/** Less progress in a second counts as none. */
 	private static final int PROGRESS_BYTES_MIN = 1024;
@@ -46,6 +52,8 @@ final class Watchdog {
 	private long receivedNanos;
 
 	private boolean pinged;
+
+	private volatile boolean behind;
 
 	Watchdog(Http2Connection connection, Http2Limits limits) {
 		this.connection = connection;
@@ -99,35 +107,70 @@ final class Watchdog {
 	}
 
 	/**
-	 * Starts to check that the client reads its responses, since they use much memory.
+	 * Starts to check that the client reads its responses and completes its requests.
 	 */
 	void watchProgress() {
 		if (this.progress == null && !this.connection.isOver()) {
-			checkProgressLater(this.connection.output().bodyBytes(), 0);
+			checkProgressLater(this.connection.output().bodyBytes());
 		}
 	}
 
-	private void checkProgressLater(long bodyBytes, int stalledSeconds) {
-		this.progress = later(() -> checkProgress(bodyBytes, stalledSeconds), TimeUnit.SECONDS.toNanos(1));
+	/** Whether a stream has stalled in the last second. Thread-safe. */
+	boolean isBehind() {
+		return this.behind;
 	}
 
-	private void checkProgress(long bodyBytes, int stalledSeconds) {
+	private void checkProgressLater(long bodyBytes) {
+		this.progress = later(() -> checkProgress(bodyBytes), TimeUnit.SECONDS.toNanos(1));
+	}
+
+	private void checkProgress(long bodyBytes) {
 		this.progress = null;
-		if (this.connection.isOver() || !this.connection.memory().isCounted()) {
+		Http2Output output = this.connection.output();
+		if (this.connection.isOver() || !(this.connection.memory().isCounted() || output.isWaiting())) {
+			this.behind = false;
 			return;
 		}
-		long now = this.connection.output().bodyBytes();
-		long expected = Math.max(PROGRESS_BYTES_MIN,
-				Math.min(PROGRESS_BYTES_ENOUGH, this.connection.memory().held() / PROGRESS_PART_MIN));
-		boolean stalled = this.connection.output().isWaiting() && now - bodyBytes < expected;
-		if (stalled && stalledSeconds >= STALLED_SECONDS_MAX && this.connection.memory().hasWaiters()) {
-			logger.warn("Connection {} is closed: it hardly reads its responses, and others need the memory",
-					context().channel());
-			context().close();
-			return;
+		checkProgressLater(output.bodyBytes());
+		List<Http2Stream> stalled = stalledStreams(output.bodyBytes() - bodyBytes);
+		this.behind = !stalled.isEmpty();
+		stalled.sort(Comparator.comparingInt((stream) -> -stream.responseBytes));
+		for (Http2Stream stream : stalled) {
+			if (!stream.isOver() && this.connection.budget().givesUpAfter(stream.stalledSeconds)) {
+				if (WARNINGS.admit() >= 0) {
+					logger.warn(
+							"A call of connection {} is ended: its response is hardly read, and others need the memory",
+							context().channel());
+				}
+				stream.evict();
+			}
 		}
-		checkProgressLater(now, stalled ? stalledSeconds + 1 : 0);
-		this.connection.streams().refuseIncomplete(STALLED_SECONDS_MAX);
+		this.connection.streams().refuseIncomplete(INCOMPLETE_SECONDS_MAX);
+	}
+
+	/** A stream that only waits for its turn on a busy connection is not stalled. */
+	private List<Http2Stream> stalledStreams(long sentBytes) {
+		Http2Stream[] streams = this.connection.streams().all();
+		long responseBytes = 0;
+		for (Http2Stream stream : streams) {
+			responseBytes += stream.responseBytes;
+		}
+		boolean busy = sentBytes >= expected(responseBytes);
+		List<Http2Stream> stalled = new ArrayList<>();
+		for (Http2Stream stream : streams) {
+			boolean slow = stream.firstPayload != null && stream.sentBytes < expected(stream.responseBytes)
+					&& (stream.sendWindow <= 0 || !busy);
+			stream.sentBytes = 0;
+			stream.stalledSeconds = slow ? stream.stalledSeconds + 1 : 0;
+			if (slow) {
+				stalled.add(stream);
+			}
+		}
+		return stalled;
+	}
+
+	private static long expected(long heldBytes) {
+		return Math.max(PROGRESS_BYTES_MIN, Math.min(PROGRESS_BYTES_ENOUGH, heldBytes / PROGRESS_PART_MIN));
 	}
 
 	void close() {

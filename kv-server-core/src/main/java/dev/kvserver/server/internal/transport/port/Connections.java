@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
+import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -7,7 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.SSLSession;
 
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -20,6 +22,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +39,14 @@ final class Connections {
 	 */
 	private static final int HTTP1_BYTES_MAX = 8 << 10;
 
-	private final int max;
+	/** The channel, its handlers and its timers. */
+	private static final int CONNECTION_BYTES = 4 << 10;
+
+	private static final AttributeKey<Holding> HOLDING = AttributeKey.valueOf(Connections.class, "holding");
+
+	private final Holdings holdings;
+
+	private final Map<EventExecutor, Holdings.Loop> loops = new ConcurrentHashMap<>();
 
 	private final HttpOptions httpOptions;
 
@@ -54,11 +64,11 @@ final class Connections {
 
 	private volatile boolean draining;
 
-	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, EventExecutor executor) {
-		this.max = options.limits().maxConnections();
+	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, Holdings holdings,
+			EventExecutor executor) {
+		this.holdings = holdings;
 		this.httpOptions = new HttpOptions(options.limits().maxMetadataBytes(), options.httpIdleTimeout(),
-				options.httpAccess(), new MemoryBudget(Math.max(1, limits.memory().budget().bytesMax() / 2)),
-				limits.memory().budget());
+				options.httpAccess(), limits.memory().budget());
 		this.limits = limits;
 		this.methods = methods;
 		this.messageBytesMax = options.maxMessageBytes();
@@ -66,15 +76,31 @@ final class Connections {
 	}
 
 	/**
-	 * Registers a new connection.
+	 * Registers a new connection. Called on its event loop.
 	 * @param channel the connection
 	 * @return {@code false} if there are too many connections
 	 */
 	boolean admit(Channel channel) {
 		this.all.add(channel);
-		int count = this.open.incrementAndGet();
+		this.open.incrementAndGet();
 		channel.closeFuture().addListener((closed) -> this.open.decrementAndGet());
-		return this.max == 0 || count <= this.max;
+		Object host = (channel.remoteAddress() instanceof InetSocketAddress remote) ? remote.getAddress()
+				: "a unix socket";
+		Holding holding = this.loops
+			.computeIfAbsent(channel.eventLoop(), (loop) -> this.holdings.newLoop(loop, loop::inEventLoop))
+			.connect(host, () -> channel.unsafe().close(channel.newPromise()));
+		if (holding == null) {
+			return false;
+		}
+		channel.attr(HOLDING).set(holding);
+		channel.closeFuture().addListener((closed) -> holding.close());
+		holding.keep(CONNECTION_BYTES);
+		return true;
+	}
+
+	/** What is kept for a connection that was admitted. */
+	static Holding holding(Channel channel) {
+		return channel.attr(HOLDING).get();
 	}
 
 	/**
@@ -84,7 +110,7 @@ final class Connections {
 	 */
 	void serveHttp1(Channel channel, HttpRoutes served) {
 		channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2048, HTTP1_BYTES_MAX));
-		HttpConnection.addTo(channel.pipeline(), served, this.httpOptions);
+		HttpConnection.addTo(channel.pipeline(), served, this.httpOptions, holding(channel));
 		drainIfLate(channel);
 	}
 
@@ -102,7 +128,8 @@ final class Connections {
 		if (routes != null) {
 			grpc.withEndpoints(routes, this.httpOptions);
 		}
-		before.pipeline().addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc));
+		before.pipeline()
+			.addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc, holding(before.channel())));
 		drainIfLate(before.channel());
 	}
 

@@ -52,6 +52,8 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	private final Exchange exchange;
 
+	private final long headBytes;
+
 	/** Whether the response must not have a body. */
 	private final boolean headOnly;
 
@@ -75,8 +77,10 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		super(connection, id);
 		this.headOnly = head.method().equals(HttpMethod.HEAD.name());
 		Channel channel = connection.channel();
-		this.exchange = new Exchange(channel, head(head), new RequestFilter(channel, routes, options.access()),
-				options.bodies(), this);
+		HttpRequest request = head(head);
+		this.headBytes = Exchange.heapBytes(request);
+		this.exchange = new Exchange(channel, request, new RequestFilter(channel, routes, options.access()), holding(),
+				this);
 	}
 
 	private static HttpRequest head(Http2Head head) {
@@ -101,6 +105,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	@Override
 	protected void onOpen() {
+		holding().keep(this.headBytes);
 		this.exchange.begin();
 	}
 

@@ -49,6 +49,11 @@ final class GrpcHead {
 
 	private @Nullable Metadata metadata;
 
+	/**
+	 * Whether a call with this head, and so with these credentials, had a valid login.
+	 */
+	private boolean loggedIn;
+
 	GrpcHead(Http2Head head, GrpcMethods methods) {
 		this.head = head;
 		this.method = methods.find(head.path());
@@ -196,6 +201,14 @@ final class GrpcHead {
 
 	boolean versionIsText() {
 		return this.versionIsText;
+	}
+
+	boolean isLoggedIn() {
+		return this.loggedIn;
+	}
+
+	void setLoggedIn() {
+		this.loggedIn = true;
 	}
 
 	boolean isCompressed() {

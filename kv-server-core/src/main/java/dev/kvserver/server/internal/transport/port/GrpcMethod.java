@@ -1,7 +1,9 @@
 package dev.kvserver.server.internal.transport.port;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A method of a gRPC service.
@@ -10,8 +12,11 @@ import io.grpc.ServerMethodDefinition;
  * @param <S> the response
  * @param definition the definition with its handler
  * @param counters the metrics of its calls
+ * @param shape the structure of its requests, {@code null} if it is unknown
  */
-record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters counters) {
+record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters counters, @Nullable MessageShape shape) {
+
+	private static final int COORDINATION_BYTES = 2 << 10;
 
 	MethodDescriptor<Q, S> descriptor() {
 		return this.definition.getMethodDescriptor();
@@ -28,6 +33,21 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 	 */
 	boolean endsByItself() {
 		return isUnary() && descriptor().getFullMethodName().startsWith("etcdserverpb.");
+	}
+
+	/** The memory for the objects of the current message of a reader. */
+	long objectBytes(MessageReader reader) {
+		return (this.shape != null)
+				? this.shape.objectBytes(reader.message(), reader.start(), reader.start() + reader.length()) : 0;
+	}
+
+	/**
+	 * The memory for a call that keeps its request while it is open. Locks and elections
+	 * make several keys of their name, and have a watcher.
+	 */
+	long keptBytes(int requestBytes, long objectBytes) {
+		boolean coordinates = descriptor().getFullMethodName().startsWith("v3");
+		return objectBytes + (coordinates ? COORDINATION_BYTES + 5L * requestBytes : Holding.arrayBytes(requestBytes));
 	}
 
 }

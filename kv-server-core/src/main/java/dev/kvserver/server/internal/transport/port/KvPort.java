@@ -6,8 +6,10 @@ import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -43,6 +45,8 @@ public final class KvPort implements AutoCloseable {
 	/** How long closing waits until services know that their calls were cancelled. */
 	private static final int CLOSE_WAIT_MILLIS = 500;
 
+	private static final int PEER_CONNECTIONS_MIN = 128;
+
 	private final PortUse use;
 
 	private final PortOptions options;
@@ -52,6 +56,8 @@ public final class KvPort implements AutoCloseable {
 	private final GrpcMethods methods;
 
 	private final MemoryBudget memory;
+
+	private final Holdings holdings;
 
 	private volatile Runnable onFailure = () -> {
 	};
@@ -73,7 +79,8 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public KvPort(PortOptions options, List<ServerServiceDefinition> services, HttpRoutes routes,
 			List<ServerInterceptor> interceptors) {
-		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options));
+		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options),
+				holdings(options, () -> false));
 	}
 
 	/**
@@ -82,16 +89,18 @@ public final class KvPort implements AutoCloseable {
 	 * @param routes the HTTP routes
 	 * @param services the gRPC services, including their interceptors
 	 * @param calls the metrics of all calls
-	 * @param memory counts the memory that is used for clients
+	 * @param memory counts requests and responses in transit
+	 * @param holdings counts what clients keep open
 	 * @throws IllegalArgumentException if two services have the same name
 	 */
 	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
-			MemoryBudget memory) {
-		this(PortUse.CLIENTS, options, routes, services, calls, memory);
+			MemoryBudget memory, Holdings holdings) {
+		this(PortUse.CLIENTS, options, routes, services, calls, memory, holdings);
 	}
 
 	private KvPort(PortUse use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
-			CallMetrics calls, MemoryBudget memory) {
+			CallMetrics calls, MemoryBudget memory, Holdings holdings) {
+		this.holdings = holdings;
 		this.use = use;
 		this.options = options;
 		this.routes = routes;
@@ -101,13 +110,18 @@ public final class KvPort implements AutoCloseable {
 
 	/**
 	 * Creates a port for other members without opening it. Its calls and its memory are
-	 * not counted with those of clients.
+	 * not counted with those of clients. Callers are strangers until a service accepts
+	 * them.
 	 * @param options the addresses and the limits
 	 * @param routes the HTTP routes
 	 * @return the port, without gRPC services
 	 */
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes) {
-		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options));
+		int connections = options.limits().maxConnections();
+		// Both ports together must leave files for the store.
+		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
+		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options),
+				new Holdings(Runtime.getRuntime().maxMemory() / 8, connectionsMax, () -> true));
 	}
 
 	/**
@@ -126,6 +140,16 @@ public final class KvPort implements AutoCloseable {
 	public static MemoryBudget memory(PortOptions options) {
 		long configured = options.limits().maxBufferedBytes();
 		return new MemoryBudget((configured > 0) ? configured : Runtime.getRuntime().maxMemory() / 4);
+	}
+
+	/**
+	 * Creates the limit for what clients keep open, which is a quarter of the heap.
+	 * @param options the limit for connections
+	 * @param loginRequired whether authentication is enabled now
+	 * @return the limit
+	 */
+	public static Holdings holdings(PortOptions options, BooleanSupplier loginRequired) {
+		return new Holdings(Runtime.getRuntime().maxMemory() / 4, options.limits().maxConnections(), loginRequired);
 	}
 
 	/**
@@ -169,7 +193,8 @@ public final class KvPort implements AutoCloseable {
 			PortTls tls = tls();
 			EventLoops loops = new EventLoops(this.options.sockets().transport(),
 					this.options.sockets().eventLoopThreads(), this.use, this.onFailure);
-			Connections connections = new Connections(this.options, limits(), this.methods, loops.acceptor().next());
+			Connections connections = new Connections(this.options, limits(), this.methods, this.holdings,
+					loops.acceptor().next());
 			Sockets sockets = new Sockets();
 			try {
 				open(sockets, new PortServer(loops, connections, this.options, tls), loops);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
+import dev.kvserver.server.internal.support.memory.Holding;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +126,29 @@ final class MessageReader {
 	boolean hasNext() {
 		return this.to - this.from >= PREFIX_BYTES
 				&& (size() > this.bytesMax || this.to - this.from - PREFIX_BYTES >= size());
+	}
+
+	/**
+	 * The memory that the next message may need when it is parsed. Only called if
+	 * {@link #hasNext()}.
+	 * @param shape its structure, {@code null} if it is unknown
+	 */
+	long nextHeapBytes(@Nullable MessageShape shape) {
+		long size = size();
+		if (size > this.bytesMax) {
+			return 0;
+		}
+		if (this.bytes[this.from] != 0) {
+			return Holding.arrayBytes(this.bytesMax);
+		}
+		int first = this.from + PREFIX_BYTES;
+		return size + ((shape != null) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
+	}
+
+	/** Discards what was not read. */
+	void clear() {
+		this.from = this.to;
+		keep();
 	}
 
 	/** Whether a message is incomplete. Like grpc-go, ignores a part of a prefix. */

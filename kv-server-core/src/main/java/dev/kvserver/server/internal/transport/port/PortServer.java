@@ -50,6 +50,12 @@ final class PortServer {
 
 	private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
+	/** The engine of TLS, its session, and an incomplete record. */
+	private static final int TLS_BYTES = 24 << 10;
+
+	/** What a handshake needs in addition, mainly for an incomplete message. */
+	private static final int HANDSHAKE_BYTES = 32 << 10;
+
 	private final EventLoops loops;
 
 	private final Connections connections;
@@ -189,6 +195,7 @@ final class PortServer {
 		}
 
 		private void toTls(ChannelHandlerContext context, PortTls settings) {
+			Connections.holding(context.channel()).keep(TLS_BYTES + HANDSHAKE_BYTES);
 			TlsContext.Inside inside = this.grpc ? TlsContext.Inside.GRPC : TlsContext.Inside.HTTP;
 			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Inside.GRPC_AND_HTTP : inside,
 					this::secured);
@@ -200,6 +207,7 @@ final class PortServer {
 		 * successor.
 		 */
 		private void secured(ChannelHandlerContext context, SSLSession session, boolean http2) {
+			Connections.holding(context.channel()).keep(-HANDSHAKE_BYTES);
 			if (http2) {
 				PortServer.this.connections.serveHttp2(context, session, this.http);
 				context.pipeline().remove(context.handler());

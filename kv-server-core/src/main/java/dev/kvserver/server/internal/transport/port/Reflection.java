@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.kvserver.server.internal.service.rpc.UnknownFields;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -183,7 +184,7 @@ public final class Reflection {
 
 		@Override
 		public void onNext(ServerReflectionRequest request) {
-			this.responses.onNext(this.reflection.respond(request));
+			this.responses.onNext(this.reflection.respond(UnknownFields.without(request)));
 		}
 
 		@Override

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.protobuf.MessageLite;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import io.grpc.Attributes;
@@ -43,6 +44,9 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 
 	private volatile boolean cancelled;
 
+	/** Whether memory was reserved for the response. Confined to the event loop. */
+	private boolean reserved;
+
 	ServiceCall(ServiceStream<Q, S> stream, GrpcMethod<Q, S> method, GrpcConnection connection) {
 		this.stream = stream;
 		this.method = method;
@@ -62,6 +66,9 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	/** Encodes the message on the thread of the service, unless that is cheap. */
 	@Override
 	public final void sendMessage(S message) {
+		if (this.cancelled) {
+			return;
+		}
 		Object encoded;
 		try {
 			encoded = this.encoder.encode(this.method.descriptor(), message);
@@ -121,6 +128,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	 */
 	final void write(Object encoded) {
 		ResponseMemory taken = this.memory.get();
+		this.reserved = taken != null;
 		if (taken != null && encoded instanceof MessageLite) {
 			// The objects of the message are needed until it is encoded.
 			taken.releasePart(MessageEncoder.size(encoded));
@@ -152,12 +160,22 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 		}
 	}
 
+	/** Whether responses wait for the budget before they are created. */
+	boolean isPaced() {
+		return this.reserved;
+	}
+
+	@Override
+	public final Holding holding() {
+		return this.stream.holding();
+	}
+
 	@Override
 	public final boolean isCancelled() {
 		return this.cancelled;
 	}
 
-	final void setCancelled() {
+	void setCancelled() {
 		this.cancelled = true;
 	}
 

@@ -8,11 +8,13 @@ import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Error;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -45,6 +47,13 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private static final Status OUT_OF_MEMORY = Status.RESOURCE_EXHAUSTED
 		.withDescription("the server is out of memory");
+
+	/** Clients of etcd repeat a call after this code. */
+	private static final Status EVICTED = Status.UNAVAILABLE
+		.withDescription("kvserver: open connections, calls and watchers take too much memory");
+
+	/** A request is refused if its objects need more, without its keys and values. */
+	private static final long OBJECT_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 16, 128 << 20);
 
 	private static final Status NO_REQUEST = Status.INTERNAL
 		.withDescription("cardinality violation: received no request message from non-client-streaming RPC");
@@ -90,7 +99,14 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private boolean halfClosed;
 
-	private boolean waitsForMemory;
+	/**
+	 * The memory of a large request that ends by itself. Also read by the service's
+	 * thread.
+	 */
+	private volatile @Nullable RequestMemory requestMemory;
+
+	/** Whether the service has closed the call; only set if it has a large request. */
+	private volatile boolean responded;
 
 	/** Whether operations of the service are ignored. */
 	private boolean closing;
@@ -132,9 +148,15 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		}
 		// Events that occur meanwhile are delivered when there is a listener.
 		this.delivering = true;
+		if (head().isLoggedIn()) {
+			holding().logIn();
+		}
 		Context before = this.context.attach();
 		try {
 			start(headers);
+			if (holding().isLoggedIn()) {
+				head().setLoggedIn();
+			}
 			deliverAll();
 		}
 		finally {
@@ -161,7 +183,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	@Override
 	protected void onData(byte[] in, int from, int length) {
-		if (hasUnaryRequest()) {
+		if (hasUnaryRequest() || this.end != End.NONE) {
 			// Like grpc-go, ignores what follows the request.
 			return;
 		}
@@ -175,9 +197,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	}
 
 	private void keepUnread() {
-		int bytes = this.reader.keep();
+		int bytes = (int) Math.min(Integer.MAX_VALUE, Holding.arrayBytes(this.reader.keep()));
 		int more = bytes - this.readerBytes;
-		// First, since memory that is released may admit this call.
+
 		this.readerBytes = bytes;
 		if (more != 0 && !isOver()) {
 			hold(more);
@@ -195,7 +217,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	 */
 	@Override
 	protected @Nullable Http2Error incomplete() {
-		boolean refused = !isReading() && this.readerBytes > UNREAD_BYTES_MAX;
+		boolean refused = (!isReading() || waitsForMemory()) && this.readerBytes > UNREAD_BYTES_MAX;
 		if (hasUnaryRequest() || (!refused && (!this.reader.hasRest() || this.reader.hasNext()))) {
 			return null;
 		}
@@ -235,7 +257,19 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		this.closing = true;
 		if (this.end == End.NONE) {
 			this.end = how;
+			releaseRequest();
 			deliver();
+		}
+	}
+
+	/** A request that the service has received stays in memory until it responds. */
+	private void releaseRequest() {
+		RequestMemory memory = this.requestMemory;
+		if (memory != null && this.halfClosed && !this.responded) {
+			memory.releaseLater();
+		}
+		else if (memory != null) {
+			memory.release();
 		}
 	}
 
@@ -245,8 +279,18 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	}
 
 	@Override
-	protected void onAdmitted() {
-		this.waitsForMemory = false;
+	protected void onEvicted() {
+		endWith(EVICTED);
+	}
+
+	@Override
+	protected boolean isPaced() {
+		return this.call.isPaced();
+	}
+
+	/** Runs when there is memory to parse the request. */
+	@Override
+	protected void run() {
 		deliver();
 		keepUnread();
 	}
@@ -305,6 +349,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			return;
 		}
 		this.end = End.DELIVERED;
+		// Queues of the server can reference the call for longer.
+		this.listener = null;
+		this.reader.clear();
 		try {
 			if (how == End.COMPLETE) {
 				if (target != null) {
@@ -327,7 +374,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private boolean deliverMessage(ServerCall.Listener<Q> target) {
 		boolean single = this.method.descriptor().getType().clientSendsOneMessage();
-		if (this.halfClosed || this.waitsForMemory || hasUnaryRequest() || !this.reader.hasNext()) {
+		if (this.halfClosed || waitsForMemory() || hasUnaryRequest() || !this.reader.hasNext()) {
 			return false;
 		}
 		if (single && this.messageSeen) {
@@ -337,19 +384,19 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		if (this.requested == 0) {
 			return false;
 		}
-		if (this.method.isUnary() && !isAdmitted()) {
-			this.waitsForMemory = true;
+		if (this.method.endsByItself() && !hasMemory()) {
 			return false;
 		}
 		if (!this.reader.next()) {
 			refuse(this.reader.refusal());
 			return true;
 		}
-		if (this.method.endsByItself()) {
-			// The request is in memory until the call ends. Other clients wait for this
-			// memory, so calls that can wait for them must not hold it.
-			hold(this.reader.length());
+		long objectBytes = this.method.objectBytes(this.reader);
+		if (objectBytes > OBJECT_BYTES_MAX) {
+			refuse(EtcdError.REQUEST_TOO_LARGE.status());
+			return true;
 		}
+		countRequest(objectBytes);
 		Q message = parse();
 		if (message != null) {
 			this.requested--;
@@ -358,6 +405,42 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			target.onMessage(message);
 		}
 		return true;
+	}
+
+	private boolean waitsForMemory() {
+		RequestMemory memory = this.requestMemory;
+		return memory != null && !memory.isGranted();
+	}
+
+	/**
+	 * A large request waits until others are processed. Calls that can wait for other
+	 * clients must not take part in that, and count as kept instead.
+	 */
+	private boolean hasMemory() {
+		if (this.requestMemory != null) {
+			return true;
+		}
+		long bytes = this.reader.nextHeapBytes(this.method.shape());
+		if (bytes <= RequestMemory.SMALL_BYTES) {
+			return true;
+		}
+		Http2Memory shared = connection().shared();
+		RequestMemory memory = new RequestMemory(
+				holding().isStranger() ? shared.strangerRequests() : shared.requests());
+		this.requestMemory = memory;
+		memory.reserve(bytes, () -> submit(this, 0));
+		return memory.isGranted();
+	}
+
+	/** Services that take streams of requests count what they keep themselves. */
+	private void countRequest(long objectBytes) {
+		RequestMemory memory = this.requestMemory;
+		if (memory != null) {
+			memory.resize(Holding.arrayBytes(this.reader.length()) + objectBytes);
+		}
+		else if (this.method.descriptor().getType().clientSendsOneMessage()) {
+			holding().keep(this.method.keptBytes(this.reader.length(), objectBytes));
+		}
 	}
 
 	private @Nullable Q parse() {
@@ -376,7 +459,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** The half-close of a unary call follows its message immediately. */
 	private boolean deliverHalfClose(ServerCall.Listener<Q> target) {
 		boolean due = hasUnaryRequest() || (this.bodyEnded && !this.reader.hasNext());
-		if (this.halfClosed || this.waitsForMemory || !due) {
+		if (this.halfClosed || waitsForMemory() || !due) {
 			return false;
 		}
 		MethodDescriptor.MethodType type = this.method.descriptor().getType();
@@ -400,6 +483,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected void onFailure(Throwable failure) {
 		FAILURES.report("A call failed unexpectedly", failure);
+		onResponded();
 		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : UNEXPECTED);
 	}
 
@@ -429,6 +513,20 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** Counts the memory that is used for all clients. Thread-safe. */
 	MemoryBudget memory() {
 		return connection().budget();
+	}
+
+	/** Whether a response of the connection is not being read. Thread-safe. */
+	boolean isBehind() {
+		return connection().isBehind();
+	}
+
+	/** Called when the service no longer needs the request. Thread-safe. */
+	void onResponded() {
+		RequestMemory memory = this.requestMemory;
+		if (memory != null) {
+			this.responded = true;
+			memory.release();
+		}
 	}
 
 	/** Runs a task on the event loop. Thread-safe. */

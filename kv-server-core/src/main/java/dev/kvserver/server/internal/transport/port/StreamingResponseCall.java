@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call with a stream of responses. Each one is sent at once. The call is ready for more
@@ -30,6 +31,8 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	private volatile int readyBytes = READY_BYTES;
 
 	private volatile boolean closed;
+
+	private volatile MemoryBudget.@Nullable Waiter waiter;
 
 	StreamingResponseCall(ServiceStream<Q, S> stream, GrpcMethod<Q, S> method, GrpcConnection connection) {
 		super(stream, method, connection);
@@ -80,17 +83,39 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 			// It may have been sent before the flag was set.
 			return this.unsent.get() == 0 && hasMemory(0);
 		}
-		if (budget.bytes() < budget.bytesMax()) {
+		// Clients that read are not held up by those that do not.
+		if (stream().isBehind() ? !budget.isUsedUp() : !budget.isOverdrawn()) {
 			return true;
 		}
 		if (this.waiting.compareAndSet(false, true)) {
-			budget.whenFree(1, () -> {
+			this.waiter = budget.whenFree(1, () -> {
 				budget.release(1);
 				this.waiting.set(false);
 				performLater(stream()::ready, 0);
 			});
+			if (isCancelled()) {
+				stopWaiting();
+			}
 		}
 		return false;
+	}
+
+	@Override
+	void setCancelled() {
+		super.setCancelled();
+		stopWaiting();
+	}
+
+	private void stopWaiting() {
+		MemoryBudget.Waiter last = this.waiter;
+		if (last != null) {
+			last.cancel();
+		}
+	}
+
+	@Override
+	boolean isPaced() {
+		return this.readyBytes > READY_BYTES;
 	}
 
 	@Override

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.support.memory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -26,17 +27,54 @@ class MemoryBudgetTests {
 	}
 
 	@Test
-	void callersWaitInTheOrderOfTheirCalls() {
+	void oldestAndNewestCallerTakeTurns() {
+		this.budget.take(100);
+		for (String name : List.of("a", "b", "c", "d")) {
+			this.budget.whenFree(60, () -> this.ran.add(name));
+		}
+		assertThat(this.budget.waiting()).isEqualTo(4);
+		this.budget.release(40);
+		assertThat(this.budget.tryTake(1)).isFalse();
+		for (int i = 0; i < 4; i++) {
+			this.budget.release(60);
+		}
+		assertThat(this.ran).containsExactly("d", "a", "c", "b");
+	}
+
+	@Test
+	void largeCallerIsOnlyOvertakenByTheSizeOfTheBudget() {
 		this.budget.take(60);
 		this.budget.whenFree(50, () -> this.ran.add("large"));
-		this.budget.whenFree(10, () -> this.ran.add("small"));
-		assertThat(this.budget.tryTake(1)).isFalse();
-		assertThat(this.ran).isEmpty();
-		assertThat(this.budget.waiting()).isEqualTo(2);
+		for (int i = 0; i < 4; i++) {
+			this.budget.whenFree(30, () -> {
+				this.ran.add("small");
+				this.budget.release(30);
+			});
+		}
 		this.budget.release(60);
-		assertThat(this.ran).containsExactly("large", "small");
-		assertThat(this.budget.bytes()).isEqualTo(60);
-		assertThat(this.budget.waiting()).isZero();
+		assertThat(this.ran).containsExactly("small", "small", "small", "large", "small");
+	}
+
+	@Test
+	void cancelledCallerDoesNotRun() {
+		this.budget.take(100);
+		assertThat(Objects.requireNonNull(this.budget.whenFree(50, () -> this.ran.add("cancelled"))).cancel()).isTrue();
+		this.budget.release(100);
+		assertThat(this.ran).isEmpty();
+		assertThat(this.budget.bytes()).isZero();
+	}
+
+	@Test
+	void stalledClientsGetLessTimeAfterTheFirstOne() {
+		this.budget.take(100);
+		assertThat(this.budget.givesUpAfter(100)).isFalse();
+		this.budget.whenFree(50, () -> this.ran.add("other"));
+		assertThat(this.budget.givesUpAfter(5)).isFalse();
+		assertThat(this.budget.givesUpAfter(6)).isTrue();
+		assertThat(this.budget.givesUpAfter(2)).isTrue();
+		this.budget.release(100);
+		this.budget.whenFree(60, () -> this.ran.add("later"));
+		assertThat(this.budget.givesUpAfter(2)).isFalse();
 	}
 
 	@Test

@@ -3,8 +3,11 @@ package dev.kvserver.server.internal.transport.http;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.buffer.ByteBuf;
@@ -18,8 +21,10 @@ final class TestHttp1Connection implements AutoCloseable {
 
 	static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-	/** The budget for request bodies. */
-	final MemoryBudget bodies = new MemoryBudget(1 << 20);
+	/** Counts what is kept for the connection, in steps of 4 KB. */
+	final Holdings holdings = new Holdings(4 << 20, 0, () -> false);
+
+	final Holding holding;
 
 	private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -33,8 +38,10 @@ final class TestHttp1Connection implements AutoCloseable {
 
 	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {
 		this.channel.freezeTime();
+		this.holding = Objects.requireNonNull(
+				this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this.channel::close));
 		HttpConnection.addTo(this.channel.pipeline(), routes,
-				new HttpOptions(8192, IDLE_TIMEOUT, access, this.bodies, new MemoryBudget(1 << 30)));
+				new HttpOptions(8192, IDLE_TIMEOUT, access, new MemoryBudget(1 << 30)), this.holding);
 	}
 
 	/**

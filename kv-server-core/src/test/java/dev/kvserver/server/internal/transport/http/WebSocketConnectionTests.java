@@ -77,7 +77,7 @@ class WebSocketConnectionTests {
 	@AfterEach
 	void close() {
 		this.connection.close();
-		assertThat(this.connection.bodies.bytes()).isZero();
+		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
 	}
 
 	/** The start of a frame with a mask of zeros. */
@@ -90,28 +90,25 @@ class WebSocketConnectionTests {
 	@Test
 	void aMessageIsCountedUntilItIsRead() {
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
-		assertThat(this.connection.bodies.bytes()).isGreaterThanOrEqualTo(LARGE - 1);
+		assertThat(this.connection.holdings.bytes()).isGreaterThanOrEqualTo(LARGE - 1);
 		this.connection.send("a");
-		assertThat(this.connection.bodies.bytes()).isZero();
+		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
 		this.connection.send(head(BEGIN_OF_TEXT, LARGE) + "a".repeat(LARGE));
-		assertThat(this.connection.bodies.bytes()).isEqualTo(LARGE);
+		assertThat(this.connection.holdings.bytes()).isBetween((long) LARGE, 2L * LARGE);
 		this.connection.send(head(END_OF_TEXT, 1) + "a");
-		assertThat(this.connection.bodies.bytes()).isZero();
+		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
 		assertThat(this.lines).containsExactly(LARGE, LARGE + 1);
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
 	}
 
 	@Test
-	void onlyLargeMessagesNeedFreeMemory() {
-		long others = this.connection.bodies.bytesMax();
-		this.connection.bodies.take(others);
-		assertThat(this.connection.send(head(TEXT, 100) + "a".repeat(99))).isEmpty();
-		assertThat(this.connection.send("a")).isEmpty();
+	void aMessageThatDoesNotFitClosesTheConnection() {
+		int others = (4 << 20) - LARGE / 2;
+		this.connection.holding.keep(others);
+		assertThat(this.connection.send(head(TEXT, 100) + "a".repeat(100))).isEmpty();
 		assertThat(this.lines).containsExactly(100);
-		assertThat(closeStatus(this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1)))).isEqualTo(1013);
+		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
 		assertThat(this.connection.isOpen()).isFalse();
-		assertThat(this.connection.bodies.bytes()).isEqualTo(others);
-		this.connection.bodies.release(others);
 	}
 
 	@Test

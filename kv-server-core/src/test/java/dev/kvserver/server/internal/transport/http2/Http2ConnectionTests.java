@@ -30,22 +30,50 @@ class Http2ConnectionTests {
 		assertThat(client.channel.config().isAutoRead()).isTrue();
 	}
 
-	/** The other clients wait for memory. */
+	/** Behind a proxy, the other streams of the connection belong to other clients. */
 	@Test
-	void aClientThatReadsNothingWhileOthersWaitForMemoryIsDisconnected() {
+	void onlyTheStreamThatIsNotReadIsResetWhenOthersWaitForMemory() {
 		TestConnection client = new TestConnection(LargeStream::new).open();
 		client.send(TestConnection.requests(1));
-		client.pass(10_000);
-		assertThat(client.channel.isOpen()).isTrue();
-		client.memory.take(TestConnection.MEMORY_BYTES);
-		boolean[] admitted = new boolean[1];
-		client.memory.whenFree(1, () -> admitted[0] = true);
+		client.send(TestConnection.request(3, false));
 		for (int second = 0; second < 10; second++) {
 			client.pass(1_000);
 		}
-		assertThat(client.channel.isOpen()).isFalse();
-		assertThat(client.streams.get(0).isCancelled).isTrue();
-		assertThat(client.memory.bytes()).isEqualTo(TestConnection.MEMORY_BYTES);
+		assertThat(client.streams).noneMatch((stream) -> stream.isCancelled);
+		client.memory.take(TestConnection.MEMORY_BYTES);
+		client.memory.whenFree(1, () -> client.memory.release(1));
+		client.pass(1_000);
+		assertThat(client.channel.isOpen()).isTrue();
+		assertThat(client.streams).extracting((stream) -> stream.isCancelled).containsExactly(true, false);
+		assertThat(client.memory.bytes()).isLessThan(TestConnection.MEMORY_BYTES + 32_000);
+	}
+
+	@Test
+	void aStreamThatIsReadSlowlyKeepsItsResponseBesideOneThatIsNotRead() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
+		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, (byte) 1, (byte) 0, (byte) 0, (byte) 0));
+		client.send(TestConnection.requests(2));
+		client.memory.take(TestConnection.MEMORY_BYTES);
+		client.memory.whenFree(1, () -> client.memory.release(1));
+		for (int second = 0; second < 8; second++) {
+			client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 3, (byte) 0, (byte) 0, (byte) 80, (byte) 0));
+			client.pass(1_000);
+			client.sentBytes();
+		}
+		assertThat(client.streams).extracting((stream) -> stream.isCancelled).containsExactly(true, false);
+	}
+
+	/** Each connection may send 64 KB before the server can hold it back. */
+	@Test
+	void incompleteRequestsThatExceedTheBudgetCountAsKept() {
+		TestConnection client = new TestConnection(HoldingStream::new).open();
+		client.memory.take(2 * TestConnection.MEMORY_BYTES);
+		client.send(TestConnection.request(1, false));
+		for (int i = 0; i < 4; i++) {
+			client.send(TestConnection.frame(Frames.DATA, 0, 1, new byte[16_000]));
+			client.pass(1);
+		}
+		assertThat(client.holdings.bytes()).isGreaterThanOrEqualTo(60_000);
 	}
 
 	@Test

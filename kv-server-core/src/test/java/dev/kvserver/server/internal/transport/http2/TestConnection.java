@@ -5,8 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -18,6 +20,8 @@ final class TestConnection {
 	static final int MEMORY_BYTES = 1 << 20;
 
 	final MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
+
+	final Holdings holdings = new Holdings(4 << 20, 0, () -> false);
 
 	final List<TestStream> streams = new ArrayList<>();
 
@@ -39,7 +43,8 @@ final class TestConnection {
 					TestStream stream = made.make(connection, id);
 					this.streams.add(stream);
 					return stream;
-				});
+				}, Objects.requireNonNull(this.holdings.newLoop(this.channel.eventLoop(), () -> true)
+					.connect("client", this.channel::close)));
 	}
 
 	/** Adds the handler to the channel, and sends the client's preface and settings. */

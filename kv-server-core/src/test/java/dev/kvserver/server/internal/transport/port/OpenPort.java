@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -25,6 +26,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
@@ -69,18 +71,25 @@ final class OpenPort implements AutoCloseable {
 	/** Counts the memory that is used for clients. */
 	final MemoryBudget memory;
 
+	final Holdings holdings;
+
 	final KvPort port;
 
 	private final List<ManagedChannel> channels = new ArrayList<>();
 
 	OpenPort(UnaryOperator<PortOptions.Builder> options) {
+		this(options, (built) -> KvPort.holdings(built, () -> false));
+	}
+
+	OpenPort(UnaryOperator<PortOptions.Builder> options, Function<PortOptions, Holdings> holdings) {
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
 		this.memory = KvPort.memory(built);
+		this.holdings = holdings.apply(built);
 		this.port = new KvPort(
 				built, routes(), List.of(this.health.bindService(), this.services.definition(),
 						new WaitingKv().bindService(), new SilentWatch().bindService()),
-				new CallMetrics(false), this.memory);
+				new CallMetrics(false), this.memory, this.holdings);
 		this.port.start();
 	}
 

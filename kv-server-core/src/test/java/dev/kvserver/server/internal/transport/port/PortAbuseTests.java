@@ -353,18 +353,36 @@ class PortAbuseTests {
 	}
 
 	@Test
-	void oneConnectionMoreThanAllowedIsClosedAtOnce() throws IOException {
+	void atTheLimitOfConnectionsANewOneDisplacesTheYoungest() throws IOException {
 		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxConnections(2)));
-		try (RawConnection first = this.server.connect(); RawConnection second = this.server.connect()) {
+		try (RawConnection first = this.server.connect()) {
 			assertThat(first.send(GET_VERSION).readResponse().status()).isEqualTo(200);
-			assertThat(second.send(GET_VERSION).readResponse().status()).isEqualTo(200);
-			try (RawConnection third = this.server.connect()) {
-				assertThat(third.readToEnd()).isEmpty();
+			try (RawConnection second = this.server.connect()) {
+				assertThat(second.send(GET_VERSION).readResponse().status()).isEqualTo(200);
+				try (RawConnection third = this.server.connect()) {
+					assertThat(third.send(GET_VERSION).readResponse().status()).isEqualTo(200);
+					assertThat(second.readToEnd()).isEmpty();
+				}
 			}
-			assertThat(second.send(GET_VERSION).readResponse().status()).isEqualTo(200);
+			assertThat(first.send(GET_VERSION).readResponse().status()).isEqualTo(200);
 		}
 		await("closed").until(() -> this.server.port.openConnections() == 0);
 		assertServes();
+	}
+
+	/** The open call may be that of another client of a proxy. */
+	@Test
+	void tooManyResetsLetOpenCallsFinish() throws IOException {
+		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxResets(100)));
+		try (RawHttp2 client = new RawHttp2(this.server.port.port())) {
+			client.call(1, ECHO);
+			for (int stream = 3; stream < 2000; stream += 2) {
+				client.call(stream, WATCH).frame(RawHttp2.RST_STREAM, 0, stream, CANCEL);
+			}
+			assertThat(client.await(RawHttp2.GOAWAY).goAwayCode()).isZero();
+			assertThat(client.message(1, new byte[0], true).outcome(1).status()).startsWith("0");
+		}
+		assertThat(this.server.services.remotes).hasSizeLessThan(210);
 	}
 
 }

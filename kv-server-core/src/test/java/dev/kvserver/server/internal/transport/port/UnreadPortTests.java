@@ -60,26 +60,22 @@ class UnreadPortTests {
 		this.server.close();
 	}
 
-	/**
-	 * Four responses slightly exceed the half of the memory that one connection may use.
-	 */
+	/** Behind a proxy, further calls of the connection are those of other clients. */
 	@Test
-	void callsOfAClientThatDoesNotReadWaitUntilItReads() throws IOException {
-		try (RawHttp2 client = new RawHttp2(this.server.port()); RawHttp2 other = new RawHttp2(this.server.port())) {
-			window(client, 0);
-			for (int i = 0; i < 4; i++) {
-				ask(client, i);
+	void responsesThatAreNotReadDoNotHoldBackOtherCallsOfTheConnection() throws IOException {
+		try (RawHttp2 proxy = new RawHttp2(this.server.port())) {
+			window(proxy, 0);
+			for (int i = 0; i < 5; i++) {
+				ask(proxy, i);
 			}
-			await("sent").until(() -> sentBytes() >= 4 * VALUE_BYTES);
-			for (int i = 4; i < 20; i++) {
-				ask(client, i);
-			}
-			assertThat(ask(other, 0).outcome(1).status()).isEqualTo("0 ");
-			assertThat(this.server.status().revision()).isEqualTo(2);
-			window(client, 127);
-			for (int ended = 0; ended < 20;) {
-				RawHttp2.Frame frame = requireNonNull(client.read());
-				if (frame.type() == RawHttp2.HEADERS && client.decode(frame).containsKey("grpc-status")) {
+			await("more than half of the memory").until(() -> sentBytes() >= 5 * VALUE_BYTES);
+			ask(proxy, 5).frame(RawHttp2.WINDOW_UPDATE, 0, 11, (byte) 1, (byte) 0, (byte) 0, (byte) 0);
+			assertThat(proxy.outcome(11).status()).isEqualTo("0 ");
+			window(proxy, 127);
+			for (int ended = 0; ended < 5;) {
+				RawHttp2.Frame frame = requireNonNull(proxy.read());
+				assertThat(frame.type()).isNotEqualTo(RawHttp2.RST_STREAM);
+				if (frame.type() == RawHttp2.HEADERS && proxy.decode(frame).containsKey("grpc-status")) {
 					ended++;
 				}
 			}

@@ -1,0 +1,55 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * A connection or a stream that may be evicted, as it was at one moment.
+ * <p>
+ * Evicting the largest is not enough: an ordinary client is larger than each of ten
+ * thousand small holders. So the choice is among all of about the size that takes most of
+ * the memory. Their older half is spared, so that a flood does not displace those that
+ * were there before. Of the others, those that have been silent for the longest time come
+ * first, so that new clients are served during a flood.
+ *
+ * @param holding its holding
+ * @param bytes the memory that its eviction releases
+ * @param number higher for younger ones
+ * @param activeNanos when it has last sent or received data
+ */
+record Candidate(Holding holding, long bytes, long number, long activeNanos) {
+
+	/**
+	 * Returns some of the candidates in the order of eviction; at least one, if there is
+	 * any.
+	 */
+	static List<Candidate> choose(Collection<Candidate> candidates) {
+		List<Candidate> large = large(candidates, Candidate::bytes);
+		large.sort(Comparator.comparingLong(Candidate::number).reversed());
+		List<Candidate> young = large.subList(0, (large.size() + 1) / 2);
+		young.sort((one, other) -> Long.signum(one.activeNanos - other.activeNanos));
+		return young.subList(0, (young.size() + 1) / 2);
+	}
+
+	/**
+	 * Returns the largest ones that together have half of the memory, and all that are at
+	 * least half as large as one of them.
+	 */
+	static <T> List<T> large(Collection<T> all, ToLongFunction<T> bytes) {
+		List<T> sorted = new ArrayList<>(all);
+		sorted.sort(Comparator.comparingLong(bytes).reversed());
+		long rest = sorted.stream().mapToLong(bytes).sum() / 2;
+		long typical = 0;
+		for (int i = 0; i < sorted.size() && rest > 0; i++) {
+			typical = bytes.applyAsLong(sorted.get(i));
+			rest -= typical;
+		}
+		long least = typical / 2;
+		sorted.removeIf((each) -> bytes.applyAsLong(each) < least);
+		return sorted;
+	}
+
+}

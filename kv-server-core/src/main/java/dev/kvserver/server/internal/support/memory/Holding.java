@@ -1,0 +1,269 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * What the server keeps for one connection, or for one stream of a connection. It is
+ * counted in {@link Holdings} until it is closed, and its holder is evicted if clients
+ * keep too much.
+ * <p>
+ * Confined to the connection's event loop, unless stated otherwise. Counting changes only
+ * fields of that loop. Other loops read those of a connection without synchronization to
+ * choose whom to evict, for which old values are good enough.
+ */
+public final class Holding {
+
+	/** From this size on, an array can be alone in regions of the heap. */
+	private static final int LARGE_ARRAY_BYTES = 512 << 10;
+
+	private final Holdings.Loop loop;
+
+	/** The holding of the connection; {@code null} if this is one. */
+	private final @Nullable Holding parent;
+
+	private Holder holder;
+
+	/** Higher for younger holdings of the same parent. */
+	private final long number;
+
+	/* The streams of a connection, as a linked list. */
+	private @Nullable Holding first;
+
+	private @Nullable Holding previous;
+
+	private @Nullable Holding next;
+
+	private long keptBytes;
+
+	private long transitBytes;
+
+	/** Kept for this holding and its streams. */
+	private long allBytes;
+
+	/**
+	 * Kept or in transit for this holding and its streams, as far as they have no login.
+	 */
+	private long strangerBytes;
+
+	private long activeNanos;
+
+	/** Volatile, since calls can start on other threads. */
+	private volatile boolean loggedIn;
+
+	private boolean closed;
+
+	Holding(Holdings.Loop loop, @Nullable Holding parent, long number, Holder holder) {
+		this.loop = loop;
+		this.parent = parent;
+		this.number = number;
+		this.holder = holder;
+	}
+
+	/**
+	 * Returns the memory of an array. A large one can leave half of its regions unused.
+	 * @param length its length in bytes
+	 * @return the number of bytes on the heap, at most
+	 */
+	public static long arrayBytes(long length) {
+		return (length < LARGE_ARRAY_BYTES) ? length : 2 * length;
+	}
+
+	/**
+	 * Creates the holding of a stream of this connection. It is not counted before
+	 * {@link #open()}.
+	 * @param id the id of the stream, higher for younger ones
+	 * @param stream ends the stream
+	 * @return the holding
+	 */
+	public Holding newStream(int id, Holder stream) {
+		return new Holding(this.loop, this, id, stream);
+	}
+
+	/** Adds a stream to those that can be evicted. */
+	public void open() {
+		Holding connection = requireNonNull(this.parent);
+		this.activeNanos = connection.activeNanos;
+		this.next = connection.first;
+		if (this.next != null) {
+			this.next.previous = this;
+		}
+		connection.first = this;
+	}
+
+	/** Replaces the way in which the connection is ended, when its protocol is known. */
+	public void setHolder(Holder holder) {
+		this.holder = holder;
+	}
+
+	/**
+	 * Counts memory that the client can make the server keep for any time. Any thread;
+	 * ignored after {@link #close()}. Never evicts before it returns.
+	 * @param bytes the additional memory, negative if some was released
+	 */
+	public void keep(long bytes) {
+		if (!this.loop.isOwnThread()) {
+			this.loop.execute(() -> keep(bytes));
+		}
+		else if (bytes != 0 && !this.closed) {
+			this.keptBytes += bytes;
+			count(bytes, this.loggedIn ? 0 : bytes);
+		}
+	}
+
+	/**
+	 * Notes memory that the {@link MemoryBudget} counts. Without a login, it is also part
+	 * of the share of strangers.
+	 * @param bytes the additional memory, negative if some was released
+	 */
+	public void inTransit(long bytes) {
+		if (!this.loggedIn && !this.closed) {
+			this.transitBytes += bytes;
+			count(0, bytes);
+		}
+	}
+
+	private void count(long all, long strangers) {
+		this.allBytes += all;
+		this.strangerBytes += strangers;
+		if (this.parent != null) {
+			this.parent.allBytes += all;
+			this.parent.strangerBytes += strangers;
+		}
+		this.loop.count(all, strangers);
+	}
+
+	/**
+	 * Notes that the caller has a valid login. Its connection is then that of a user,
+	 * too, but other streams of that connection are not. Any thread.
+	 */
+	public void logIn() {
+		if (!this.loop.isOwnThread()) {
+			this.loop.execute(this::logIn);
+		}
+		else if (!this.loggedIn && !this.closed) {
+			count(0, -this.keptBytes - this.transitBytes);
+			this.loggedIn = true;
+			if (this.parent != null) {
+				this.parent.logIn();
+			}
+		}
+	}
+
+	/** Whether {@link #logIn()} has taken effect. Any thread. */
+	public boolean isLoggedIn() {
+		return this.loggedIn;
+	}
+
+	/** Whether a login is required, and the caller has none. */
+	public boolean isStranger() {
+		return !this.loggedIn && this.loop.isLoginRequired();
+	}
+
+	/**
+	 * Notes that the client has sent or received data.
+	 * @param nanos the value of {@code System.nanoTime()}
+	 */
+	public void touch(long nanos) {
+		this.activeNanos = nanos;
+	}
+
+	/**
+	 * Evicts holders of this event loop if clients keep too much. Called between two
+	 * frames or requests, since a client can send many before the loop runs its tasks.
+	 */
+	public void evictIfNeeded() {
+		this.loop.evictIfNeeded();
+	}
+
+	/**
+	 * Stops counting, also for the streams of a connection. Has no effect if called
+	 * again.
+	 */
+	public void close() {
+		if (this.closed) {
+			return;
+		}
+		this.closed = true;
+		while (this.first != null) {
+			this.first.close();
+		}
+		count(-this.allBytes, -this.strangerBytes);
+		if (this.parent == null) {
+			this.loop.remove(this);
+		}
+		else {
+			unlink(this.parent);
+		}
+	}
+
+	private void unlink(Holding connection) {
+		if (this.previous != null) {
+			this.previous.next = this.next;
+		}
+		else if (connection.first == this) {
+			connection.first = this.next;
+		}
+		if (this.next != null) {
+			this.next.previous = this.previous;
+		}
+		this.previous = null;
+		this.next = null;
+	}
+
+	/** The memory of this holding and its streams: all of it, or that of strangers. */
+	long bytes(boolean strangers) {
+		return strangers ? this.strangerBytes : this.allBytes;
+	}
+
+	Candidate candidate(long bytes) {
+		return new Candidate(this, bytes, this.number, this.activeNanos);
+	}
+
+	/**
+	 * Releases memory of a connection by evicting streams. The connection is only closed
+	 * if it needs more memory than they do, since other clients may share it.
+	 */
+	void shed(long bytes, boolean strangers) {
+		long target = Math.max(0, bytes(strangers) - bytes);
+		while (!this.closed && bytes(strangers) > target) {
+			List<Candidate> streams = new ArrayList<>();
+			long streamBytes = 0;
+			for (Holding each = this.first; each != null; each = each.next) {
+				if (each.bytes(strangers) > 0) {
+					streams.add(each.candidate(each.bytes(strangers)));
+					streamBytes += each.bytes(strangers);
+				}
+			}
+			if (2 * streamBytes <= bytes(strangers)) {
+				evict();
+			}
+			for (Candidate stream : Candidate.choose(streams)) {
+				if (bytes(strangers) > target) {
+					stream.holding().evict();
+				}
+			}
+		}
+	}
+
+	void evict() {
+		if (!this.closed) {
+			close();
+			this.holder.evict();
+		}
+	}
+
+	/** A connection or a stream. */
+	@FunctionalInterface
+	public interface Holder {
+
+		/** Ends it at once, and releases its memory. Called on its event loop. */
+		void evict();
+
+	}
+
+}

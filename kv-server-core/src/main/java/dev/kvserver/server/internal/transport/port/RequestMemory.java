@@ -1,0 +1,111 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory of a large request from parsing it until its service has responded. That can
+ * be after the client has cancelled the call, since the request may be in a queue.
+ * Thread-safe.
+ */
+final class RequestMemory {
+
+	/** Smaller requests are counted with their streams, which needs no shared counter. */
+	static final int SMALL_BYTES = 4 << 10;
+
+	/** An interceptor may drop the response to a cancelled call. */
+	private static final Executor AFTER_LONGEST_REQUEST = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES,
+			Runnable::run);
+
+	private final MemoryBudget budget;
+
+	/* Guarded by this. */
+	private long takenBytes;
+
+	private boolean granted;
+
+	private boolean released;
+
+	private MemoryBudget.@Nullable Waiter waiter;
+
+	RequestMemory(MemoryBudget budget) {
+		this.budget = budget;
+	}
+
+	/**
+	 * Takes the memory, now or when there is enough.
+	 * @param bytes the memory that the request may need
+	 * @param later called on any thread if the memory is not taken at once
+	 */
+	void reserve(long bytes, Runnable later) {
+		long wanted = Math.min(bytes, this.budget.bytesMax());
+		if (this.budget.tryTake(wanted)) {
+			grant(wanted);
+			return;
+		}
+		MemoryBudget.Waiter waiting = this.budget.whenFree(wanted, () -> {
+			grant(wanted);
+			later.run();
+		});
+		synchronized (this) {
+			this.waiter = this.granted ? null : waiting;
+		}
+	}
+
+	private void grant(long bytes) {
+		boolean late;
+		synchronized (this) {
+			late = this.released;
+			this.takenBytes = late ? 0 : bytes;
+			this.granted = true;
+			this.waiter = null;
+		}
+		this.budget.release(late ? bytes : 0);
+	}
+
+	synchronized boolean isGranted() {
+		return this.granted;
+	}
+
+	/** Replaces the reserved size by the real one. */
+	void resize(long bytes) {
+		long more;
+		synchronized (this) {
+			more = this.released ? 0 : bytes - this.takenBytes;
+			this.takenBytes += more;
+		}
+		if (more > 0) {
+			this.budget.take(more);
+		}
+		else {
+			this.budget.release(-more);
+		}
+	}
+
+	/** Releases the memory, or stops waiting for it. Has no effect if called again. */
+	void release() {
+		long bytes;
+		MemoryBudget.Waiter waiting;
+		synchronized (this) {
+			this.released = true;
+			bytes = this.takenBytes;
+			waiting = this.waiter;
+			this.takenBytes = 0;
+			this.waiter = null;
+		}
+		if (waiting != null) {
+			waiting.cancel();
+		}
+		this.budget.release(bytes);
+	}
+
+	/** Makes sure that the memory is released, even if the service never responds. */
+	void releaseLater() {
+		AFTER_LONGEST_REQUEST.execute(this::release);
+	}
+
+}

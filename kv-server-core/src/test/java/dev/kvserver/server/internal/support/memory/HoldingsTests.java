@@ -1,0 +1,151 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+import org.junit.jupiter.api.Test;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Who is evicted. All holders are on one event loop, whose tasks the test runs. */
+class HoldingsTests {
+
+	private static final int LIMIT = 1_000_000;
+
+	private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+	private final List<String> evicted = new ArrayList<>();
+
+	private boolean loginRequired;
+
+	private Holdings holdings = new Holdings(LIMIT, 0, () -> this.loginRequired);
+
+	private Holdings.Loop loop = this.holdings.newLoop(this.tasks::add, () -> true);
+
+	private long now;
+
+	@Test
+	void largeStreamsAreEvictedAndTheirConnectionStays() {
+		Holding proxy = connect("proxy", "host", 5_000);
+		stream(proxy, "before", 3_000);
+		for (int i = 0; i < 100; i++) {
+			stream(proxy, "large", 100_000);
+			stream(proxy, "small", 3_000);
+		}
+		assertThat(this.evicted).hasSizeGreaterThan(90).containsOnly("large");
+		assertThat(this.holdings.bytes()).isBetween(LIMIT / 2L, (long) LIMIT);
+	}
+
+	@Test
+	void aFloodOfSmallHoldersDisplacesNeitherOldNorActiveClients() {
+		stream(connect("old", "host", 5_000), "old", 50_000);
+		for (int i = 0; i < 300; i++) {
+			connect("flood", "host", 5_000);
+		}
+		Holding active = connect("active", "host", 5_000);
+		for (int i = 0; i < 2_000; i++) {
+			active.touch(++this.now);
+			connect("flood", "host", 5_000);
+		}
+		assertThat(this.evicted).hasSizeGreaterThan(2_000).containsOnly("flood");
+		assertThat(this.holdings.bytes()).isLessThanOrEqualTo(LIMIT);
+	}
+
+	@Test
+	void aFloodDoesNotDisplaceClientsOfOtherHosts() {
+		for (int i = 0; i < 2_000; i++) {
+			connect("flood", "attacker", 5_000);
+			if (i % 100 == 0) {
+				connect("client", "host " + i, 5_000);
+			}
+		}
+		assertThat(this.evicted).containsOnly("flood");
+	}
+
+	@Test
+	void strangersHaveAQuarterAlsoOnTheConnectionOfAUser() {
+		this.loginRequired = true;
+		Holding proxy = connect("proxy", "host", 5_000);
+		for (int i = 0; i < 1_000; i++) {
+			stream(proxy, "stranger", 3_000);
+			if (i % 5 == 0) {
+				Holding user = proxy.newStream((int) ++this.now, () -> this.evicted.add("user"));
+				user.open();
+				user.keep(3_000);
+				user.logIn();
+			}
+		}
+		assertThat(this.evicted).containsOnly("stranger");
+		assertThat(this.holdings.bytes() - 200 * 3_000).isBetween(LIMIT / 8L, LIMIT / 4L + 10_000);
+	}
+
+	@Test
+	void whatStrangersHaveInTransitIsPartOfTheirShare() {
+		this.loginRequired = true;
+		stream(connect("connection", "host", 5_000), "stream", 3_000).inTransit(LIMIT / 4);
+		runTasks();
+		assertThat(this.evicted).containsExactly("stream");
+	}
+
+	@Test
+	void atTheLimitOfConnectionsOnlyStrangersMakeRoom() {
+		this.holdings = new Holdings(LIMIT, 2, () -> true);
+		this.loop = this.holdings.newLoop(this.tasks::add, () -> true);
+		connect("stranger", "host", 1);
+		connect("first user", "host", 1).logIn();
+		connect("second user", "host", 1).logIn();
+		assertThat(this.evicted).containsExactly("stranger");
+		assertThat(this.loop.connect("host", () -> this.evicted.add("refused"))).isNull();
+	}
+
+	@Test
+	void aHolderOnAnotherEventLoopIsEvictedThereAndOnlyOnce() {
+		Queue<Runnable> otherTasks = new ArrayDeque<>();
+		Holding other = requireNonNull(
+				this.holdings.newLoop(otherTasks::add, () -> true).connect("host", () -> this.evicted.add("other")));
+		other.keep(LIMIT - 10_000);
+		connect("first", "host", 20_000);
+		connect("second", "host", 20_000);
+		assertThat(this.evicted).isEmpty();
+		requireNonNull(otherTasks.poll()).run();
+		assertThat(this.evicted).containsExactly("other");
+		assertThat(this.holdings.bytes()).isEqualTo(40_000);
+	}
+
+	@Test
+	void closingAConnectionReleasesEverything() {
+		Holding connection = connect("connection", "host", 5_000);
+		Holding stream = stream(connection, "stream", 30_000);
+		connection.close();
+		stream.keep(-30_000);
+		stream.close();
+		assertThat(this.holdings.bytes()).isZero();
+	}
+
+	private Holding connect(String name, String host, long bytes) {
+		return keep(requireNonNull(this.loop.connect(host, () -> this.evicted.add(name))), bytes);
+	}
+
+	private Holding stream(Holding connection, String name, long bytes) {
+		Holding stream = connection.newStream((int) ++this.now, () -> this.evicted.add(name));
+		stream.open();
+		return keep(stream, bytes);
+	}
+
+	private Holding keep(Holding holding, long bytes) {
+		holding.touch(++this.now);
+		holding.keep(bytes);
+		runTasks();
+		return holding;
+	}
+
+	private void runTasks() {
+		for (Runnable task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
+			task.run();
+		}
+	}
+
+}
