@@ -73,8 +73,7 @@ class ManyRequestsTests {
 			for (int i = 0; i < READS; i++) {
 				reads.add(KVGrpc.newFutureStub(channel).range(RangeRequest.newBuilder().setKey(key(i)).build()));
 			}
-			awaitWaiting(() -> readers.getQueue().size() == READS, reads, () -> {
-			});
+			awaitWaiting(() -> readers.getQueue().size() == READS, reads);
 			for (int i = 0; i < READS; i++) {
 				assertThat(reads.get(i).get(60, TimeUnit.SECONDS).getKvs(0).getValue()).isEqualTo(key(i));
 			}
@@ -97,10 +96,7 @@ class ManyRequestsTests {
 			for (int i = 0; i < LARGE_PUTS; i++) {
 				puts.add(KVGrpc.newFutureStub(channel).put(put));
 			}
-			awaitWaiting(() -> engine.consensus().proposals().pending().value() == LARGE_PUTS, puts,
-					// Each has arrived in many parts, which are released when it is
-					// parsed.
-					() -> assertThat(engine.memory().bytes()).isLessThan(MEGABYTE));
+			awaitWaiting(() -> engine.consensus().proposals().pending().value() == LARGE_PUTS, puts);
 			for (Future<PutResponse> each : puts) {
 				assertThat(each.get(60, TimeUnit.SECONDS).getHeader().getRevision()).isPositive();
 			}
@@ -135,7 +131,7 @@ class ManyRequestsTests {
 	}
 
 	/** Waits until all requests are waiting in the server, and lets it process them. */
-	private void awaitWaiting(BooleanSupplier allAreWaiting, List<? extends Future<?>> requests, Runnable check) {
+	private void awaitWaiting(BooleanSupplier allAreWaiting, List<? extends Future<?>> requests) {
 		await().until(() -> {
 			for (Future<?> request : requests) {
 				if (request.isDone()) {
@@ -144,7 +140,7 @@ class ManyRequestsTests {
 			}
 			return allAreWaiting.getAsBoolean();
 		});
-		check.run();
+
 		this.arrived.countDown();
 	}
 

@@ -43,15 +43,14 @@ public class GrpcProperties {
 
 	/**
 	 * Maximum number of calls that a client may reset on one connection within 30 seconds
-	 * before the connection is closed. Unlimited when 0.
+	 * before it has to use a new connection. Unlimited when 0.
 	 */
 	private int maxResets = 10000;
 
 	/**
-	 * Maximum memory for requests and responses in transit. When it is exceeded, the
-	 * server stops reading from the connections that use most of it, and closes
-	 * connections of clients that do not read. When 0, a quarter of the maximum heap
-	 * size.
+	 * Maximum memory for responses in transit. Large requests can use half as much in
+	 * addition. When it is used up, large ones wait, and calls of clients that do not
+	 * read are ended. When 0, a quarter of the maximum heap size.
 	 */
 	private DataSize maxBufferedSize = DataSize.ofBytes(0);
 

@@ -60,9 +60,9 @@ public class ListenProperties {
 	private boolean reuseAddress = true;
 
 	/**
-	 * Maximum number of open connections. Further connections are closed at once.
-	 * Unlimited when 0. When not set, half of the process's limit of open files, but at
-	 * most 16384.
+	 * Maximum number of open connections. A further connection displaces one without a
+	 * login, or is closed if there is none. Unlimited when 0. When not set, half of the
+	 * process's limit of open files, but at most 16384.
 	 */
 	private @Nullable Integer maxConnections;
 

@@ -196,36 +196,28 @@ public final class MemoryBudget {
 		}
 	}
 
+	/** The oldest waiter is overtaken by the size of the budget at most. */
 	private @Nullable Waiter takeNext() {
 		synchronized (this.waiters) {
 			if (this.waiters.isEmpty()) {
 				return null;
 			}
-			Waiter next = (this.overtakenBytes == 0) ? overtake() : null;
-			if (next == null && reserve(this.waiters.first().bytes)) {
+			Waiter oldest = this.waiters.first();
+			Waiter newest = this.waiters.last();
+			boolean mayOvertake = this.waiters.size() > 1 && this.overtakenBytes + newest.bytes <= this.bytesMax;
+			boolean newestFirst = mayOvertake && this.overtakenBytes == 0;
+			if (!newestFirst && reserve(oldest.bytes)) {
 				this.overtakenBytes = 0;
-				next = this.waiters.first();
+				remove(oldest);
+				return oldest;
 			}
-			else if (next == null) {
-				next = overtake();
+			if (mayOvertake && reserve(newest.bytes)) {
+				this.overtakenBytes += newest.bytes;
+				remove(newest);
+				return newest;
 			}
-			if (next != null) {
-				remove(next);
-			}
-			return next;
-		}
-	}
-
-	/**
-	 * The oldest waiter is overtaken by the size of the budget at most. Under the lock.
-	 */
-	private @Nullable Waiter overtake() {
-		Waiter newest = this.waiters.last();
-		if (this.waiters.size() == 1 || this.overtakenBytes + newest.bytes > this.bytesMax || !reserve(newest.bytes)) {
 			return null;
 		}
-		this.overtakenBytes += newest.bytes;
-		return newest;
 	}
 
 	private boolean remove(Waiter waiter) {

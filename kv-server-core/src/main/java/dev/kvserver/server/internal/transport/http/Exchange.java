@@ -269,14 +269,6 @@ public final class Exchange {
 		return this.routed != null && this.routed.body().isStreamed();
 	}
 
-	/**
-	 * How much of the body waits for its rest.
-	 * @return the size in bytes, 0 when the handler has been called
-	 */
-	public int collectedBytes() {
-		return (isReceiving() && this.routed != null) ? this.routed.body().collectedBytes() : 0;
-	}
-
 	boolean isBodyComplete() {
 		return this.routed != null && this.routed.body().isComplete();
 	}

@@ -85,11 +85,6 @@ final class RequestBody {
 		return Math.max(this.receivedBytes, this.declaredBytes) > max;
 	}
 
-	/** The size of the part of the body that was collected for the handler. */
-	int collectedBytes() {
-		return this.collected.size();
-	}
-
 	boolean isComplete() {
 		return this.complete;
 	}

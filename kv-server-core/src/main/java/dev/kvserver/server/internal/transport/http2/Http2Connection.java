@@ -111,8 +111,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.limits = limits;
 		this.reader = new FrameReader(this, limits.headerBytesMax());
 		this.streams = new Http2Streams(this, requests, limits);
-		this.memory = new HeldMemory(this, limits.memory());
-		this.window = new ReceiveWindow(this, limits);
+		this.memory = new HeldMemory(limits.memory().budget());
+		this.window = new ReceiveWindow(this, limits.windowBytes());
 		this.pings = new PingPolicy(limits);
 		this.guard = new FloodGuard(this, limits.resetsMax());
 		this.watchdog = new Watchdog(this, limits);
@@ -512,8 +512,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.streams.cancelAll();
 		deadlines().close();
 		output().close();
-		this.memory.close();
-		this.window.close();
+
 		this.watchdog.close();
 	}
 

@@ -5,9 +5,6 @@ package dev.kvserver.server.internal.transport.http2;
  *
  * @param windowBytes the flow-control window of a stream, and the largest one of a
  * connection; at least 65,535
- * @param windowsFollowRate whether the window of a connection also grows with the rate of
- * its data, and not only with the size of its requests. For a few clients that may be far
- * away
  * @param headerBytesMax the maximum size of a header list
  * @param streamsMax the maximum number of concurrent streams of a connection, 0 for no
  * limit
@@ -21,7 +18,7 @@ package dev.kvserver.server.internal.transport.http2;
  * @param handshakeNanos how long a client may take to send its settings
  * @param memory the memory that all connections share
  */
-public record Http2Limits(int windowBytes, boolean windowsFollowRate, int headerBytesMax, int streamsMax, int resetsMax,
-		long pingNanosMin, boolean pingsWithoutStream, long keepAliveNanos, long keepAliveTimeoutNanos,
-		long handshakeNanos, Http2Memory memory) {
+public record Http2Limits(int windowBytes, int headerBytesMax, int streamsMax, int resetsMax, long pingNanosMin,
+		boolean pingsWithoutStream, long keepAliveNanos, long keepAliveTimeoutNanos, long handshakeNanos,
+		Http2Memory memory) {
 }

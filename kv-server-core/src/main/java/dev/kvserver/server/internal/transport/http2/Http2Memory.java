@@ -3,26 +3,22 @@ package dev.kvserver.server.internal.transport.http2;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
- * The memory that the HTTP/2 connections of a port share. Thread-safe.
+ * The memory that the HTTP/2 connections of a port share. Requests have budgets of their
+ * own, since they can wait for the memory of their responses. Thread-safe.
  *
- * @param budget counts the memory that is used for clients
- * @param windows counts what flow-control windows allow in addition to 64 KB per
- * connection
- * @param requests counts large requests from parsing them until they are processed
+ * @param budget counts responses
+ * @param requests counts large requests until they are processed
  * @param strangerRequests the same for callers without a login, who must not delay users
- * @param turns has room for one connection, which may complete a request while the budget
- * is exhausted
  */
-public record Http2Memory(MemoryBudget budget, MemoryBudget windows, MemoryBudget requests,
-		MemoryBudget strangerRequests, MemoryBudget turns) {
+public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget strangerRequests) {
 
 	/**
 	 * Creates the shared memory.
-	 * @param budget counts the memory that is used for clients; a quarter of it is
-	 * available for windows, and half as much in addition for parsed requests
+	 * @param budget counts responses; requests get half as much, and those of strangers
+	 * an eighth
 	 */
 	public Http2Memory(MemoryBudget budget) {
-		this(budget, part(budget, 4), part(budget, 2), part(budget, 8), new MemoryBudget(1));
+		this(budget, part(budget, 2), part(budget, 8));
 	}
 
 	private static MemoryBudget part(MemoryBudget budget, int divisor) {

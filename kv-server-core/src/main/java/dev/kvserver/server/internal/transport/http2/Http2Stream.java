@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
 import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -37,13 +38,10 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	/** The rest of the declared body, -1 if its length was not declared. */
 	long missingBytes;
 
-	/** The memory of the request, counted by the connection's memory. */
-	private int requestBytes;
-
-	/** The same for the response. */
+	/** The memory of the response, counted by the connection's memory. */
 	int responseBytes;
 
-	/** The part of both that has not fitted into the budget, and counts as kept. */
+	/** The part of it that has not fitted into the budget, and counts as kept. */
 	private int excessBytes;
 
 	/** Bytes of the response that were sent since the last check. */
@@ -58,7 +56,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	/** The deadline by {@code System.nanoTime()}, 0 for none. */
 	long deadlineNanos;
 
-	/** For how long the request has been incomplete while memory was short. */
+	/** For how long memory has been reserved for a request that is not parsed yet. */
 	int incompleteSeconds;
 
 	boolean remoteEnded;
@@ -228,11 +226,17 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	}
 
 	/**
-	 * How to reset the stream if it contains an incomplete message.
-	 * @return the error code, {@code null} if there is no incomplete message
+	 * The budget in which memory is reserved for a request that is not parsed yet.
+	 * @return {@code null} if there is no such request
 	 */
-	protected @Nullable Http2Error incomplete() {
+	protected @Nullable MemoryBudget reservedIn() {
 		return null;
+	}
+
+	/** Starts to measure how long a request takes for which memory was reserved. */
+	protected final void watchRequest() {
+		this.incompleteSeconds = 0;
+		this.connection.watchdog().watchProgress();
 	}
 
 	/** Adds the trailers of the response. */
@@ -340,44 +344,27 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 		this.connection.deadlines().add(this.deadlineNanos);
 	}
 
-	/**
-	 * Counts parts of the request that wait to be processed, at most until the stream
-	 * ends.
-	 * @param bytes the additional memory, negative if some was released
-	 */
-	protected final void hold(int bytes) {
-		this.requestBytes += bytes;
-		count(bytes, false);
-		this.connection.memory().addRequest(bytes);
-	}
-
+	/** What neither waits for the budget nor fits into it is limited by eviction. */
 	final void holdResponse(int bytes) {
 		this.responseBytes += bytes;
-		count(bytes, isPaced());
-		this.connection.memory().add(bytes);
-	}
-
-	/** What neither waits for the budget nor fits into it is limited by eviction. */
-	private void count(int bytes, boolean paced) {
 		this.holding.inTransit(bytes);
 		int excess = 0;
 		if (bytes < 0) {
 			excess = Math.max(bytes, -this.excessBytes);
 		}
-		else if (!paced && this.connection.budget().isOverdrawn()) {
+		else if (!isPaced() && this.connection.budget().isOverdrawn()) {
 			excess = Math.min(bytes, EXCESS_BYTES_MAX);
 		}
 		this.excessBytes += excess;
 		this.holding.keep(excess);
+		this.connection.memory().add(bytes);
 	}
 
 	final void releaseHeld() {
 		if (this.responseBytes != 0) {
 			holdResponse(-this.responseBytes);
 		}
-		if (this.requestBytes != 0) {
-			hold(-this.requestBytes);
-		}
+
 	}
 
 	/** Sends a window update if more of the body can be processed. */

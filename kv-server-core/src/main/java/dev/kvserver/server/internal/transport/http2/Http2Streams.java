@@ -48,9 +48,6 @@ final class Http2Streams {
 	/** The last stream that is accepted during a graceful shutdown. */
 	private int lastIdAccepted = Integer.MAX_VALUE;
 
-	/** Whether window updates are withheld until older requests are complete. */
-	private boolean withholding;
-
 	private int @Nullable [] abandoned;
 
 	private int abandonedNext;
@@ -247,31 +244,10 @@ final class Http2Streams {
 		}
 	}
 
-	/** Sends the window updates that were withheld for lack of memory. */
-	void returnWindows() {
-		if (this.connection.memory().isWithholding()) {
-			this.connection.window().giveBack();
-		}
-		if (this.withholding) {
-			this.withholding = false;
-			for (Http2Stream stream : this.open.all()) {
-				returnWindow(stream);
-			}
-		}
-	}
-
-	/** Whether window updates of streams are withheld. */
-	boolean isWithholding() {
-		return this.withholding;
-	}
-
 	void returnWindow(Http2Stream stream) {
 		if (2 * stream.receiveWindow <= Frames.FIRST_WINDOW && !stream.remoteEnded && !stream.isOver()
 				&& stream.isReading()) {
-			if (this.connection.memory().isFull() && this.open.hasIncompleteBefore(stream)) {
-				this.withholding = true;
-				return;
-			}
+
 			int more = this.limits.windowBytes() - stream.receiveWindow;
 			this.connection.output().frame(Frames.WINDOW_UPDATE, stream.id(), more);
 			stream.receiveWindow += more;
@@ -436,28 +412,6 @@ final class Http2Streams {
 		if (this.open.get(stream.id()) == stream) {
 			reset(stream, stream.isOver() ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
 		}
-	}
-
-	/**
-	 * Resets requests that stay incomplete while the memory of this connection blocks
-	 * others, or while the client could send and later requests wait. Called once a
-	 * second.
-	 */
-	void refuseIncomplete(int secondsMax) {
-		boolean blocking = this.connection.memory().isBlocking();
-		for (Http2Stream stream : this.open.all()) {
-			Http2Error error = stream.isOver() ? null : stream.incomplete();
-			boolean silent = !stream.hasReceived && stream.receiveWindow > 0;
-			stream.hasReceived = false;
-			if (error == null) {
-				stream.incompleteSeconds = 0;
-			}
-			else if ((blocking || (this.withholding && silent)) && ++stream.incompleteSeconds > secondsMax) {
-				reset(stream, error);
-			}
-		}
-		// An older request that held no memory may have ended.
-		returnWindows();
 	}
 
 	/** The memory of the tables, without the streams. */

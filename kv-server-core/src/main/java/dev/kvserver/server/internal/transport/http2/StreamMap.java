@@ -88,17 +88,6 @@ final class StreamMap {
 		return true;
 	}
 
-	/** Whether an older request is also incomplete, and should be completed first. */
-	boolean hasIncompleteBefore(Http2Stream stream) {
-		for (Http2Stream other : this.places) {
-			if (other != null && other.id() < stream.id() && !other.remoteEnded && !other.isOver()
-					&& other.incomplete() != null && other.isReading()) {
-				return true;
-			}
-		}
-		return false;
-	}
-
 	/** All streams, in no particular order. */
 	Http2Stream[] all() {
 		Http2Stream[] all = new Http2Stream[this.size];

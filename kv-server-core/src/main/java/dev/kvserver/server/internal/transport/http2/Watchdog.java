@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.netty.channel.ChannelHandlerContext;
@@ -111,7 +112,8 @@ final class Watchdog {
 	 */
 	void watchProgress() {
 		if (this.progress == null && !this.connection.isOver()) {
-			checkProgressLater(this.connection.output().bodyBytes());
+			long bodyBytes = this.connection.output().bodyBytes();
+			this.progress = later(() -> checkProgress(bodyBytes), TimeUnit.SECONDS.toNanos(1));
 		}
 	}
 
@@ -120,19 +122,17 @@ final class Watchdog {
 		return this.behind;
 	}
 
-	private void checkProgressLater(long bodyBytes) {
-		this.progress = later(() -> checkProgress(bodyBytes), TimeUnit.SECONDS.toNanos(1));
-	}
-
 	private void checkProgress(long bodyBytes) {
 		this.progress = null;
 		Http2Output output = this.connection.output();
-		if (this.connection.isOver() || !(this.connection.memory().isCounted() || output.isWaiting())) {
-			this.behind = false;
+		if (this.connection.isOver()) {
 			return;
 		}
-		checkProgressLater(output.bodyBytes());
-		List<Http2Stream> stalled = stalledStreams(output.bodyBytes() - bodyBytes);
+		Http2Stream[] streams = this.connection.streams().all();
+		if (checkRequests(streams) || output.isWaiting()) {
+			watchProgress();
+		}
+		List<Http2Stream> stalled = stalledStreams(streams, output.bodyBytes() - bodyBytes);
 		this.behind = !stalled.isEmpty();
 		stalled.sort(Comparator.comparingInt((stream) -> -stream.responseBytes));
 		for (Http2Stream stream : stalled) {
@@ -145,12 +145,30 @@ final class Watchdog {
 				stream.evict();
 			}
 		}
-		this.connection.streams().refuseIncomplete(INCOMPLETE_SECONDS_MAX);
+	}
+
+	/**
+	 * Ends requests that stay incomplete while others wait for their memory.
+	 * @return whether any request has memory
+	 */
+	private static boolean checkRequests(Http2Stream[] streams) {
+		boolean any = false;
+		for (Http2Stream stream : streams) {
+			MemoryBudget budget = stream.isOver() ? null : stream.reservedIn();
+			if (budget != null) {
+				any = true;
+				boolean slow = ++stream.incompleteSeconds > INCOMPLETE_SECONDS_MAX || !stream.hasReceived;
+				if (slow && budget.givesUpAfter(stream.incompleteSeconds)) {
+					stream.evict();
+				}
+			}
+			stream.hasReceived = false;
+		}
+		return any;
 	}
 
 	/** A stream that only waits for its turn on a busy connection is not stalled. */
-	private List<Http2Stream> stalledStreams(long sentBytes) {
-		Http2Stream[] streams = this.connection.streams().all();
+	private static List<Http2Stream> stalledStreams(Http2Stream[] streams, long sentBytes) {
 		long responseBytes = 0;
 		for (Http2Stream stream : streams) {
 			responseBytes += stream.responseBytes;

@@ -6,14 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port for other members. It opens before the engine and stays open while a failed
@@ -25,8 +24,11 @@ public final class PeerPort implements AutoCloseable {
 	/** A message between members can contain many requests. */
 	private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-	/** Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms. */
-	private static final int WINDOW_BYTES = 16 << 20;
+	/**
+	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms. Less
+	 * with a heap below 2 GB, since a stream can keep that much unread.
+	 */
+	private static final int WINDOW_BYTES = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 128);
 
 	/** Members that lack processor time need long for their first TLS handshakes. */
 	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);

@@ -44,9 +44,6 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** Connection-specific headers, which HTTP/2 forbids. */
 	private static final Set<String> OF_HTTP1 = Set.of("connection", "transfer-encoding", "keep-alive");
 
-	/** Requests with less do not block others. */
-	private static final int SMALL_BYTES = 16 << 10;
-
 	/** The memory for a part of a body, in addition to its content. */
 	private static final int PART_BYTES = 128;
 
@@ -60,12 +57,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** Parts of the body that the handler has not requested yet. */
 	private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
 
-	private int waitingBytes;
-
 	private boolean bodyEnded;
-
-	/** The part of the body that waits, and is counted as memory of the connection. */
-	private int unread;
 
 	/** Whether a streamed response is complete, although parts may wait to be sent. */
 	private volatile boolean streamEnded;
@@ -123,12 +115,12 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	private void addBody(ByteBuf part) {
 		if (this.exchange.isBodyStreamed()) {
 			this.waiting.add(Unpooled.copiedBuffer(part));
-			this.waitingBytes += PART_BYTES + part.readableBytes();
+			holding().keep(PART_BYTES + part.readableBytes());
 			onPartWanted();
 		}
 		else if (this.exchange.wantsPart()) {
 			this.exchange.addBody(part, this.bodyEnded);
-			count();
+
 		}
 	}
 
@@ -136,24 +128,11 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	public void onPartWanted() {
 		while (this.exchange.wantsPart() && !this.waiting.isEmpty()) {
 			ByteBuf part = this.waiting.remove();
-			this.waitingBytes -= PART_BYTES + part.readableBytes();
+			holding().keep(-PART_BYTES - part.readableBytes());
 			this.exchange.addBody(part, this.bodyEnded && this.waiting.isEmpty());
 		}
-		count();
+
 		updateWindow();
-	}
-
-	private void count() {
-		if (!isOver()) {
-			int more = this.waitingBytes + this.exchange.collectedBytes() - this.unread;
-			this.unread += more;
-			hold(more);
-		}
-	}
-
-	@Override
-	protected @Nullable Http2Error incomplete() {
-		return (this.unread > SMALL_BYTES) ? Http2Error.ENHANCE_YOUR_CALM : null;
 	}
 
 	@Override

@@ -27,6 +27,10 @@ final class MessageReader {
 
 	private static final int GZIP_HEAD_BYTES = 10;
 
+	private static final int GZIP_FACTOR_MAX = 1032;
+
+	private static final int LARGE_BYTES = 60 << 10;
+
 	private static final byte[] NONE = {};
 
 	private final GrpcHead head;
@@ -110,7 +114,7 @@ final class MessageReader {
 			this.from = 0;
 			this.to = 0;
 		}
-		else if (this.borrowed) {
+		else if (this.borrowed || this.to - this.from < this.bytes.length / 4) {
 			this.bytes = Arrays.copyOfRange(this.bytes, this.from, this.to);
 			this.to -= this.from;
 			this.from = 0;
@@ -129,8 +133,8 @@ final class MessageReader {
 	}
 
 	/**
-	 * The memory that the next message may need when it is parsed. Only called if
-	 * {@link #hasNext()}.
+	 * The memory that the next message may need while it arrives and when it is parsed.
+	 * Only called if {@link #hasRest()}.
 	 * @param shape its structure, {@code null} if it is unknown
 	 */
 	long nextHeapBytes(@Nullable MessageShape shape) {
@@ -139,10 +143,18 @@ final class MessageReader {
 			return 0;
 		}
 		if (this.bytes[this.from] != 0) {
-			return Holding.arrayBytes(this.bytesMax);
+			return Holding.arrayBytes(Math.min(this.bytesMax, GZIP_FACTOR_MAX * size));
 		}
 		int first = this.from + PREFIX_BYTES;
-		return size + ((shape != null) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
+		return Holding.arrayBytes(size)
+				+ ((shape != null && hasNext()) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
+	}
+
+	/**
+	 * Whether a message is incomplete, and may not fit into the first window of a stream.
+	 */
+	boolean isReceivingLarge() {
+		return hasRest() && !hasNext() && size() > LARGE_BYTES;
 	}
 
 	/** Discards what was not read. */

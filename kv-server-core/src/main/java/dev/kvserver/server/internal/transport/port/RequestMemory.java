@@ -8,9 +8,9 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of a large request from parsing it until its service has responded. That can
- * be after the client has cancelled the call, since the request may be in a queue.
- * Thread-safe.
+ * The memory of a large request, from its first bytes until its service has responded.
+ * That can be after the client has cancelled the call, since the request may be in a
+ * queue. Thread-safe.
  */
 final class RequestMemory {
 
@@ -23,6 +23,8 @@ final class RequestMemory {
 
 	private final MemoryBudget budget;
 
+	private final long requestBytes;
+
 	/* Guarded by this. */
 	private long takenBytes;
 
@@ -32,20 +34,30 @@ final class RequestMemory {
 
 	private MemoryBudget.@Nullable Waiter waiter;
 
-	RequestMemory(MemoryBudget budget) {
+	RequestMemory(MemoryBudget budget, long requestBytes) {
 		this.budget = budget;
+		this.requestBytes = requestBytes;
+	}
+
+	MemoryBudget budget() {
+		return this.budget;
+	}
+
+	/** The memory that the request may need. It gets at most the whole budget. */
+	long requestBytes() {
+		return this.requestBytes;
 	}
 
 	/**
 	 * Takes the memory, now or when there is enough.
-	 * @param bytes the memory that the request may need
-	 * @param later called on any thread if the memory is not taken at once
+	 * @param later called on any thread when the memory is taken, unless that was at once
+	 * @return whether the memory was taken at once
 	 */
-	void reserve(long bytes, Runnable later) {
-		long wanted = Math.min(bytes, this.budget.bytesMax());
+	boolean reserve(Runnable later) {
+		long wanted = Math.min(this.requestBytes, this.budget.bytesMax());
 		if (this.budget.tryTake(wanted)) {
 			grant(wanted);
-			return;
+			return true;
 		}
 		MemoryBudget.Waiter waiting = this.budget.whenFree(wanted, () -> {
 			grant(wanted);
@@ -54,6 +66,7 @@ final class RequestMemory {
 		synchronized (this) {
 			this.waiter = this.granted ? null : waiting;
 		}
+		return false;
 	}
 
 	private void grant(long bytes) {
@@ -65,10 +78,6 @@ final class RequestMemory {
 			this.waiter = null;
 		}
 		this.budget.release(late ? bytes : 0);
-	}
-
-	synchronized boolean isGranted() {
-		return this.granted;
 	}
 
 	/** Replaces the reserved size by the real one. */

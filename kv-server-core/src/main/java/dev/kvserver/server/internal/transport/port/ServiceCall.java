@@ -128,7 +128,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	 */
 	final void write(Object encoded) {
 		ResponseMemory taken = this.memory.get();
-		this.reserved = taken != null;
+		this.reserved = taken != null && MessageEncoder.size(encoded) > ResponseMemory.FREE_BYTES;
 		if (taken != null && encoded instanceof MessageLite) {
 			// The objects of the message are needed until it is encoded.
 			taken.releasePart(MessageEncoder.size(encoded));

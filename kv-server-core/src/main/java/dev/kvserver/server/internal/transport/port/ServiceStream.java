@@ -13,7 +13,6 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
-import dev.kvserver.server.internal.transport.http2.Http2Error;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -37,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * @param <S> the response
  */
 final class ServiceStream<Q, S> extends GrpcStream {
-
-	private static final int UNREAD_BYTES_MAX = 16 << 10;
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(ServiceStream.class));
 
@@ -77,7 +74,14 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private final MessageReader reader;
 
-	private int readerBytes;
+	/** The memory of the reader that is counted as kept. */
+	private long readerBytes;
+
+	/** The memory for the next message, if that is large. */
+	private @Nullable RequestMemory nextMemory;
+
+	/** Whether the stream waits for that memory. */
+	private boolean waitsForMemory;
 
 	private final Context.CancellableContext context;
 
@@ -100,8 +104,8 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private boolean halfClosed;
 
 	/**
-	 * The memory of a large request that ends by itself. Also read by the service's
-	 * thread.
+	 * The memory of a large request that the service has received. Also read by the
+	 * service's thread.
 	 */
 	private volatile @Nullable RequestMemory requestMemory;
 
@@ -196,33 +200,46 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		return this.messageSeen && this.method.isUnary();
 	}
 
+	/** A large message only gets a window when there is memory for all of it. */
 	private void keepUnread() {
-		int bytes = (int) Math.min(Integer.MAX_VALUE, Holding.arrayBytes(this.reader.keep()));
-		int more = bytes - this.readerBytes;
-
+		boolean wanted = this.requested > 0 || this.method.descriptor().getType().clientSendsOneMessage();
+		if (this.nextMemory == null && wanted && !this.closing && !hasUnaryRequest()
+				&& this.reader.isReceivingLarge()) {
+			reserve(this.reader.nextHeapBytes(null) + RequestMemory.SMALL_BYTES);
+		}
+		long reserved = (this.nextMemory != null && !this.waitsForMemory) ? this.nextMemory.requestBytes() : 0;
+		long bytes = Math.max(0, Holding.arrayBytes(this.reader.keep()) - reserved);
+		holding().keep(bytes - this.readerBytes);
 		this.readerBytes = bytes;
-		if (more != 0 && !isOver()) {
-			hold(more);
+	}
+
+	private void reserve(long bytes) {
+		releaseNext();
+		Http2Memory shared = connection().shared();
+		this.nextMemory = new RequestMemory(holding().isStranger() ? shared.strangerRequests() : shared.requests(),
+				bytes);
+		this.waitsForMemory = !this.nextMemory.reserve(() -> submit(this, 0));
+		if (!this.waitsForMemory && !this.reader.hasNext()) {
+			watchRequest();
+		}
+	}
+
+	private void releaseNext() {
+		if (this.nextMemory != null) {
+			this.nextMemory.release();
+			this.nextMemory = null;
 		}
 	}
 
 	@Override
 	protected boolean isReading() {
-		return this.requested > 0 || this.method.descriptor().getType().clientSendsOneMessage();
+		return !this.waitsForMemory && !this.reader.hasNext()
+				&& (this.requested > 0 || this.method.descriptor().getType().clientSendsOneMessage());
 	}
 
-	/**
-	 * A stream of requests cannot be retried, since earlier messages may have been
-	 * processed. It also counts if the service does not accept more of them.
-	 */
 	@Override
-	protected @Nullable Http2Error incomplete() {
-		boolean refused = (!isReading() || waitsForMemory()) && this.readerBytes > UNREAD_BYTES_MAX;
-		if (hasUnaryRequest() || (!refused && (!this.reader.hasRest() || this.reader.hasNext()))) {
-			return null;
-		}
-		return this.method.descriptor().getType().clientSendsOneMessage() ? Http2Error.REFUSED_STREAM
-				: Http2Error.ENHANCE_YOUR_CALM;
+	protected @Nullable MemoryBudget reservedIn() {
+		return (this.nextMemory != null && !this.waitsForMemory) ? this.nextMemory.budget() : null;
 	}
 
 	@Override
@@ -264,6 +281,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	/** A request that the service has received stays in memory until it responds. */
 	private void releaseRequest() {
+		releaseNext();
 		RequestMemory memory = this.requestMemory;
 		if (memory != null && this.halfClosed && !this.responded) {
 			memory.releaseLater();
@@ -288,11 +306,24 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		return this.call.isPaced();
 	}
 
-	/** Runs when there is memory to parse the request. */
+	/** Runs when the memory that the next message has waited for is taken. */
 	@Override
 	protected void run() {
-		deliver();
-		keepUnread();
+		this.waitsForMemory = false;
+		watchRequest();
+		resume();
+	}
+
+	/**
+	 * Continues after an event other than data. The service may request further messages
+	 * meanwhile.
+	 */
+	private void resume() {
+		if (!this.delivering) {
+			deliver();
+			keepUnread();
+			updateWindow();
+		}
 	}
 
 	/* Delivery to the service. */
@@ -374,7 +405,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private boolean deliverMessage(ServerCall.Listener<Q> target) {
 		boolean single = this.method.descriptor().getType().clientSendsOneMessage();
-		if (this.halfClosed || waitsForMemory() || hasUnaryRequest() || !this.reader.hasNext()) {
+		if (this.halfClosed || this.waitsForMemory || hasUnaryRequest() || !this.reader.hasNext()) {
 			return false;
 		}
 		if (single && this.messageSeen) {
@@ -407,40 +438,31 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		return true;
 	}
 
-	private boolean waitsForMemory() {
-		RequestMemory memory = this.requestMemory;
-		return memory != null && !memory.isGranted();
+	/** A large request waits until others are processed. */
+	private boolean hasMemory() {
+		long bytes = this.reader.nextHeapBytes(this.method.shape());
+		if (bytes > ((this.nextMemory != null) ? this.nextMemory.requestBytes() : RequestMemory.SMALL_BYTES)) {
+			reserve(bytes);
+		}
+		return !this.waitsForMemory;
 	}
 
 	/**
-	 * A large request waits until others are processed. Calls that can wait for other
-	 * clients must not take part in that, and count as kept instead.
+	 * Calls that can wait for other clients must not hold memory that those wait for, and
+	 * count as kept instead. Services that take streams of requests count what they keep
+	 * themselves.
 	 */
-	private boolean hasMemory() {
-		if (this.requestMemory != null) {
-			return true;
-		}
-		long bytes = this.reader.nextHeapBytes(this.method.shape());
-		if (bytes <= RequestMemory.SMALL_BYTES) {
-			return true;
-		}
-		Http2Memory shared = connection().shared();
-		RequestMemory memory = new RequestMemory(
-				holding().isStranger() ? shared.strangerRequests() : shared.requests());
-		this.requestMemory = memory;
-		memory.reserve(bytes, () -> submit(this, 0));
-		return memory.isGranted();
-	}
-
-	/** Services that take streams of requests count what they keep themselves. */
 	private void countRequest(long objectBytes) {
-		RequestMemory memory = this.requestMemory;
-		if (memory != null) {
+		RequestMemory memory = this.nextMemory;
+		if (memory != null && this.method.endsByItself()) {
 			memory.resize(Holding.arrayBytes(this.reader.length()) + objectBytes);
+			this.requestMemory = memory;
+			this.nextMemory = null;
 		}
 		else if (this.method.descriptor().getType().clientSendsOneMessage()) {
 			holding().keep(this.method.keptBytes(this.reader.length(), objectBytes));
 		}
+		releaseNext();
 	}
 
 	private @Nullable Q parse() {
@@ -459,7 +481,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** The half-close of a unary call follows its message immediately. */
 	private boolean deliverHalfClose(ServerCall.Listener<Q> target) {
 		boolean due = hasUnaryRequest() || (this.bodyEnded && !this.reader.hasNext());
-		if (this.halfClosed || waitsForMemory() || !due) {
+		if (this.halfClosed || this.waitsForMemory || !due) {
 			return false;
 		}
 		MethodDescriptor.MethodType type = this.method.descriptor().getType();
@@ -542,17 +564,13 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** Lets the service receive more messages. */
 	void request(int messages) {
 		this.requested = (int) Math.min(Integer.MAX_VALUE, (long) this.requested + messages);
-		updateWindow();
-		if (!this.delivering) {
-			deliver();
-			keepUnread();
-		}
+		resume();
 	}
 
 	/** Tells the service that it may send again. */
 	void ready() {
 		this.ready = true;
-		deliver();
+		resume();
 	}
 
 	/** Ends the call with the status of the service. */

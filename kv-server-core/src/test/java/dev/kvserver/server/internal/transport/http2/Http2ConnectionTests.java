@@ -63,17 +63,18 @@ class Http2ConnectionTests {
 		assertThat(client.streams).extracting((stream) -> stream.isCancelled).containsExactly(true, false);
 	}
 
-	/** Each connection may send 64 KB before the server can hold it back. */
+	/** Not every service waits for the budget before it responds. */
 	@Test
-	void incompleteRequestsThatExceedTheBudgetCountAsKept() {
-		TestConnection client = new TestConnection(HoldingStream::new).open();
+	void responsesThatExceedTheBudgetCountAsKept() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
 		client.memory.take(2 * TestConnection.MEMORY_BYTES);
-		client.send(TestConnection.request(1, false));
-		for (int i = 0; i < 4; i++) {
-			client.send(TestConnection.frame(Frames.DATA, 0, 1, new byte[16_000]));
+		client.send(TestConnection.requests(100));
+		for (int turn = 0; turn < 100; turn++) {
 			client.pass(1);
 		}
-		assertThat(client.holdings.bytes()).isGreaterThanOrEqualTo(60_000);
+		assertThat(client.streams).hasSize(100);
+		assertThat(client.streams.stream().filter((stream) -> !stream.isCancelled).count() * LargeStream.BYTES)
+			.isBetween(1L << 20, 4L << 20);
 	}
 
 	@Test
@@ -115,22 +116,21 @@ class Http2ConnectionTests {
 		assertThat(client.memory.bytes()).isZero();
 	}
 
-	/** What the windows of all connections allow can arrive at once. */
 	@Test
-	void theWindowOfAConnectionGrowsWithLargeRequestsWhileThereIsMemory() {
-		TestConnection client = new TestConnection(HoldingStream::new).open();
+	void theWindowOfAConnectionGrowsUpToItsLimit() {
+		TestConnection client = new TestConnection().open();
 		int room = Frames.FIRST_WINDOW + client.windowBytes();
 		assertThat(room).isEqualTo(Frames.FIRST_WINDOW);
 		int largest = 0;
 		client.send(TestConnection.request(1, false));
-		for (int sent = 0; sent < 800_000; sent += 16_000) {
+		for (int sent = 0; sent < 2_000_000; sent += 16_000) {
 			client.send(TestConnection.frame(Frames.DATA, 0, 1, new byte[16_000]));
 			// The turn may have ended before the frame was read.
 			client.pass(1);
 			room += client.windowBytes() - 16_000;
 			largest = Math.max(largest, room);
 		}
-		assertThat(largest).isBetween(2 * Frames.FIRST_WINDOW, Frames.FIRST_WINDOW + TestConnection.MEMORY_BYTES / 4);
+		assertThat(largest).isEqualTo(1 << 20);
 	}
 
 	/** RFC 9113, section 6.9.2: the windows of open streams change with the setting. */
@@ -219,20 +219,6 @@ class Http2ConnectionTests {
 			while (System.nanoTime() - end < 0) {
 				Thread.onSpinWait();
 			}
-		}
-
-	}
-
-	/** Keeps the whole body in memory. */
-	private static final class HoldingStream extends TestStream {
-
-		HoldingStream(Http2Connection connection, int id) {
-			super(connection, id);
-		}
-
-		@Override
-		protected void onData(byte[] in, int from, int length) {
-			hold(length);
 		}
 
 	}

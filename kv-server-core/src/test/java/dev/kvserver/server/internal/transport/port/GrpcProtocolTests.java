@@ -243,9 +243,9 @@ class GrpcProtocolTests {
 			for (int i = 0; i < 3; i++) {
 				client.message(1, new byte[16_000], false);
 			}
-			await("counted").until(() -> this.server.memory.bytes() > 0);
+			await("counted").until(() -> this.server.holdings.bytes() > 30_000);
 			Objects.requireNonNull(this.server.services.paused.poll(60, TimeUnit.SECONDS)).request(3);
-			await("released").until(() -> this.server.memory.bytes() == 0);
+			await("released").until(() -> this.server.holdings.bytes() < 30_000);
 		}
 	}
 

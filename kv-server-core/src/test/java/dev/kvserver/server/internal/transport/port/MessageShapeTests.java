@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.transport.port;
 
 import java.util.HexFormat;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -39,7 +39,7 @@ class MessageShapeTests {
 
 	@Test
 	void malformedMessagesAreOnlyReadWithinTheirBounds() {
-		Random random = new Random(1);
+		SplittableRandom random = new SplittableRandom(1);
 		for (int i = 0; i < 20_000; i++) {
 			byte[] message = new byte[random.nextInt(40)];
 			random.nextBytes(message);

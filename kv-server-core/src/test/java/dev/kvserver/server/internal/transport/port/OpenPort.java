@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -78,14 +77,11 @@ final class OpenPort implements AutoCloseable {
 	private final List<ManagedChannel> channels = new ArrayList<>();
 
 	OpenPort(UnaryOperator<PortOptions.Builder> options) {
-		this(options, (built) -> KvPort.holdings(built, () -> false));
-	}
 
-	OpenPort(UnaryOperator<PortOptions.Builder> options, Function<PortOptions, Holdings> holdings) {
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
 		this.memory = KvPort.memory(built);
-		this.holdings = holdings.apply(built);
+		this.holdings = new Holdings(16 << 20, built.limits().maxConnections(), () -> false);
 		this.port = new KvPort(
 				built, routes(), List.of(this.health.bindService(), this.services.definition(),
 						new WaitingKv().bindService(), new SilentWatch().bindService()),

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
@@ -11,6 +10,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.server.internal.transport.port.TestServices.WaitingCall;
+import dev.kvserver.server.options.PortLimits;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
@@ -42,23 +42,24 @@ class UnaryCallTests {
 		}
 	}
 
+	/** It may be in a queue of the server. The memory for requests is enough for one. */
 	@Test
-	void aRequestIsCountedUntilItsCallEnds() throws Exception {
-		ByteString key = ByteString.copyFrom(new byte[60_000]);
-		byte[] request = RawHttp2.delimited(DeleteRangeRequest.newBuilder().setKey(key).build().toByteArray());
-		try (RawHttp2 client = connect()) {
-			client.call(1, "/etcdserverpb.KV/DeleteRange");
-			for (int from = 0; from < request.length; from += 16_000) {
-				client.frame(RawHttp2.DATA, 0, 1,
-						Arrays.copyOfRange(request, from, Math.min(request.length, from + 16_000)));
-			}
-			StreamObserver<DeleteRangeResponse> call = requireNonNull(this.server.deletes.poll(60, TimeUnit.SECONDS));
+	void aLargeRequestIsCountedUntilItsServiceRespondsEvenIfItIsCancelled() throws Exception {
+		byte[] request = DeleteRangeRequest.newBuilder()
+			.setKey(ByteString.copyFrom(new byte[15_000]))
+			.build()
+			.toByteArray();
+		try (OpenPort small = new OpenPort(
+				(options) -> options.limits(PortLimits.DEFAULTS.withMaxBufferedBytes(40_000)));
+				RawHttp2 client = new RawHttp2(small.port.port())) {
+			client.call(1, "/etcdserverpb.KV/DeleteRange").message(1, request, true);
+			StreamObserver<DeleteRangeResponse> first = requireNonNull(small.deletes.poll(60, TimeUnit.SECONDS));
+			client.frame(RawHttp2.RST_STREAM, 0, 1, (byte) 0, (byte) 0, (byte) 0, (byte) 8);
+			client.call(3, "/etcdserverpb.KV/DeleteRange").message(3, request, true);
 			client.ping(1).await(RawHttp2.PING);
-			assertThat(this.server.memory.bytes()).isGreaterThan(40_000);
-			call.onNext(DeleteRangeResponse.getDefaultInstance());
-			call.onCompleted();
-			assertThat(client.outcome(1).status()).isEqualTo("0 ");
-			assertThat(this.server.memory.bytes()).isZero();
+			assertThat(small.deletes).isEmpty();
+			first.onCompleted();
+			assertThat(small.deletes.poll(30, TimeUnit.SECONDS)).isNotNull();
 		}
 	}
 

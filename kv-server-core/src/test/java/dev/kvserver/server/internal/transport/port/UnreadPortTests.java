@@ -83,8 +83,34 @@ class UnreadPortTests {
 	}
 
 	/**
-	 * Together they need more than one connection may use, and the client reads all
-	 * responses.
+	 * Three of them have all memory for requests. A small call needs none, and a large
+	 * one gets theirs.
+	 */
+	@Test
+	void incompleteRequestsDoNotHoldBackOtherCallsOfTheConnection() throws Exception {
+		try (RawHttp2 proxy = new RawHttp2(this.server.port())) {
+			for (int stream = 1; stream < 40; stream += 2) {
+				proxy.call(stream, RANGE)
+					.frame(RawHttp2.DATA, 0, stream, RawHttp2.delimitedHead(VALUE_BYTES / 2 + 100_000));
+			}
+			assertThat(ask(proxy, 20).outcome(41).status()).isEqualTo("0 ");
+			PutRequest put = PutRequest.newBuilder()
+				.setKey(KEY)
+				.setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+				.build();
+			try (ClosableChannel channel = new ClosableChannel(
+					NettyChannelBuilder.forAddress("localhost", this.server.port()).usePlaintext().build())) {
+				assertThat(KVGrpc.newBlockingStub(channel)
+					.withDeadlineAfter(60, TimeUnit.SECONDS)
+					.put(put)
+					.getHeader()
+					.getRevision()).isEqualTo(3);
+			}
+		}
+	}
+
+	/**
+	 * Together they need more memory than there is, and the client reads all responses.
 	 */
 	@Test
 	void manyLargeRequestsAllSucceed() throws Exception {
