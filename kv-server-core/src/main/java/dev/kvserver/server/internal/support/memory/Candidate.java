@@ -30,7 +30,7 @@ record Candidate(Holding holding, long bytes, long number, long activeNanos) {
 		List<Candidate> large = large(candidates, Candidate::bytes);
 		large.sort(Comparator.comparingLong(Candidate::number).reversed());
 		List<Candidate> young = large.subList(0, (large.size() + 1) / 2);
-		young.sort((one, other) -> Long.signum(one.activeNanos - other.activeNanos));
+		young.sort(Comparator.comparingLong(Candidate::activeNanos).thenComparingLong(Candidate::number));
 		return young.subList(0, (young.size() + 1) / 2);
 	}
 

@@ -16,6 +16,7 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http.PendingReply;
@@ -85,6 +86,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private boolean halfClosed;
 
+	/** For a large request that the service has received. */
+	private volatile @Nullable RequestMemory received;
+
 	/** The context of the interceptors and the service. */
 	private final Context.CancellableContext context;
 
@@ -144,6 +148,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 		catch (StatusRuntimeException ex) {
 			complete(GatewayErrors.reply(ex.getStatus()));
+			return;
+		}
+		if (this.requestBytes > RequestMemory.SMALL_BYTES && this.method.abandoned().isUsedUp()) {
+			complete(GatewayErrors.reply(overloaded()));
 			return;
 		}
 		if (timeoutNanos != 0) {
@@ -260,6 +268,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 		else if (this.one == null && this.requests.isComplete() && !this.halfClosed) {
 			this.halfClosed = true;
+			if (this.requestBytes > RequestMemory.SMALL_BYTES && !this.method.isStreaming()) {
+				this.received = new RequestMemory(this.method.abandoned(),
+						this.requestBytes + this.requests.keptBytes());
+			}
 			target.onHalfClose();
 		}
 		else if (this.wanted > 0 && !this.halfClosed) {
@@ -295,7 +307,16 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			this.ended.complete(null);
 			end(why);
 			notifyListener(ServerCall.Listener::onCancel);
+			execute(this::countAbandoned);
 			this.context.cancel(null);
+		}
+	}
+
+	private void countAbandoned() {
+		RequestMemory memory = this.received;
+		if (memory != null) {
+			memory.resize(memory.requestBytes());
+			memory.releaseLater();
 		}
 	}
 
@@ -309,6 +330,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	@Override
 	public final void close(Status status, Metadata trailers) {
+		RequestMemory request = this.received;
+		if (request != null) {
+			request.release();
+		}
 		this.ended.complete(null);
 		try {
 			if (!this.cancelled.get()) {

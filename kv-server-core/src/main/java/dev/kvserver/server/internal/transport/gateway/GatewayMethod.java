@@ -11,6 +11,7 @@ import dev.kvserver.server.extension.HttpHandler;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.HeldBody;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.MethodDescriptor;
@@ -43,12 +44,15 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 
 	private final GatewayJobs jobs;
 
+	private final MemoryBudget abandoned;
+
 	GatewayMethod(ServerMethodDefinition<Q, S> method, Descriptors.MethodDescriptor descriptor, int maxBodyBytes,
 			GatewayJobs jobs) {
 		this.method = method;
 		this.descriptor = descriptor;
 		this.maxBodyBytes = maxBodyBytes;
 		this.jobs = jobs;
+		this.abandoned = new MemoryBudget(Math.max(1, jobs.memory().bytesMax() / 8));
 		MethodDescriptor.PrototypeMarshaller<Q> marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method
 			.getMethodDescriptor()
 			.getRequestMarshaller();
@@ -82,6 +86,15 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 
 	ServerMethodDefinition<Q, S> definition() {
 		return this.method;
+	}
+
+	/**
+	 * Counts large requests that the service still has after their clients have left.
+	 * Each method has its own, so that logins, which wait longest, do not affect the
+	 * others.
+	 */
+	MemoryBudget abandoned() {
+		return this.abandoned;
 	}
 
 	GatewayJobs jobs() {

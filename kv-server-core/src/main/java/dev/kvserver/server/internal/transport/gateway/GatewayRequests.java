@@ -123,6 +123,10 @@ final class GatewayRequests {
 		release();
 	}
 
+	long keptBytes() {
+		return this.keptBytes.get();
+	}
+
 	/** Releases the memory. Any thread. */
 	void release() {
 		keep(0);

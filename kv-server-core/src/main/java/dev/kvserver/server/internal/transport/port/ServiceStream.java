@@ -10,6 +10,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;

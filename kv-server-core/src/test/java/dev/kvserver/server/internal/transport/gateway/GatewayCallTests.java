@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.transport.gateway;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +20,11 @@ import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import dev.kvserver.server.extension.HttpHandler;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.testing.Waiting;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -48,6 +52,34 @@ class GatewayCallTests {
 			assertThat(reply.body().toStringUtf8())
 				.contains("{\"code\":2,\"message\":\"unexpected error, see the log of the server\"}");
 		}
+	}
+
+	/** They are in a queue of the server, where nothing else counts them. */
+	@Test
+	void largeRequestsThatTheirClientsHaveLeftAreLimited() {
+		Queue<StreamObserver<PutResponse>> waiting = new ConcurrentLinkedQueue<>();
+		KVGrpc.KVImplBase slow = new KVGrpc.KVImplBase() {
+			@Override
+			public void put(PutRequest request, StreamObserver<PutResponse> observer) {
+				waiting.add(observer);
+			}
+		};
+		HttpHandler put = new GatewayRoutes(List.of(slow.bindService()), List.of(), 1 << 20,
+				new GatewayJobs(Runnable::run, new MemoryBudget(80_000)))
+			.find("POST", "/v3/kv/put")
+			.handler();
+		HttpQuery query = new HttpQuery("POST", "/v3/kv/put", Map.of(), Map.of("grpc-timeout", List.of("20m")),
+				ByteString.copyFromUtf8("{\"key\":\"" + "A".repeat(20_000) + "\"}"));
+
+		Waiting.await("a refusal")
+			.until(() -> put.handle(query)
+				.toCompletableFuture()
+				.get()
+				.body()
+				.toStringUtf8()
+				.contains("too many requests"));
+		waiting.forEach(StreamObserver::onCompleted);
+		assertThat(put.handle(query).toCompletableFuture().join().status()).isEqualTo(504);
 	}
 
 	/** Otherwise, a watch or an entry in the queue of a lock would remain. */

@@ -238,14 +238,15 @@ class GrpcProtocolTests {
 
 	@Test
 	void aMessageThatWaitsForItsServiceIsOnlyCountedUntilItsDelivery() throws Exception {
-		try (RawHttp2 client = connect()) {
+		try (OpenPort small = new OpenPort(UnaryOperator.identity(), 1 << 20);
+				RawHttp2 client = new RawHttp2(small.port.port())) {
 			client.call(1, "/test.Service/Pause");
 			for (int i = 0; i < 3; i++) {
 				client.message(1, new byte[16_000], false);
 			}
-			await("counted").until(() -> this.server.holdings.bytes() > 30_000);
-			Objects.requireNonNull(this.server.services.paused.poll(60, TimeUnit.SECONDS)).request(3);
-			await("released").until(() -> this.server.holdings.bytes() < 30_000);
+			await("counted").until(() -> small.holdings.bytes() > 48_000);
+			Objects.requireNonNull(small.services.paused.poll(60, TimeUnit.SECONDS)).request(3);
+			await("released").until(() -> small.holdings.bytes() < 30_000);
 		}
 	}
 

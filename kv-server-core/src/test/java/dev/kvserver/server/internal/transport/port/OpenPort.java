@@ -77,11 +77,16 @@ final class OpenPort implements AutoCloseable {
 	private final List<ManagedChannel> channels = new ArrayList<>();
 
 	OpenPort(UnaryOperator<PortOptions.Builder> options) {
+		this(options, 1L << 30);
+	}
+
+	/** What clients keep open is counted in steps of a thousandth of its limit. */
+	OpenPort(UnaryOperator<PortOptions.Builder> options, long keptBytesMax) {
 
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
 		this.memory = KvPort.memory(built);
-		this.holdings = new Holdings(16 << 20, built.limits().maxConnections(), () -> false);
+		this.holdings = new Holdings(keptBytesMax, built.limits().maxConnections(), () -> false);
 		this.port = new KvPort(
 				built, routes(), List.of(this.health.bindService(), this.services.definition(),
 						new WaitingKv().bindService(), new SilentWatch().bindService()),

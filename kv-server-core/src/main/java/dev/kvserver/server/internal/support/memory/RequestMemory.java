@@ -1,10 +1,9 @@
-package dev.kvserver.server.internal.transport.port;
+package dev.kvserver.server.internal.support.memory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * That can be after the client has cancelled the call, since the request may be in a
  * queue. Thread-safe.
  */
-final class RequestMemory {
+public final class RequestMemory {
 
 	/** Smaller requests are counted with their streams, which needs no shared counter. */
-	static final int SMALL_BYTES = 4 << 10;
+	public static final int SMALL_BYTES = 4 << 10;
 
 	/** An interceptor may drop the response to a cancelled call. */
 	private static final Executor AFTER_LONGEST_REQUEST = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES,
@@ -34,17 +33,19 @@ final class RequestMemory {
 
 	private MemoryBudget.@Nullable Waiter waiter;
 
-	RequestMemory(MemoryBudget budget, long requestBytes) {
+	/** Creates it without taking memory. */
+	public RequestMemory(MemoryBudget budget, long requestBytes) {
 		this.budget = budget;
 		this.requestBytes = requestBytes;
 	}
 
-	MemoryBudget budget() {
+	/** The budget that counts the request. */
+	public MemoryBudget budget() {
 		return this.budget;
 	}
 
 	/** The memory that the request may need. It gets at most the whole budget. */
-	long requestBytes() {
+	public long requestBytes() {
 		return this.requestBytes;
 	}
 
@@ -53,7 +54,7 @@ final class RequestMemory {
 	 * @param later called on any thread when the memory is taken, unless that was at once
 	 * @return whether the memory was taken at once
 	 */
-	boolean reserve(Runnable later) {
+	public boolean reserve(Runnable later) {
 		long wanted = Math.min(this.requestBytes, this.budget.bytesMax());
 		if (this.budget.tryTake(wanted)) {
 			grant(wanted);
@@ -81,7 +82,7 @@ final class RequestMemory {
 	}
 
 	/** Replaces the reserved size by the real one. */
-	void resize(long bytes) {
+	public void resize(long bytes) {
 		long more;
 		synchronized (this) {
 			more = this.released ? 0 : bytes - this.takenBytes;
@@ -96,7 +97,7 @@ final class RequestMemory {
 	}
 
 	/** Releases the memory, or stops waiting for it. Has no effect if called again. */
-	void release() {
+	public void release() {
 		long bytes;
 		MemoryBudget.Waiter waiting;
 		synchronized (this) {
@@ -113,7 +114,7 @@ final class RequestMemory {
 	}
 
 	/** Makes sure that the memory is released, even if the service never responds. */
-	void releaseLater() {
+	public void releaseLater() {
 		AFTER_LONGEST_REQUEST.execute(this::release);
 	}
 
