@@ -56,7 +56,7 @@ public final class SlowCalls implements ServerInterceptor {
 		};
 	}
 
-	/** A call that keeps its request and response until it ends. */
+	/** A call that keeps its request until it ends. */
 	private static final class Timed<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 		private final SlowRequests slow;
@@ -66,7 +66,7 @@ public final class SlowCalls implements ServerInterceptor {
 		/** The request, from its arrival until the end of the call. */
 		private @Nullable Q request;
 
-		private @Nullable A response;
+		private int responseBytes;
 
 		Timed(ServerCall<Q, A> call, SlowRequests slow) {
 			super(call);
@@ -80,7 +80,7 @@ public final class SlowCalls implements ServerInterceptor {
 
 		@Override
 		public void sendMessage(A message) {
-			this.response = message;
+			this.responseBytes = size(message);
 			super.sendMessage(message);
 		}
 
@@ -108,7 +108,7 @@ public final class SlowCalls implements ServerInterceptor {
 			return "client=" + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + " method="
 					+ getMethodDescriptor().getFullMethodName()
 					+ ((known instanceof Message message) ? AuditText.of(message) : "") + " request-size=" + size(known)
-					+ " response-size=" + size(this.response);
+					+ " response-size=" + this.responseBytes;
 		}
 
 		private static int size(@Nullable Object message) {

@@ -26,7 +26,7 @@ public final class Holding {
 	/** The holding of the connection; {@code null} if this is one. */
 	private final @Nullable Holding parent;
 
-	private Holder holder;
+	private final Holder holder;
 
 	/** Higher for younger holdings of the same parent. */
 	private final long number;
@@ -93,11 +93,6 @@ public final class Holding {
 			this.next.previous = this;
 		}
 		connection.first = this;
-	}
-
-	/** Replaces the way in which the connection is ended, when its protocol is known. */
-	public void setHolder(Holder holder) {
-		this.holder = holder;
 	}
 
 	/**

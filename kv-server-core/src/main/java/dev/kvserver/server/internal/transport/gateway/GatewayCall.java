@@ -61,7 +61,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private final GatewayMethod<Q, S> method;
 
-	private final PendingReply reply = new PendingReply(() -> cancel(DISCONNECTED));
+	private volatile @Nullable PendingReply reply;
 
 	/** Completed when the service has closed the call, or the call was canceled. */
 	private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -119,7 +119,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	abstract @Nullable Executor newExecutor();
 
 	/** Begins the call, for a single request after it was received. */
-	final void start() {
+	private void start() {
 		if (this.requests.isStream() || this.requests.hasSingle()) {
 			begin();
 		}
@@ -203,8 +203,15 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		return this.ended;
 	}
 
-	final CompletionStage<HttpReply> reply() {
-		return this.reply;
+	/**
+	 * Starts the call. The reply can be large, so the call only references it until it is
+	 * complete.
+	 */
+	final CompletionStage<HttpReply> respond() {
+		PendingReply pending = new PendingReply(() -> cancel(DISCONNECTED));
+		this.reply = pending;
+		start();
+		return pending;
 	}
 
 	/**
@@ -370,7 +377,11 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (!this.requests.isStream() && with.stream() == null) {
 			this.requests.release();
 		}
-		this.reply.complete(with);
+		PendingReply pending = this.reply;
+		this.reply = null;
+		if (pending != null) {
+			pending.complete(with);
+		}
 	}
 
 	final int size(S response) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewayJobs {
 
-	private static final int STREAMS_MAX = 20_000;
+	/** Includes streams that have ended and still wait for their last job. */
+	private static final int STREAMS_MAX = (int) Math.min(20_000, Runtime.getRuntime().maxMemory() >> 15);
 
 	private static final int LARGE_MAX = 1_000;
 
@@ -59,8 +60,9 @@ public final class GatewayJobs {
 		if (!this.streams.tryAcquire()) {
 			return null;
 		}
-		ended.whenComplete((nothing, failure) -> this.streams.release());
-		return MoreExecutors.newSequentialExecutor(this.executor);
+		Executor jobs = MoreExecutors.newSequentialExecutor(this.executor);
+		ended.whenComplete((nothing, failure) -> jobs.execute(this.streams::release));
+		return jobs;
 	}
 
 	/**

@@ -72,8 +72,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 		Holding holding = (sent.content() instanceof HeldBody held) ? held.holding() : null;
 		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query, holding)
 				: new GatewayUnary<>(this, query, holding);
-		call.start();
-		return call.reply();
+		return call.respond();
 	}
 
 	HttpRoute route(String path) {

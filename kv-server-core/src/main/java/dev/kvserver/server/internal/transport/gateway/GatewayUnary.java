@@ -38,6 +38,7 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 	@Override
 	void end(Status status) {
 		Message message = this.response;
+		this.response = null;
 		if (!status.isOk() || message == null) {
 			complete(GatewayErrors.reply(status.isOk() ? Status.INTERNAL : status));
 		}

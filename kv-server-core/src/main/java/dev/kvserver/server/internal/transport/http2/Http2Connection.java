@@ -213,7 +213,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.deadlines = new Deadlines(added.executor(), this.streams);
 		writeSettings();
 		this.watchdog.begin(added);
-		this.holding.setHolder(this::evict);
+
 	}
 
 	private void writeSettings() {
@@ -496,15 +496,6 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	public void handlerRemoved(ChannelHandlerContext removed) {
 		this.over = true;
 		close();
-	}
-
-	/**
-	 * Releases the memory at once: the event loop reports the end of the channel later.
-	 */
-	private void evict() {
-		this.over = true;
-		close();
-		context().close();
 	}
 
 	private void close() {

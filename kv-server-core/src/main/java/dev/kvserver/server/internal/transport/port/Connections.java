@@ -20,6 +20,7 @@ import dev.kvserver.server.options.PortOptions;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.AttributeKey;
@@ -88,7 +89,7 @@ final class Connections {
 				: "a unix socket";
 		Holding holding = this.loops
 			.computeIfAbsent(channel.eventLoop(), (loop) -> this.holdings.newLoop(loop, loop::inEventLoop))
-			.connect(host, () -> channel.unsafe().close(channel.newPromise()));
+			.connect(host, () -> evict(channel));
 		if (holding == null) {
 			return false;
 		}
@@ -96,6 +97,18 @@ final class Connections {
 		channel.closeFuture().addListener((closed) -> holding.close());
 		holding.keep(CONNECTION_BYTES);
 		return true;
+	}
+
+	/**
+	 * Netty removes the handlers of a closed channel in a later task. Thousands of other
+	 * connections can be read before that, so their memory is released here.
+	 */
+	private static void evict(Channel channel) {
+		channel.unsafe().close(channel.newPromise());
+		ChannelPipeline pipeline = channel.pipeline().fireChannelInactive();
+		while (pipeline.last() != null) {
+			pipeline.removeLast();
+		}
 	}
 
 	/** What is kept for a connection that was admitted. */

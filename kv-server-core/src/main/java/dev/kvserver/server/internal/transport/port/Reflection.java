@@ -24,6 +24,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -173,18 +174,45 @@ public final class Reflection {
 		response.setErrorResponse(ErrorResponse.newBuilder().setErrorCode(code.value()).setErrorMessage(text));
 	}
 
-	/** A call, which gets a response for each request. */
-	private record Responder(Reflection reflection,
-			StreamObserver<ServerReflectionResponse> responses) implements StreamObserver<ServerReflectionRequest> {
+	/**
+	 * A call. The next request is only read when the client is ready for its response.
+	 */
+	private static final class Responder implements StreamObserver<ServerReflectionRequest> {
+
+		private final Reflection reflection;
+
+		private final ServerCallStreamObserver<ServerReflectionResponse> responses;
+
+		private boolean requested;
+
+		private Responder(Reflection reflection, ServerCallStreamObserver<ServerReflectionResponse> responses) {
+			this.reflection = reflection;
+			this.responses = responses;
+		}
 
 		static ServerCalls.BidiStreamingMethod<ServerReflectionRequest, ServerReflectionResponse> of(
 				Reflection reflection) {
-			return (responses) -> new Responder(reflection, responses);
+			return (responses) -> {
+				Responder responder = new Responder(reflection,
+						(ServerCallStreamObserver<ServerReflectionResponse>) responses);
+				responder.responses.disableAutoRequest();
+				responder.responses.setOnReadyHandler(responder::requestNext);
+				return responder;
+			};
+		}
+
+		private void requestNext() {
+			if (!this.requested && this.responses.isReady()) {
+				this.requested = true;
+				this.responses.request(1);
+			}
 		}
 
 		@Override
 		public void onNext(ServerReflectionRequest request) {
 			this.responses.onNext(this.reflection.respond(UnknownFields.without(request)));
+			this.requested = false;
+			requestNext();
 		}
 
 		@Override
