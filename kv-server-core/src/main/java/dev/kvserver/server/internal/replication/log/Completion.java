@@ -79,4 +79,9 @@ public interface Completion {
 		// The caller waits for the outcome.
 	}
 
+	/** Whether the caller no longer waits, so that a read can be skipped. */
+	default boolean isAbandoned() {
+		return false;
+	}
+
 }

@@ -67,6 +67,9 @@ final class LargeResponses {
 	 */
 	void read(long bytes, Completion completion, Consumer<Completion> read) {
 		whenFree(bytes, completion, (counted) -> Attempt.on(this.readers, counted, () -> {
+			if (completion.isAbandoned()) {
+				throw EtcdError.TIMEOUT.exception();
+			}
 			try {
 				read.accept(counted);
 			}

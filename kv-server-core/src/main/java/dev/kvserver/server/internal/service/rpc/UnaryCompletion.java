@@ -62,4 +62,9 @@ final class UnaryCompletion<T extends Message> implements Completion {
 		this.context.addListener((cancelled) -> action.run(), Runnable::run);
 	}
 
+	@Override
+	public boolean isAbandoned() {
+		return this.context.isCancelled();
+	}
+
 }

@@ -26,7 +26,11 @@ public final class Holding {
 	/** The holding of the connection; {@code null} if this is one. */
 	private final @Nullable Holding parent;
 
-	private final Holder holder;
+	/**
+	 * Dropped at the end, since queues of the server can reference the holding for
+	 * longer.
+	 */
+	private @Nullable Holder holder;
 
 	/** Higher for younger holdings of the same parent. */
 	private final long number;
@@ -149,6 +153,14 @@ public final class Holding {
 		}
 	}
 
+	/**
+	 * Runs a task on the connection's event loop, after those that this thread has
+	 * submitted. Any thread. The task is dropped if the port is closed.
+	 */
+	public void afterSubmitted(Runnable task) {
+		this.loop.execute(task);
+	}
+
 	/** Whether {@link #logIn()} has taken effect. Any thread. */
 	public boolean isLoggedIn() {
 		return this.loggedIn;
@@ -184,6 +196,7 @@ public final class Holding {
 			return;
 		}
 		this.closed = true;
+		this.holder = null;
 		while (this.first != null) {
 			this.first.close();
 		}
@@ -246,9 +259,10 @@ public final class Holding {
 	}
 
 	void evict() {
-		if (!this.closed) {
+		Holder evicted = this.holder;
+		if (evicted != null) {
 			close();
-			this.holder.evict();
+			evicted.evict();
 		}
 	}
 

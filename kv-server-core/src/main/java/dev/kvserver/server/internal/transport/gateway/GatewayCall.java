@@ -16,6 +16,7 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
@@ -75,6 +76,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private final HttpQuery query;
 
+	private final @Nullable Holding holding;
+
 	/** The size of the body so far, if the method has a single request. */
 	private long requestBytes;
 
@@ -106,6 +109,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	GatewayCall(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
 		this.method = method;
 		this.query = query;
+		this.holding = holding;
 		this.requests = method.requests(query, holding);
 		this.context = ((holding != null) ? Context.ROOT.withValue(ResponseHolder.CURRENT, new Holder(holding))
 				: Context.ROOT)
@@ -196,6 +200,20 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	final GatewayJobs jobs() {
 		return this.method.jobs();
+	}
+
+	/**
+	 * Releases the memory of JSON that was passed to the connection, when that counts it.
+	 * A busy event loop can take long to do so.
+	 */
+	final void releaseAfterHandoff(long bytes) {
+		MemoryBudget budget = jobs().memory();
+		if (this.holding != null) {
+			this.holding.afterSubmitted(() -> budget.release(bytes));
+		}
+		else {
+			budget.release(bytes);
+		}
 	}
 
 	/** Completed when the call has ended. */

@@ -12,7 +12,6 @@ import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,9 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 
 	/** Lines that were sent before the connection was ready. */
 	private final ArrayDeque<ByteString> early = new ArrayDeque<>();
+
+	/** The memory that is counted for these lines. */
+	private long earlyBytes;
 
 	private boolean begun;
 
@@ -94,7 +96,7 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 		}
 		int bytes = size(message);
 		this.waitingBytes.addAndGet(bytes);
-		long counted = (bytes > ResponseMemory.FREE_BYTES) ? JSON_FACTOR * bytes : 0;
+		long counted = JSON_FACTOR * bytes;
 		jobs().memory().take(counted);
 		if (!execute(() -> convert(message, bytes, counted))) {
 			jobs().memory().release(counted);
@@ -108,12 +110,20 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 			}
 		}
 		finally {
-			jobs().memory().release(counted);
+			this.earlyBytes += counted;
+			if (this.sink != null || this.closed) {
+				releaseEarly();
+			}
 		}
 		int before = this.waitingBytes.getAndAdd(-bytes);
 		if (before >= WAITING_BYTES_MAX && before - bytes < WAITING_BYTES_MAX) {
 			ready();
 		}
+	}
+
+	private void releaseEarly() {
+		releaseAfterHandoff(this.earlyBytes);
+		this.earlyBytes = 0;
 	}
 
 	private void send(S message) {
@@ -154,6 +164,7 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 			return;
 		}
 		this.closed = true;
+		releaseEarly();
 		if (!this.begun) {
 			complete(notBegun(status));
 			return;
@@ -185,6 +196,7 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 			this.sink = target;
 			this.early.forEach(target::write);
 			this.early.clear();
+			releaseEarly();
 			if (this.closed) {
 				target.end();
 			}

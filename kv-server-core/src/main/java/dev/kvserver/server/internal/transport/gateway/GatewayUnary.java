@@ -45,9 +45,20 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 		else if (message.getSerializedSize() < LARGE_BYTES) {
 			complete(reply(message));
 		}
-		else if (!jobs().tryLarge(JSON_FACTOR * message.getSerializedSize(),
-				() -> run(() -> complete(reply(message))))) {
+		else if (!jobs().tryLarge(JSON_FACTOR * message.getSerializedSize(), () -> run(() -> completeLarge(message)))) {
 			complete(GatewayErrors.reply(overloaded()));
+		}
+	}
+
+	private void completeLarge(Message message) {
+		HttpReply reply = reply(message);
+		long bytes = Holding.arrayBytes(reply.body().size());
+		jobs().memory().take(bytes);
+		try {
+			complete(reply);
+		}
+		finally {
+			releaseAfterHandoff(bytes);
 		}
 	}
 

@@ -41,7 +41,7 @@ public final class Exchange {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Exchange.class));
 
-	private static final int REQUEST_BYTES = 3 << 10;
+	private static final int REQUEST_BYTES = 8 << 10;
 
 	private static final int FIELD_BYTES = 320;
 
