@@ -1,7 +1,11 @@
 package dev.kvserver.raft.peer;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
@@ -33,6 +37,12 @@ public final class PeerService {
 	/** The end of that reason if the rejecting member is new. */
 	public static final String WITHOUT_DATA = "; it has no data yet";
 
+	/** A member is only unknown until this one has applied its addition. */
+	static final int UNKNOWN_SENDERS_MAX = 64;
+
+	/** Each transfer needs a thread and a copy of the state. */
+	static final int SNAPSHOTS_MAX = 8;
+
 	private static final Logger logger = LoggerFactory.getLogger(PeerService.class);
 
 	/** Members that are rejected connect again twice a second. */
@@ -43,6 +53,11 @@ public final class PeerService {
 	private final Supplier<@Nullable PeerReceiver> current;
 
 	private final Executor executor;
+
+	private final Semaphore snapshots = new Semaphore(SNAPSHOTS_MAX);
+
+	/** Accepted senders that were not known as members. Guarded by this. */
+	private final Set<Long> unknown = new HashSet<>();
 
 	/**
 	 * Creates the service.
@@ -67,12 +82,9 @@ public final class PeerService {
 						String.valueOf(headers.get(PeerMethods.PROCESS)),
 						receiver.peers().metrics().peer(sender(headers)));
 			}))
-			.addMethod(PeerMethods.SNAPSHOT, (call, headers) -> start(call, headers, (receiver) -> {
-				call.sendHeaders(PeerMethods.accepted(receiver));
-				SnapshotResponse sink = new SnapshotResponse(call, sender(headers));
-				this.executor.execute(() -> receiver.snapshots().accept(sink));
-				return sink;
-			}))
+			.addMethod(PeerMethods.SNAPSHOT,
+					(call, headers) -> start(call, headers,
+							(receiver) -> sendSnapshot(call, sender(headers), receiver)))
 			.addMethod(PeerMethods.CALL_BACK, (call, headers) -> start(call, headers, (receiver) -> {
 				CallAttempt attempt = receiver.peers()
 					.link(sender(headers))
@@ -104,11 +116,42 @@ public final class PeerService {
 			}
 			return reject(call, Status.FAILED_PRECONDITION.withDescription(reason));
 		}
+		if (!admit(receiver, sender(headers))) {
+			return reject(call, Status.UNAVAILABLE.withDescription("too many unknown members have connected"));
+		}
 		ResponseHolder holder = ResponseHolder.CURRENT.get();
 		if (holder != null) {
 			holder.holding().logIn();
 		}
 		return listener.apply(receiver);
+	}
+
+	/** A link and metrics are kept for each sender, and callers can claim any id. */
+	private synchronized boolean admit(PeerReceiver receiver, long sender) {
+		LongPredicate known = (id) -> !receiver.peers().urls(id).isEmpty() || receiver.removed().test(id);
+		if (known.test(sender) || this.unknown.contains(sender)) {
+			return true;
+		}
+		this.unknown.removeIf(known::test);
+		return this.unknown.size() < UNKNOWN_SENDERS_MAX && this.unknown.add(sender);
+	}
+
+	private ServerCall.Listener<byte[]> sendSnapshot(ServerCall<byte[], byte[]> call, long sender,
+			PeerReceiver receiver) {
+		if (!this.snapshots.tryAcquire()) {
+			return reject(call, Status.UNAVAILABLE.withDescription("too many snapshots are being sent"));
+		}
+		call.sendHeaders(PeerMethods.accepted(receiver));
+		SnapshotResponse sink = new SnapshotResponse(call, sender);
+		this.executor.execute(() -> {
+			try {
+				receiver.snapshots().accept(sink);
+			}
+			finally {
+				this.snapshots.release();
+			}
+		});
+		return sink;
 	}
 
 	/**

@@ -19,6 +19,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.raft.peer.SnapshotSink;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.LogLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,10 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
 	private static final String PREFIX = "sending-";
+
+	private static final int LINES_MAX = 10;
+
+	private final LogLimit limit = new LogLimit(LINES_MAX, System::nanoTime);
 
 	private final SnapshotStore store;
 
@@ -95,7 +100,10 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 			sink.end(ex);
 		}
 		catch (IOException | RuntimeException ex) {
-			logger.warn("The state could not be sent to another member", ex);
+			if (this.limit.admit() >= 0) {
+				logger.warn("The state could not be sent to member {}: {}", Long.toHexString(sink.receiver()),
+						ex.toString());
+			}
 			sink.end(ex);
 		}
 		finally {

@@ -2,6 +2,7 @@ package dev.kvserver.raft.peer;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,11 @@ class PeerServiceTests {
 			this.peers);
 
 	private final Callers callers = this.peers.link(2).callers();
+
+	/** Transfers of snapshots that have not run yet. */
+	private final List<Runnable> transfers = new ArrayList<>();
+
+	private final PeerService service = new PeerService(() -> this.receiver, this.transfers::add);
 
 	PeerServiceTests() {
 		this.peers.serve(this.receiver);
@@ -118,18 +124,50 @@ class PeerServiceTests {
 		assertThat(call.status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
 	}
 
+	@Test
+	void unknownSendersAreLimited() {
+		for (int i = 0; i < PeerService.UNKNOWN_SENDERS_MAX; i++) {
+			assertThat(call(PeerMethods.MESSAGES, 100 + i)).isEqualTo(Status.Code.OK);
+		}
+		assertThat(call(PeerMethods.MESSAGES, 2)).isEqualTo(Status.Code.UNAVAILABLE);
+		assertThat(call(PeerMethods.MESSAGES, 100)).isEqualTo(Status.Code.OK);
+		this.peers.announce(3, List.of("http://127.0.0.1:1"));
+		assertThat(call(PeerMethods.MESSAGES, 3)).isEqualTo(Status.Code.OK);
+		this.removed.add(100L);
+		assertThat(call(PeerMethods.MESSAGES, 2)).isEqualTo(Status.Code.OK);
+	}
+
+	@Test
+	void snapshotsThatAreSentAtOnceAreLimited() {
+		for (int i = 0; i < PeerService.SNAPSHOTS_MAX; i++) {
+			assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.OK);
+		}
+		assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.UNAVAILABLE);
+		this.transfers.get(0).run();
+		assertThat(call(PeerMethods.SNAPSHOT, 2)).isEqualTo(Status.Code.OK);
+	}
+
+	private Status.Code call(MethodDescriptor<byte[], byte[]> method, long sender) {
+		IncomingCall call = new IncomingCall();
+		start(method, call, PeerMethods.headers(new MemberIdentity(7, sender), "3.7.0", 10, 1));
+		return call.status.getCode();
+	}
+
 	private PeerInbox probe(long process, long nowNanos) {
 		PeerInbox inbox = (PeerInbox) open(new IncomingCall(), new MemberIdentity(7, 2), process, 1);
 		this.callers.probed(inbox, nowNanos);
 		return inbox;
 	}
 
-	@SuppressWarnings("unchecked") // all methods have byte arrays
 	private ServerCall.Listener<byte[]> open(IncomingCall call, MemberIdentity from, long process, long to) {
-		ServerMethodDefinition<?, ?> method = new PeerService(() -> this.receiver, Runnable::run).definition()
-			.getMethod(PeerMethods.MESSAGES.getFullMethodName());
-		return ((ServerMethodDefinition<byte[], byte[]>) method).getServerCallHandler()
-			.startCall(call, PeerMethods.headers(from, "3.7.0", process, to));
+		return start(PeerMethods.MESSAGES, call, PeerMethods.headers(from, "3.7.0", process, to));
+	}
+
+	@SuppressWarnings("unchecked") // all methods have byte arrays
+	private ServerCall.Listener<byte[]> start(MethodDescriptor<byte[], byte[]> called, IncomingCall call,
+			Metadata headers) {
+		ServerMethodDefinition<?, ?> method = this.service.definition().getMethod(called.getFullMethodName());
+		return ((ServerMethodDefinition<byte[], byte[]>) method).getServerCallHandler().startCall(call, headers);
 	}
 
 	private static final class NotLeading implements PeerRequests.Leading {
