@@ -1,8 +1,6 @@
 package dev.kvserver.conformance.attack;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.OperatingSystemMXBean;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import dev.kvserver.conformance.process.OursProcess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -131,10 +128,7 @@ class AttackTests {
 	/** Fewer if the limit of open files is lower. */
 	@Test
 	void tenThousandIdleConnectionsDoNotAffectOthers() throws Exception {
-		OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-		assertThat(system).isInstanceOf(UnixOperatingSystemMXBean.class);
-		long filesMax = ((UnixOperatingSystemMXBean) system).getMaxFileDescriptorCount();
-		int count = (int) Math.min(IDLE_CONNECTIONS, filesMax / 2 - 100);
+		int count = (int) Math.min(IDLE_CONNECTIONS, Target.filesMax() / 2 - 100);
 		try (OursProcess own = new OursProcess(false, Duration.ofMinutes(10), "simple").withHeap("512m")) {
 			own.start();
 			Target target = new Target(own.port());

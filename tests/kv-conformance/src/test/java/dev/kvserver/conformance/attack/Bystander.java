@@ -31,7 +31,7 @@ final class Bystander implements AutoCloseable {
 
 	private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-	private static final ByteString KEY = ByteString.copyFromUtf8("bystander");
+	static final ByteString KEY = ByteString.copyFromUtf8("bystander");
 
 	/**
 	 * The maximum number of recorded writes. Older revisions are compacted, to limit the
@@ -49,8 +49,13 @@ final class Bystander implements AutoCloseable {
 	private long writes;
 
 	Bystander(int port) {
-		this.connection = new Connection(port);
-		this.kv = KVGrpc.newBlockingStub(this.connection.channel());
+		this(new Connection(port));
+	}
+
+	/** Uses the token of the connection, and closes the connection at the end. */
+	Bystander(Connection connection) {
+		this.connection = connection;
+		this.kv = KVGrpc.newBlockingStub(connection.channelWithToken());
 	}
 
 	/** Connects to a restarted server. */
@@ -70,6 +75,11 @@ final class Bystander implements AutoCloseable {
 		}
 		Arrays.sort(nanos);
 		return nanos[Math.min(requests - 1, requests * 99 / 100)];
+	}
+
+	/** The revision of the last write. */
+	long revision() {
+		return this.written.lastKey();
 	}
 
 	private void ask(boolean write) {
@@ -142,7 +152,7 @@ final class Bystander implements AutoCloseable {
 
 	/** Puts a large value, for attacks with large responses. */
 	void putLarge(String key, int bytes) {
-		this.kv.put(PutRequest.newBuilder()
+		limited().put(PutRequest.newBuilder()
 			.setKey(ByteString.copyFromUtf8(key))
 			.setValue(ByteString.copyFrom(new byte[bytes]))
 			.build());

@@ -20,15 +20,21 @@ final class Frames {
 
 	static final int PING = 6;
 
+	static final int GOAWAY = 7;
+
 	static final int WINDOW_UPDATE = 8;
 
 	static final int CONTINUATION = 9;
 
 	static final int END_STREAM = 1;
 
+	static final int ACK = 1;
+
 	static final int END_HEADERS = 4;
 
 	static final byte[] CANCEL = { 0, 0, 0, 8 };
+
+	static final int PAYLOAD_BYTES_MAX = 1 << 14;
 
 	private static final int HEAD_BYTES = 9;
 
@@ -60,12 +66,22 @@ final class Frames {
 		return add(HEADERS, END_HEADERS, stream, head(path, more));
 	}
 
+	/** A header block in frames of the default maximum size. */
+	Frames headers(int stream, byte[] block, boolean complete) {
+		for (int from = 0; from < block.length; from += PAYLOAD_BYTES_MAX) {
+			int to = Math.min(block.length, from + PAYLOAD_BYTES_MAX);
+			add((from == 0) ? HEADERS : CONTINUATION, (complete && to == block.length) ? END_HEADERS : 0, stream,
+					Arrays.copyOfRange(block, from, to));
+		}
+		return this;
+	}
+
 	/** A message of a call, in frames of the default maximum size. */
 	Frames message(int stream, boolean compressed, byte[] message) {
 		byte[] delimited = delimited(message);
 		delimited[0] = (byte) (compressed ? 1 : 0);
-		for (int from = 0; from < delimited.length; from += 1 << 14) {
-			int to = Math.min(delimited.length, from + (1 << 14));
+		for (int from = 0; from < delimited.length; from += PAYLOAD_BYTES_MAX) {
+			int to = Math.min(delimited.length, from + PAYLOAD_BYTES_MAX);
 			add(DATA, (to == delimited.length) ? END_STREAM : 0, stream, Arrays.copyOfRange(delimited, from, to));
 		}
 		return this;
@@ -85,6 +101,13 @@ final class Frames {
 		literals(block, ":method", "POST", ":scheme", "http", ":path", path, ":authority", "test", "te", "trailers",
 				"content-type", "application/grpc");
 		literals(block, more);
+		return block.toByteArray();
+	}
+
+	/** A header block with only these fields. */
+	static byte[] block(String... namesAndValues) {
+		ByteArrayOutputStream block = new ByteArrayOutputStream();
+		literals(block, namesAndValues);
 		return block.toByteArray();
 	}
 

@@ -15,7 +15,7 @@ final class Http1Attacks {
 
 	private static final String END = "\r\n\r\n";
 
-	private static final String UPGRADE = """
+	static final String UPGRADE = """
 			GET /v3/watch HTTP/1.1
 			Host: x
 			Connection: Upgrade
@@ -72,11 +72,11 @@ final class Http1Attacks {
 		};
 	}
 
-	private static byte[] bytes(String text) {
+	static byte[] bytes(String text) {
 		return text.getBytes(StandardCharsets.ISO_8859_1);
 	}
 
-	private static byte[] post(String path, String header, byte[] body) {
+	static byte[] post(String path, String header, byte[] body) {
 		ByteArrayOutputStream request = new ByteArrayOutputStream();
 		request.writeBytes(bytes(
 				"POST " + path + " HTTP/1.1\r\nHost: x\r\n" + header + "\r\nContent-Length: " + body.length + END));

@@ -13,11 +13,11 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 /** Attacks over HTTP/2 and gRPC, with their common names and CVE numbers. */
 final class Http2Attacks {
 
-	private static final String WATCH = "/etcdserverpb.Watch/Watch";
+	static final String WATCH = "/etcdserverpb.Watch/Watch";
 
-	private static final String RANGE = "/etcdserverpb.KV/Range";
+	static final String RANGE = "/etcdserverpb.KV/Range";
 
-	private static final String TXN = "/etcdserverpb.KV/Txn";
+	static final String TXN = "/etcdserverpb.KV/Txn";
 
 	private static final int MANY = 1_000;
 
@@ -85,7 +85,7 @@ final class Http2Attacks {
 		return frames;
 	}
 
-	private static byte[] rangeOfLarge() {
+	static byte[] rangeOfLarge() {
 		return RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(AttackTests.LARGE)).build().toByteArray();
 	}
 
@@ -146,10 +146,14 @@ final class Http2Attacks {
 	}
 
 	static byte[] gzip(int zeros) {
+		return gzip(new byte[1 << 16], zeros >> 16);
+	}
+
+	/** Compresses a block that is repeated. */
+	static byte[] gzip(byte[] block, int times) {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 		try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
-			byte[] block = new byte[1 << 16];
-			for (int left = zeros; left > 0; left -= block.length) {
+			for (int i = 0; i < times; i++) {
 				gzip.write(block);
 			}
 		}

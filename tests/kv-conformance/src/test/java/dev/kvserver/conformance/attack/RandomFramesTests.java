@@ -98,7 +98,7 @@ class RandomFramesTests {
 				int stream = answers.readInt();
 				byte[] payload = answers.readNBytes(lengthAndType >>> 8);
 				int type = lengthAndType & 0xff;
-				assertThat(type).as("GOAWAY").isNotEqualTo(7);
+				assertThat(type).as("GOAWAY").isNotEqualTo(Frames.GOAWAY);
 				if (type == Frames.HEADERS) {
 					Http2Headers fields = headers.decodeHeaders(stream, Unpooled.wrappedBuffer(payload));
 					if ((flags & Frames.END_STREAM) != 0 && missing.remove(stream)) {

@@ -2,6 +2,7 @@ package dev.kvserver.conformance.attack;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+
+import com.sun.management.UnixOperatingSystemMXBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,6 +39,11 @@ final class Target {
 
 	Target(int port) {
 		this.port = port;
+	}
+
+	/** The limit of open files of this process, and of the servers that it starts. */
+	static long filesMax() {
+		return ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
 	}
 
 	boolean isOn() {

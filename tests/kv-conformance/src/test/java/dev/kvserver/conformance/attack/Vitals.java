@@ -3,6 +3,7 @@ package dev.kvserver.conformance.attack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLConnection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -17,6 +18,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param threads the names of the threads that must keep running
  */
 record Vitals(long heapBytes, Set<String> threads) {
+
+	private static final int TIMEOUT_MILLIS = 60_000;
 
 	private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
@@ -42,8 +45,14 @@ record Vitals(long heapBytes, Set<String> threads) {
 	}
 
 	private static String page(int port, String name) {
-		try (var page = URI.create("http://127.0.0.1:" + port + "/debug/pprof/" + name).toURL().openStream()) {
-			return new String(page.readAllBytes(), UTF_8);
+		try {
+			URLConnection connection = URI.create("http://127.0.0.1:" + port + "/debug/pprof/" + name)
+				.toURL()
+				.openConnection();
+			connection.setReadTimeout(TIMEOUT_MILLIS);
+			try (var page = connection.getInputStream()) {
+				return new String(page.readAllBytes(), UTF_8);
+			}
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -6,17 +6,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import javax.net.ssl.SSLException;
+
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 /**
- * A plaintext connection to a server on this machine. Any thread may use it.
+ * A connection to a server on this machine. Any thread may use it.
  */
 public final class Connection implements AutoCloseable {
 
@@ -31,7 +38,7 @@ public final class Connection implements AutoCloseable {
 	private final String token;
 
 	/**
-	 * Creates a connection, which is opened by the first call.
+	 * Creates a plaintext connection, which is opened by the first call.
 	 * @param port the server's port on 127.0.0.1
 	 */
 	public Connection(int port) {
@@ -45,6 +52,20 @@ public final class Connection implements AutoCloseable {
 	private Connection(ManagedChannel channel, String token) {
 		this.channel = channel;
 		this.token = token;
+	}
+
+	/**
+	 * Creates a connection with TLS that trusts any certificate. It is opened by the
+	 * first call.
+	 * @param port the server's port on 127.0.0.1
+	 * @return the connection
+	 * @throws SSLException if TLS is not available
+	 */
+	public static Connection overTls(int port) throws SSLException {
+		return new Connection(NettyChannelBuilder.forAddress("127.0.0.1", port)
+			.sslContext(GrpcSslContexts.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE).build())
+			.maxInboundMessageSize(MESSAGE_BYTES_MAX)
+			.build(), "");
 	}
 
 	/**
@@ -62,6 +83,14 @@ public final class Connection implements AutoCloseable {
 	 */
 	public ManagedChannel channel() {
 		return this.channel;
+	}
+
+	/**
+	 * Returns a channel for generated stubs that sends the token, if there is one.
+	 * @return the channel
+	 */
+	public Channel channelWithToken() {
+		return ClientInterceptors.intercept(this.channel, MetadataUtils.newAttachHeadersInterceptor(headers()));
 	}
 
 	/**

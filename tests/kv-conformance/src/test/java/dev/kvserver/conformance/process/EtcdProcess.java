@@ -136,7 +136,7 @@ public final class EtcdProcess extends RestartableProcess {
 	}
 
 	/** Returns ports that were free a moment ago. */
-	private static List<Integer> freePorts() {
+	static List<Integer> freePorts() {
 		InetAddress loopback = InetAddress.getLoopbackAddress();
 		try (ServerSocket client = new ServerSocket(0, 1, loopback);
 				ServerSocket peer = new ServerSocket(0, 1, loopback)) {

@@ -4,12 +4,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** This server, without Spring, in its own JVM. */
 public final class OursProcess extends RestartableProcess {
 
-	private static final Pattern READY = Pattern.compile("Ready on port (\\d+)");
+	private static final Pattern READY = Pattern.compile("Ready on port (\\d+), for members on \\[(?:.*:(\\d+))?]");
 
 	private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
@@ -24,6 +25,10 @@ public final class OursProcess extends RestartableProcess {
 	private int filesMax;
 
 	private boolean tls;
+
+	private boolean member;
+
+	private int peerPort;
 
 	/**
 	 * Creates a server without starting it.
@@ -67,6 +72,23 @@ public final class OursProcess extends RestartableProcess {
 		return this;
 	}
 
+	/**
+	 * Makes a durable server the only member of a cluster, with a peer port.
+	 * @return this
+	 */
+	public OursProcess withPeerPort() {
+		this.member = true;
+		return this;
+	}
+
+	/**
+	 * Returns the port for other members.
+	 * @return the port on 127.0.0.1, or 0 if there is none
+	 */
+	public int peerPort() {
+		return this.peerPort;
+	}
+
 	@Override
 	public String name() {
 		return this.durable ? "ours, durable" : "ours, in memory";
@@ -83,8 +105,10 @@ public final class OursProcess extends RestartableProcess {
 				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp",
 				System.getProperty("java.class.path"), OursMain.class.getName(),
 				this.durable ? data.toString() : "memory", Long.toString(this.progressNotifyInterval.toMillis()),
-				this.authToken, Boolean.toString(this.tls)));
-		servesOn(Integer.parseInt(run(command, READY, START_TIMEOUT).group(1)));
+				this.authToken, Boolean.toString(this.tls), Boolean.toString(this.member)));
+		Matcher ready = run(command, READY, START_TIMEOUT);
+		servesOn(Integer.parseInt(ready.group(1)));
+		this.peerPort = this.member ? Integer.parseInt(ready.group(2)) : 0;
 	}
 
 }

@@ -1,0 +1,281 @@
+package dev.kvserver.conformance.attack;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLException;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.conformance.attack.HeldState.Ports;
+import dev.kvserver.conformance.attack.HeldState.Stall;
+import dev.kvserver.conformance.attack.HeldState.Variant;
+import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.conformance.grpc.Connection;
+import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.proto.etcdserverpb.AuthDisableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.testing.Waiting;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Clients that bring thousands of connections or streams into some state and leave them
+ * there, on both ports, with and without TLS. The server has a small heap and exits if it
+ * is full. A client that was there before must see no error. If the holders have no
+ * login, a user must also be able to connect, to watch, and to write and read large
+ * values.
+ *
+ * <p>
+ * {@code -Dkv.hold.seconds} sets the duration of the random part, and
+ * {@code -Dkv.hold.only} a regular expression for the names of its states.
+ * {@code -Dkv.seed} repeats the choices of a run, but not its timing.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 90, unit = TimeUnit.MINUTES)
+class HoldingTests {
+
+	private static final Logger LOGGER = LoggerFactory.getLogger(HoldingTests.class);
+
+	/** For each kind of holders. */
+	private static final Duration TIME = Duration.ofSeconds(Long.getLong("kv.hold.seconds", 3))
+		.dividedBy(Holders.values().length);
+
+	private static final String ONLY = System.getProperty("kv.hold.only", ".*");
+
+	private static final int TIMES = 10_000;
+
+	/** The states that are held at the same time. */
+	private static final int STATES_MAX = 3;
+
+	/** This process needs some files for itself. */
+	private static final int CONNECTIONS_MAX = (int) Math.min(TIMES + 2_000, Target.filesMax() * 3 / 4);
+
+	/**
+	 * Limits the connections of a state, since the kernel keeps what the server does not
+	 * read.
+	 */
+	private static final int SOCKET_BYTES_MAX = 300_000_000;
+
+	/** Just below sizes at which a server may begin to count. */
+	private static final List<Integer> SIZES = List.of(100, 900, 3_500, 15_000, 60_000, 1_400_000);
+
+	/** For caches, and for the history of the keys. */
+	private static final long MORE_HEAP_BYTES_MAX = 24 << 20;
+
+	private final long seed = Long.getLong("kv.seed", System.nanoTime());
+
+	private final OursProcess server = new OursProcess(true, Duration.ofMinutes(10), "simple").withHeap("128m")
+		.withTls()
+		.withPeerPort();
+
+	private final List<HeldState> states = new ArrayList<>(HeldConnections.all());
+
+	private long heapBytes;
+
+	/** The token of root while authentication is enabled, otherwise empty. */
+	private String token = "";
+
+	@BeforeAll
+	void start() {
+		this.server.start();
+		try (Connection connection = new Connection(this.server.port())) {
+			HeldCalls.prepare(connection);
+			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
+			auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
+			ResponseHeader ids = auth
+				.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
+				.getHeader();
+			this.states.addAll(HeldCalls.all());
+			this.states.addAll(HeldCalls.ofPeers(ids));
+		}
+		this.states.removeIf((state) -> !state.name().matches(ONLY));
+		this.heapBytes = Vitals.of(this.server.port()).heapBytes();
+	}
+
+	@AfterAll
+	void close() {
+		this.server.close();
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "ANYONE", "STRANGERS" })
+	void compressedHealthWatchesNeverFillTheHeap(Holders holders) throws Exception {
+		holdOnce(holders, HeldCalls.HEALTH_WATCH, new Variant(1, 200, 1_900_000, false, true, Stall.SOCKET, ""));
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "ANYONE", "STRANGERS" })
+	void streamsWithOnlyHeadersNeverFillTheHeap(Holders holders) throws Exception {
+		holdOnce(holders, HeldCalls.WATCH_WITH_HEADERS, new Variant(1, 200_000, 0, false, false, Stall.SOCKET, ""));
+	}
+
+	private void holdOnce(Holders holders, HeldState state, Variant variant) throws Exception {
+		beside(holders, (bystander, held) -> {
+			held.add(new HoldingClient(state, variant, this.server.port()));
+			held.getLast().awaitHeld(Duration.ofMinutes(1), bystander::check);
+			checkNewUser(holders, false);
+		});
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void nothingThatIsHeldAffectsOthers(Holders holders) throws Exception {
+		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
+		SplittableRandom random = new SplittableRandom(this.seed + holders.ordinal());
+		beside(holders, (bystander, held) -> {
+			long end = System.nanoTime() + TIME.toNanos();
+			List<HeldState> left = new ArrayList<>();
+			do {
+				if (left.isEmpty()) {
+					left.addAll(this.states);
+				}
+				HeldState state = left.remove(random.nextInt(left.size()));
+				Variant variant = variant(state, random, (holders == Holders.USERS) ? this.token : "");
+				while (held.size() == STATES_MAX || held.stream().mapToInt(HoldingClient::connections).sum()
+						+ variant.connections() > CONNECTIONS_MAX) {
+					held.remove().close();
+				}
+				boolean peer = state.ports() == Ports.PEER || (state.ports() == Ports.BOTH && random.nextBoolean());
+				held.add(new HoldingClient(state, variant, peer ? this.server.peerPort() : this.server.port()));
+				hold(held.getLast(), bystander);
+				checkNewUser(holders, random.nextBoolean());
+			}
+			while (System.nanoTime() - end < 0);
+		});
+	}
+
+	private static Variant variant(HeldState state, SplittableRandom random, String token) {
+		int bytes = SIZES.get(random.nextInt(SIZES.size()));
+		int wanted = state.layer().hasStreams() ? List.of(1, 100, TIMES).get(random.nextInt(3)) : TIMES;
+		int connections = Math.min(Math.min(wanted, CONNECTIONS_MAX), SOCKET_BYTES_MAX / bytes);
+		return new Variant(connections, TIMES / connections, bytes, random.nextBoolean(), random.nextBoolean(),
+				Stall.values()[random.nextInt(Stall.values().length)], token);
+	}
+
+	/**
+	 * A longer run allows more time for each state, so that the server's deadlines pass,
+	 * too.
+	 */
+	private static void hold(HoldingClient client, WatchingBystander bystander) {
+		client.awaitHeld(Collections.min(List.of(TIME.dividedBy(5), Duration.ofSeconds(20))), bystander::check);
+		for (long i = Math.min(TIME.toMinutes(), 12); i > 0; i--) {
+			Waiting.pause(Duration.ofSeconds(1));
+			bystander.check();
+		}
+		LOGGER.info("{} held: {}", client.held(), client);
+	}
+
+	/** The server can only prefer a new client to the holders if these have no login. */
+	private void checkNewUser(Holders holders, boolean tls) throws SSLException {
+		if (holders == Holders.STRANGERS) {
+			checkNewClient(tls);
+		}
+	}
+
+	private void checkNewClient(boolean tls) throws SSLException {
+		Connection connection = (tls ? Connection.overTls(this.server.port()) : new Connection(this.server.port()))
+			.with(this.token);
+		try (WatchingBystander client = new WatchingBystander(connection)) {
+			PutRequest put = SmallHeapTests.put("new", ByteString.copyFrom(new byte[1 << 20])).getRequestPut();
+			assertThat(connection.run(Call.of(KVGrpc.getPutMethod(), put)).text()).isEmpty();
+			assertThat(connection
+				.run(Call.of(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(put.getKey()).build()))
+				.text()).isEmpty();
+			client.check();
+		}
+	}
+
+	/**
+	 * Runs an attack beside a client. Afterwards, the server must have its memory back.
+	 */
+	private void beside(Holders holders, Holding attack) throws Exception {
+		Deque<HoldingClient> held = new ArrayDeque<>();
+		try {
+			setAuthentication(holders != Holders.ANYONE);
+			try (WatchingBystander bystander = new WatchingBystander(
+					new Connection(this.server.port()).with(this.token))) {
+				attack.run(bystander, held);
+				held.forEach(HoldingClient::close);
+				await("the memory of the holders").ignoreException(UncheckedIOException.class)
+					.pollInterval(Duration.ofSeconds(1))
+					.untilAsserted(() -> {
+						bystander.check();
+						assertThat(Vitals.of(this.server.port()).heapBytes())
+							.isLessThan(this.heapBytes + MORE_HEAP_BYTES_MAX);
+					});
+			}
+			checkNewClient(false);
+			assertThat(this.server.output()).noneMatch(Vitals::isFailure);
+		}
+		catch (AssertionError | RuntimeException ex) {
+			throw new AssertionError("With -Dkv.seed=" + this.seed + " and " + held + ": " + ex.getMessage()
+					+ "\nend of the server's output:\n" + String.join("\n", this.server.output()), ex);
+		}
+		finally {
+			held.forEach(HoldingClient::close);
+		}
+	}
+
+	private void setAuthentication(boolean enabled) {
+		try (Connection connection = new Connection(this.server.port())) {
+			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.with(this.token).channelWithToken());
+			if (enabled && this.token.isEmpty()) {
+				auth.authEnable(AuthEnableRequest.getDefaultInstance());
+				this.token = auth
+					.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
+					.getToken();
+			}
+			else if (!enabled && !this.token.isEmpty()) {
+				auth.authDisable(AuthDisableRequest.getDefaultInstance());
+				this.token = "";
+			}
+		}
+	}
+
+	/** Who holds the states. */
+	enum Holders {
+
+		/** Authentication is disabled. */
+		ANYONE,
+
+		/** Authentication is enabled, and they have no login. */
+		STRANGERS,
+
+		/** Authentication is enabled, and they have a login. */
+		USERS
+
+	}
+
+	@FunctionalInterface
+	private interface Holding {
+
+		/** Adds the clients that it starts to those that the caller closes. */
+		void run(WatchingBystander bystander, Deque<HoldingClient> held) throws SSLException;
+
+	}
+
+}
