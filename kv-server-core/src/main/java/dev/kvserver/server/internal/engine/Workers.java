@@ -22,6 +22,8 @@ public final class Workers implements AutoCloseable {
 	/** Waiting reads use less than a tenth of the heap. */
 	private static final int READERS_WAITING_MAX = (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() >> 14);
 
+	private static final int SCRAPES_WAITING_MAX = 64;
+
 	private final WorkerPool readers = new WorkerPool("kv-reader", READERS, READERS_WAITING_MAX).slowingCallers();
 
 	private final WorkerPool gateway = new WorkerPool("kv-gateway", READERS, GatewayJobs.WAITING_MAX);
@@ -29,6 +31,8 @@ public final class Workers implements AutoCloseable {
 	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
 
 	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
+
+	private final WorkerPool scrapes = new WorkerPool("kv-scrape", 1, SCRAPES_WAITING_MAX);
 
 	private final ExtensionThreads extensions = new ExtensionThreads();
 
@@ -46,6 +50,11 @@ public final class Workers implements AutoCloseable {
 	/** Converts streams and large messages of the gateway from and to JSON. */
 	public GatewayJobs gateway() {
 		return this.gatewayJobs;
+	}
+
+	/** Creates the page of the metrics. It needs no login, so it must not delay reads. */
+	public Executor scrapes() {
+		return this.scrapes.executor();
 	}
 
 	/** Runs jobs that can take minutes, one at a time. */
@@ -67,7 +76,7 @@ public final class Workers implements AutoCloseable {
 
 	@Override
 	public void close() {
-		List.of(this.snapshots, this.maintenance, this.gateway, this.readers).forEach(WorkerPool::close);
+		List.of(this.scrapes, this.snapshots, this.maintenance, this.gateway, this.readers).forEach(WorkerPool::close);
 		this.extensions.close();
 	}
 

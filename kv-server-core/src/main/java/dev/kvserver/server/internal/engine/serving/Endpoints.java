@@ -55,7 +55,7 @@ final class Endpoints {
 		}
 		if (wanted.metrics()) {
 			this.routes.add(MetricsRoute.of(this.engine.metrics().registry(), this.engine.metrics().scrapes(),
-					wanted.openMetrics(), this.engine.workers().readers()));
+					wanted.openMetrics(), this.engine.workers().scrapes()));
 		}
 		if (wanted.debugVars()) {
 			this.routes.add(DebugVarsRoute.of(this::raftStatus));

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
  * <p>
  * A turn takes at most half a millisecond. Then the other connections of the event loop
  * are served, and the rest of the input is processed in a later turn. Nothing more is
- * read until then.
+ * read until then. Connections without a required login wait longer after a turn that has
+ * taken too long.
  * <p>
  * For a graceful shutdown, the server first sends a GOAWAY that still allows all streams,
  * and a PING. Requests that the client has sent before it received the GOAWAY arrive
@@ -37,6 +38,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	private static final Logger logger = LimitedLogger.getLogger(Http2Connection.class);
 
 	private static final long TURN_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+	/** A turn cannot end within a message, which may take long to decompress. */
+	private static final long LONG_TURN_NANOS = 4 * TURN_NANOS;
 
 	private static final int LINGER_MILLIS = 500;
 
@@ -290,14 +294,16 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * a later turn.
 	 */
 	boolean isTurnOver() {
-		if (System.nanoTime() - this.turnNanos < TURN_NANOS) {
+		long usedNanos = System.nanoTime() - this.turnNanos;
+		if (usedNanos < TURN_NANOS) {
 			return false;
 		}
 		this.suspended = true;
 		context().channel().config().setAutoRead(false);
 		// A timer instead of a task: the event loop runs all tasks, including new ones,
 		// before it serves its other connections.
-		context().executor().schedule(this::resume, 1, TimeUnit.NANOSECONDS);
+		boolean pays = usedNanos > LONG_TURN_NANOS && this.holding.isStranger();
+		context().executor().schedule(this::resume, pays ? this.worker.pauseAfter(usedNanos) : 1, TimeUnit.NANOSECONDS);
 		return true;
 	}
 

@@ -62,6 +62,9 @@ public final class Http2Worker {
 
 	private int unsentCount;
 
+	/** When the last connection that had to pause continues. */
+	private long pausedUntilNanos = System.nanoTime();
+
 	/**
 	 * Creates the state of an event loop.
 	 * @param executor the event loop
@@ -70,6 +73,18 @@ public final class Http2Worker {
 	public Http2Worker(EventExecutor executor, MemoryBudget memory) {
 		this.executor = executor;
 		this.memory = memory;
+	}
+
+	/**
+	 * Returns how long a connection has to pause after a long turn. Such connections
+	 * continue one after the other, so that together they use half of the time of the
+	 * event loop.
+	 */
+	long pauseAfter(long usedNanos) {
+		long now = System.nanoTime();
+		long pause = Math.max(this.pausedUntilNanos - now + usedNanos, 0) + usedNanos;
+		this.pausedUntilNanos = now + pause;
+		return pause;
 	}
 
 	/** Whether the calling thread is the event loop. */

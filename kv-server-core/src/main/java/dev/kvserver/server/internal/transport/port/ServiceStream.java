@@ -84,6 +84,9 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	/** Whether the stream waits for that memory. */
 	private boolean waitsForMemory;
 
+	/** Whether the memory was granted, and other connections are served first. */
+	private boolean yielded;
+
 	private final Context.CancellableContext context;
 
 	private ServerCall.@Nullable Listener<Q> listener;
@@ -309,7 +312,16 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	/** Runs when the memory that the next message has waited for is taken. */
 	@Override
+	@SuppressWarnings("FutureReturnValueIgnored") // has no effect on a stream that has
+													// ended
 	protected void run() {
+		this.yielded = !this.yielded;
+		if (this.yielded) {
+			// Each request can admit the next one, and the event loop runs new tasks
+			// before it serves its connections.
+			connection().channel().eventLoop().schedule(() -> submit(this, 0), 1, TimeUnit.NANOSECONDS);
+			return;
+		}
 		this.waitsForMemory = false;
 		watchRequest();
 		resume();
