@@ -57,6 +57,10 @@ final class HeldCalls {
 	static final HeldState INCOMPLETE_MESSAGE = open("incomplete message", Http2Attacks.RANGE,
 			(variant) -> HeldConnections.incomplete(range(variant)));
 
+	static final HeldState UNREAD_EVENTS = open("unread events", Http2Attacks.WATCH,
+			(variant) -> message(variant, watch(ByteString.copyFromUtf8(AttackTests.LARGE), 1)))
+		.unread();
+
 	private static final String PEER = "/dev.kvserver.raft.Peer/";
 
 	/** A field that no request has. */
@@ -132,7 +136,7 @@ final class HeldCalls {
 						(variant) -> message(variant, RangeRequest.getDefaultInstance())),
 				ended("unread snapshot", "/etcdserverpb.Maintenance/Snapshot",
 						(variant) -> message(variant, SnapshotRequest.getDefaultInstance())),
-				open("unread events", Http2Attacks.WATCH, (variant) -> message(variant, watch(key, 1))),
+				UNREAD_EVENTS,
 				open("unread responses of a watch", Http2Attacks.WATCH, (variant) -> repeated(variant, watch(key, 0))),
 				open("unread keep-alives", "/etcdserverpb.Lease/LeaseKeepAlive",
 						(variant) -> repeated(variant,
@@ -159,7 +163,8 @@ final class HeldCalls {
 	}
 
 	/**
-	 * The states of the peer port. Anyone who reaches it can learn the ids. Half of the calls claim to be from the same member, the others each from a new one.
+	 * The states of the peer port. Anyone who reaches it can learn the ids. Half of the
+	 * calls claim to be from the same member, the others each from a new one.
 	 * @param ids a response of the member
 	 */
 	static List<HeldState> ofPeers(ResponseHeader ids) {

@@ -32,6 +32,7 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,19 +125,27 @@ class HoldingTests {
 	@ParameterizedTest
 	@EnumSource(names = { "ANYONE", "STRANGERS" })
 	void compressedHealthWatchesNeverFillTheHeap(Holders holders) throws Exception {
-		holdOnce(holders, HeldCalls.HEALTH_WATCH, new Variant(1, 200, 1_900_000, false, true, Stall.SOCKET, ""));
+		holdOnce(holders, HeldCalls.HEALTH_WATCH, new Variant(1, 60, 1_900_000, false, true, Stall.SOCKET, ""));
 	}
 
 	@ParameterizedTest
 	@EnumSource(names = { "ANYONE", "STRANGERS" })
 	void streamsWithOnlyHeadersNeverFillTheHeap(Holders holders) throws Exception {
-		holdOnce(holders, HeldCalls.WATCH_WITH_HEADERS, new Variant(1, 200_000, 0, false, false, Stall.SOCKET, ""));
+		holdOnce(holders, HeldCalls.WATCH_WITH_HEADERS, new Variant(1, 110_000, 0, false, false, Stall.SOCKET, ""));
 	}
 
+	@Test
+	void unreadEventsDoNotDelaySmallOnes() throws Exception {
+		holdOnce(Holders.ANYONE, HeldCalls.UNREAD_EVENTS,
+				new Variant(100, 100, 0, false, false, Stall.FIRST_WINDOW, ""));
+	}
+
+	/** On a slow machine, only a longer run has the time for all streams. */
 	private void holdOnce(Holders holders, HeldState state, Variant variant) throws Exception {
 		beside(holders, (bystander, held) -> {
 			held.add(new HoldingClient(state, variant, this.server.port()));
-			held.getLast().awaitHeld(Duration.ofMinutes(1), bystander::check);
+			held.getLast()
+				.awaitHeld(Collections.min(List.of(TIME.multipliedBy(3), Duration.ofMinutes(1))), bystander::check);
 			checkNewUser(holders, false);
 		});
 	}

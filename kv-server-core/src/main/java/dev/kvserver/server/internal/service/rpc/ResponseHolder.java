@@ -22,4 +22,12 @@ public interface ResponseHolder {
 	/** Counts what is kept for the call until it ends. Any thread. */
 	Holding holding();
 
+	/**
+	 * Whether the call streams its responses, and nearly all of them were sent. Any
+	 * thread.
+	 */
+	default boolean isDrained() {
+		return false;
+	}
+
 }

@@ -95,6 +95,11 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	}
 
 	@Override
+	public boolean isDrained() {
+		return this.holder != null && this.holder.isDrained();
+	}
+
+	@Override
 	public void handled(int requests) {
 		this.call.request(requests);
 	}

@@ -12,6 +12,8 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
  */
 final class Delivery {
 
+	private static final int SMALL_EVENT_BYTES = 1 << 10;
+
 	private final WatchLoop loop;
 
 	private final WatcherGroup group;
@@ -57,6 +59,12 @@ final class Delivery {
 			}
 			if (this.outbox.isOpen(watcher.stream())) {
 				this.writer.event(watcher, event, event.revision(), view);
+			}
+			else if (event.sizeBytes() <= SMALL_EVENT_BYTES && !watcher.wantsPrevious()
+					&& watcher.stream().sink().isDrained()) {
+				this.writer.event(watcher, event, event.revision(), view);
+				// At once, since a stream with a batch accepts responses of any size.
+				this.outbox.send(watcher.stream());
 			}
 			else {
 				this.loop.fallBehind(watcher, event.revision());

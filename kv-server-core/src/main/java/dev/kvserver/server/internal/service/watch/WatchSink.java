@@ -14,6 +14,16 @@ public interface WatchSink {
 	boolean isReady();
 
 	/**
+	 * Whether the client has received nearly everything. A small event may then be sent
+	 * although the sink is not ready, since it only waits for memory that other clients
+	 * use.
+	 * @return {@code false} if that is unknown
+	 */
+	default boolean isDrained() {
+		return false;
+	}
+
+	/**
 	 * Sends responses in order.
 	 * @param batch at least one response; only valid during the call
 	 */

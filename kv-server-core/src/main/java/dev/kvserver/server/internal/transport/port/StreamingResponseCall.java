@@ -19,6 +19,8 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 
 	private static final int READY_BYTES = 32 << 10;
 
+	private static final int DRAINED_BYTES = 1 << 10;
+
 	/** Bytes that were not sent yet. */
 	private final AtomicInteger unsent = new AtomicInteger();
 
@@ -98,6 +100,11 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 			}
 		}
 		return false;
+	}
+
+	@Override
+	public boolean isDrained() {
+		return !this.closed && !isCancelled() && this.unsent.get() < DRAINED_BYTES;
 	}
 
 	@Override
