@@ -15,6 +15,60 @@
 		<distribution>${project.build.directory}/etcd</distribution>
 	</properties>
 
+	<!-- Dependencies of libraries that the distribution leaves out. DistributionIT checks that no other jar is unused. -->
+	<dependencyManagement>
+		<dependencies>
+			<!-- Only annotations. -->
+			<dependency>
+				<groupId>com.google.android</groupId>
+				<artifactId>annotations</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>com.google.code.findbugs</groupId>
+				<artifactId>jsr305</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>com.google.errorprone</groupId>
+				<artifactId>error_prone_annotations</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>com.google.j2objc</groupId>
+				<artifactId>j2objc-annotations</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>org.codehaus.mojo</groupId>
+				<artifactId>animal-sniffer-annotations</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<!-- Empty. -->
+			<dependency>
+				<groupId>com.google.guava</groupId>
+				<artifactId>listenablefuture</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>io.grpc</groupId>
+				<artifactId>grpc-context</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<!-- No class of the command leads to them. -->
+			<dependency>
+				<groupId>io.netty</groupId>
+				<artifactId>netty-codec-compression</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>io.netty</groupId>
+				<artifactId>netty-codec-socks</artifactId>
+				<scope>provided</scope>
+			</dependency>
+		</dependencies>
+	</dependencyManagement>
+
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
@@ -31,6 +85,7 @@
 		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
+			<scope>provided</scope>
 		</dependency>
 		<dependency>
 			<groupId>org.slf4j</groupId>
@@ -104,6 +159,19 @@
 				<artifactId>maven-antrun-plugin</artifactId>
 				<executions>
 					<execution>
+						<!-- The last build may have had other libraries or another version. -->
+						<id>empty-distribution</id>
+						<phase>prepare-package</phase>
+						<goals>
+							<goal>run</goal>
+						</goals>
+						<configuration>
+							<target>
+								<delete dir="${distribution}" />
+							</target>
+						</configuration>
+					</execution>
+					<execution>
 						<!-- Native libraries are next to the jars, so that they are not unpacked at each start. -->
 						<id>distribution</id>
 						<phase>package</phase>
@@ -123,6 +191,9 @@
 									<patternset includes="**/*.so" />
 									<mapper type="flatten" />
 								</unzip>
+								<delete>
+									<fileset dir="${lib}" includes="netty-transport-native-epoll-*.jar" />
+								</delete>
 								<jar destfile="${project.build.directory}/${rocksdb}">
 									<zipfileset src="${lib}/${rocksdb}" includes="**/*.class" />
 								</jar>
@@ -144,6 +215,10 @@
 						</configuration>
 					</execution>
 				</executions>
+			</plugin>
+			<plugin>
+				<groupId>org.apache.maven.plugins</groupId>
+				<artifactId>maven-failsafe-plugin</artifactId>
 			</plugin>
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>

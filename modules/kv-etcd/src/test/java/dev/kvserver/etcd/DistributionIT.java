@@ -1,0 +1,78 @@
+package dev.kvserver.etcd;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Compares the jars of the distribution with those that the command can use. It can use
+ * each class that one of its classes names, each provider of a service that it names, and
+ * so on. The JVM does not need annotations. The class path of this test also has the jars
+ * that the distribution leaves out.
+ */
+class DistributionIT {
+
+	private static final ClassLoader LOADER = DistributionIT.class.getClassLoader();
+
+	/** The name of a class, as it is written in a class file. */
+	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org)/[\\w/$]+");
+
+	/** The packages of annotations, and of the types of their values. */
+	private static final Pattern ANNOTATION = Pattern.compile("\\.(annotations?|animal_sniffer)\\.");
+
+	@Test
+	void noJarIsUnusedAndNoneIsMissing() throws IOException {
+		try (Stream<Path> files = Files.list(Path.of("target/etcd/lib"))) {
+			assertThat(files.map((file) -> file.getFileName().toString()))
+				.filteredOn((name) -> name.endsWith(".jar") && !name.equals("kv-etcd.jar"))
+				.containsExactlyInAnyOrderElementsOf(usedJars());
+		}
+	}
+
+	private static Set<String> usedJars() throws IOException {
+		Set<String> jars = new TreeSet<>();
+		Set<String> seen = new HashSet<>();
+		Deque<String> names = new ArrayDeque<>(List.of(Main.class.getName(), Training.class.getName()));
+		while (!names.isEmpty()) {
+			String name = names.pop().replace('/', '.');
+			URL file = seen.add(name) ? LOADER.getResource(name.replace('.', '/') + ".class") : null;
+			if (file == null || file.getProtocol().equals("jrt") || ANNOTATION.matcher(name).find()) {
+				continue;
+			}
+			URLConnection connection = file.openConnection();
+			if (connection instanceof JarURLConnection jar) {
+				jars.add(Path.of(jar.getJarFile().getName()).getFileName().toString());
+			}
+			CLASS_NAME.matcher(read(connection)).results().forEach((match) -> names.push(match.group()));
+			for (URL providers : Collections.list(LOADER.getResources("META-INF/services/" + name))) {
+				read(providers.openConnection()).lines().map(String::strip).forEach(names::push);
+			}
+		}
+		return jars;
+	}
+
+	private static String read(URLConnection connection) throws IOException {
+		try (InputStream content = connection.getInputStream()) {
+			return new String(content.readAllBytes(), StandardCharsets.ISO_8859_1);
+		}
+	}
+
+}
