@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
 	<modelVersion>4.0.0</modelVersion>
 	<parent>
 		<groupId>org.springframework.boot</groupId>
@@ -13,12 +13,23 @@
 	<packaging>pom</packaging>
 	<name>KV Server</name>
 	<description>An etcd-compatible key-value server for the JVM, embeddable in Spring Boot applications</description>
+	<url>https://kvserver.dev</url>
 	<licenses>
 		<license>
 			<name>Apache License, Version 2.0</name>
 			<url>https://www.apache.org/licenses/LICENSE-2.0</url>
 		</license>
 	</licenses>
+	<developers>
+		<developer>
+			<name>The maintainers of KV Server</name>
+			<url>https://kvserver.dev</url>
+		</developer>
+	</developers>
+	<scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+		<connection>scm:git:https://kvserver.dev/kv-server.git</connection>
+		<url>https://kvserver.dev/kv-server</url>
+	</scm>
 
 	<modules>
 		<module>modules/kv-bom</module>
@@ -260,8 +271,12 @@
 
 	<profiles>
 		<profile>
-			<!-- Javadoc jars, which public repositories require. -->
+			<!-- Javadoc and bills of materials. "deploy" writes into a folder, see docs/CONTRIBUTING.md. -->
 			<id>release</id>
+			<properties>
+				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
+				<maven.install.skip>true</maven.install.skip>
+			</properties>
 			<build>
 				<plugins>
 					<plugin>
@@ -278,6 +293,64 @@
 								<id>attach-javadocs</id>
 								<goals>
 									<goal>jar</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+					<plugin>
+						<groupId>org.cyclonedx</groupId>
+						<artifactId>cyclonedx-maven-plugin</artifactId>
+						<executions>
+							<execution>
+								<!-- Spring Boot's execution, which is meant for applications. -->
+								<id>default</id>
+								<phase>none</phase>
+							</execution>
+							<execution>
+								<id>bill-of-materials</id>
+								<phase>generate-resources</phase>
+								<goals>
+									<goal>makeBom</goal>
+								</goals>
+								<configuration>
+									<includeProvidedScope>false</includeProvidedScope>
+									<outputFormat>json</outputFormat>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- Only the bills of materials that the command needs. Each one takes long to hash the jar of RocksDB. -->
+			<id>few-bills</id>
+			<properties>
+				<cyclonedx.skip>true</cyclonedx.skip>
+			</properties>
+		</profile>
+		<profile>
+			<!-- Signs what is published, with the OpenPGP key in this variable. -->
+			<id>sign</id>
+			<activation>
+				<property>
+					<name>env.MAVEN_GPG_KEY</name>
+				</property>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-gpg-plugin</artifactId>
+						<version>3.2.8</version>
+						<configuration>
+							<skip>${maven.deploy.skip}</skip>
+							<signer>bc</signer>
+						</configuration>
+						<executions>
+							<execution>
+								<goals>
+									<goal>sign</goal>
 								</goals>
 							</execution>
 						</executions>

@@ -9,12 +9,23 @@
 	<packaging>pom</packaging>
 	<name>KV Server BOM</name>
 	<description>Versions of KV Server's modules and of the network libraries with which they are tested</description>
+	<url>https://kvserver.dev</url>
 	<licenses>
 		<license>
 			<name>Apache License, Version 2.0</name>
 			<url>https://www.apache.org/licenses/LICENSE-2.0</url>
 		</license>
 	</licenses>
+	<developers>
+		<developer>
+			<name>The maintainers of KV Server</name>
+			<url>https://kvserver.dev</url>
+		</developer>
+	</developers>
+	<scm>
+		<connection>scm:git:https://kvserver.dev/kv-server.git</connection>
+		<url>https://kvserver.dev/kv-server</url>
+	</scm>
 
 	<properties>
 		<grpc-java.version>1.84.1</grpc-java.version>
@@ -92,4 +103,42 @@
 			</plugins>
 		</pluginManagement>
 	</build>
+
+	<!-- As in kv-parent. -->
+	<profiles>
+		<profile>
+			<id>release</id>
+			<properties>
+				<altDeploymentRepository>folder::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
+				<maven.install.skip>true</maven.install.skip>
+			</properties>
+		</profile>
+		<profile>
+			<id>sign</id>
+			<activation>
+				<property>
+					<name>env.MAVEN_GPG_KEY</name>
+				</property>
+			</activation>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-gpg-plugin</artifactId>
+						<version>3.2.8</version>
+						<configuration>
+							<signer>bc</signer>
+						</configuration>
+						<executions>
+							<execution>
+								<goals>
+									<goal>sign</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

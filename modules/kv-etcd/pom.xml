@@ -207,6 +207,7 @@
 									<tarfileset dir="${distribution}" prefix="${project.build.finalName}" excludes="bin/**,lib/classes*" />
 									<tarfileset dir="${distribution}" prefix="${project.build.finalName}" includes="bin/**" filemode="755" />
 								</tar>
+								<attachartifact file="${project.build.directory}/${project.build.finalName}.tar.gz" type="tar.gz" />
 								<!-- Creates the class archive. -->
 								<exec executable="${distribution}/bin/etcd" failonerror="true">
 									<arg value="--version" />
@@ -246,4 +247,41 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>release</id>
+			<properties>
+				<cyclonedx.skip>false</cyclonedx.skip>
+				<!-- In the bill of materials. -->
+				<projectType>application</projectType>
+			</properties>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-antrun-plugin</artifactId>
+						<executions>
+							<execution>
+								<id>bill-of-materials</id>
+								<phase>prepare-package</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+								<configuration>
+									<target>
+										<java sourcefile="${project.build.testSourceDirectory}/dev/kvserver/etcd/RelocatedLibraries.java" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+											<arg file="../kv-server-raft/target/bom.json" />
+											<arg file="${project.build.directory}/bom.json" />
+										</java>
+										<copy file="${project.build.directory}/bom.json" todir="${distribution}" />
+									</target>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

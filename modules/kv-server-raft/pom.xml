@@ -47,6 +47,11 @@
 					<groupId>org.rocksdb</groupId>
 					<artifactId>rocksdbjni</artifactId>
 				</exclusion>
+				<!-- Only annotations, which gRPC has, too. They do not become a part of the jar. -->
+				<exclusion>
+					<groupId>com.google.code.findbugs</groupId>
+					<artifactId>jsr305</artifactId>
+				</exclusion>
 				<!-- Older than that of the server. -->
 				<exclusion>
 					<groupId>com.google.protobuf</groupId>
@@ -300,4 +305,36 @@
 			</plugin>
 		</plugins>
 	</build>
+
+	<profiles>
+		<profile>
+			<id>release</id>
+			<properties>
+				<cyclonedx.skip>false</cyclonedx.skip>
+			</properties>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.apache.maven.plugins</groupId>
+						<artifactId>maven-antrun-plugin</artifactId>
+						<executions>
+							<execution>
+								<!-- The optional dependencies are those in the jar. Scanners must not skip them. -->
+								<id>relocated-libraries</id>
+								<phase>package</phase>
+								<goals>
+									<goal>run</goal>
+								</goals>
+								<configuration>
+									<target>
+										<replace file="${project.build.directory}/bom.json" encoding="UTF-8" token='"optional"' value='"required"' />
+									</target>
+								</configuration>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+	</profiles>
 </project>

@@ -18,6 +18,7 @@
 	<properties>
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 		<maven.deploy.skip>true</maven.deploy.skip>
+		<maven.install.skip>true</maven.install.skip>
 		<archunit.version>1.4.1</archunit.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<shedlock.version>7.10.1</shedlock.version>

@@ -18,6 +18,7 @@
 	<properties>
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
 		<maven.deploy.skip>true</maven.deploy.skip>
+		<maven.install.skip>true</maven.install.skip>
 		<spring-cloud.version>5.0.5</spring-cloud.version>
 	</properties>
 
