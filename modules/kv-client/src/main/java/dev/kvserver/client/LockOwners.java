@@ -1,6 +1,7 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,7 +59,7 @@ final class LockOwners {
 
 	private void check() {
 		this.checkScheduled.set(false);
-		for (Owner owner : this.locks.keySet()) {
+		for (Owner owner : List.copyOf(this.locks.keySet())) {
 			Owned abandoned = owner.thread().isAlive() ? null : this.locks.remove(owner);
 			if (abandoned != null) {
 				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",

@@ -190,7 +190,7 @@ final class PeerSecurity {
 		logger.info("KV server listens for other members on " + text(server.peerAddresses()) + " (" + protection + ")");
 		if (!port.unprotectedAddresses().isEmpty()) {
 			logger.warn(exposure(port)
-					+ (isSecret(port.tls()) ? " Remove 'kv.cluster.insecure' when all members have " + "the secret."
+					+ (isSecret(port.tls()) ? " Remove 'kv.cluster.insecure' when all members have the secret."
 							: " Protect it with 'kv.cluster.secret'."));
 		}
 	}

@@ -156,7 +156,7 @@ class HoldingTests {
 	@EnumSource
 	void nothingThatIsHeldAffectsOthers(Holders holders) throws Exception {
 		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
-		SplittableRandom random = new SplittableRandom(this.seed + holders.ordinal());
+		SplittableRandom random = new SplittableRandom(this.seed + holders.name().hashCode());
 		beside(holders, (bystander, held) -> {
 			long end = System.nanoTime() + TIME.toNanos();
 			List<HeldState> left = new ArrayList<>();
@@ -184,7 +184,7 @@ class HoldingTests {
 		int wanted = state.layer().hasStreams() ? List.of(1, 100, TIMES).get(random.nextInt(3)) : TIMES;
 		int connections = Math.min(Math.min(wanted, CONNECTIONS_MAX), SOCKET_BYTES_MAX / bytes);
 		return new Variant(connections, TIMES / connections, bytes, random.nextBoolean(), random.nextBoolean(),
-				Stall.values()[random.nextInt(Stall.values().length)], token);
+				List.of(Stall.values()).get(random.nextInt(Stall.values().length)), token);
 	}
 
 	/**

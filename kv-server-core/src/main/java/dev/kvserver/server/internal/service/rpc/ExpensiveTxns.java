@@ -96,6 +96,9 @@ final class ExpensiveTxns {
 
 		void begin() {
 			Attempt.on(ExpensiveTxns.this.readers, this, () -> {
+				if (isAbandoned()) {
+					throw EtcdError.TIMEOUT.exception();
+				}
 				if (exceeds(this.request, ExpensiveTxns.this.stepsMax)) {
 					throw EtcdError.TOO_MANY_OPS.exception();
 				}
@@ -119,6 +122,16 @@ final class ExpensiveTxns {
 		public void failed(Throwable failure) {
 			next();
 			this.completion.failed(failure);
+		}
+
+		@Override
+		public void onAbandoned(Runnable action) {
+			this.completion.onAbandoned(action);
+		}
+
+		@Override
+		public boolean isAbandoned() {
+			return this.completion.isAbandoned();
 		}
 
 		private void next() {

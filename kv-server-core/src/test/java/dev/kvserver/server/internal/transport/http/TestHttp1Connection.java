@@ -38,8 +38,8 @@ final class TestHttp1Connection implements AutoCloseable {
 
 	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {
 		this.channel.freezeTime();
-		this.holding = Objects.requireNonNull(
-				this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this.channel::close));
+		this.holding = Objects
+			.requireNonNull(this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));
 		HttpConnection.addTo(this.channel.pipeline(), routes,
 				new HttpOptions(8192, IDLE_TIMEOUT, access, new MemoryBudget(1 << 30)), this.holding);
 	}
@@ -91,6 +91,10 @@ final class TestHttp1Connection implements AutoCloseable {
 	@Override
 	public void close() {
 		this.channel.finishAndReleaseAll();
+	}
+
+	private void evict() {
+		var unused = this.channel.close();
 	}
 
 }

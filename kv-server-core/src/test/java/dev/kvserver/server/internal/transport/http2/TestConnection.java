@@ -43,8 +43,8 @@ final class TestConnection {
 					TestStream stream = made.make(connection, id);
 					this.streams.add(stream);
 					return stream;
-				}, Objects.requireNonNull(this.holdings.newLoop(this.channel.eventLoop(), () -> true)
-					.connect("client", this.channel::close)));
+				}, Objects.requireNonNull(
+						this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict)));
 	}
 
 	/** Adds the handler to the channel, and sends the client's preface and settings. */
@@ -121,6 +121,10 @@ final class TestConnection {
 
 		TestStream make(Http2Connection connection, int id);
 
+	}
+
+	private void evict() {
+		var unused = this.channel.close();
 	}
 
 }

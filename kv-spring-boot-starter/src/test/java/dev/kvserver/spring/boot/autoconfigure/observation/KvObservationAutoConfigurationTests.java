@@ -82,9 +82,7 @@ class KvObservationAutoConfigurationTests {
 				}
 			}
 			List<Observation.Context> waits = contexts("kv.server.log.wait");
-			// There is no observation if the response is sent before the event loop has
-			// finished.
-			assertThat(waits).isNotEmpty().hasSizeLessThanOrEqualTo(50);
+			assertThat(waits).hasSize(50);
 			assertThat(waits).allSatisfy((wait) -> assertThat(wait.getParentObservation()).isNotNull());
 			assertThat(contexts("kv.server.calls")).hasSize(50);
 			TestObservationRegistryAssert.assertThat(this.registry).hasNumberOfObservationsEqualTo(50 + waits.size());
