@@ -164,7 +164,11 @@ public final class KvRequests {
 			completeRange(found, info, begin, completion);
 		}
 		else {
-			this.large.read(cost.bytes(), completion, (counted) -> readFromDisk(request, info, begin, counted));
+			// A single value can be large, too. Thousands of them must wait for memory,
+			// not
+			// in front of the small reads.
+			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().cost(request) : cost).bytes();
+			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}
 	}
 

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.MemoryShortageException;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
@@ -14,6 +15,9 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * blocks.
  */
 final class LargeResponses {
+
+	/** A response can be one large value, which leaves a part of the heap unused. */
+	private static final long UNUSED_BYTES_MAX = 2 << 20;
 
 	private final MemoryBudget budget;
 
@@ -39,8 +43,9 @@ final class LargeResponses {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
 			return;
 		}
-		MemoryBudget.Waiter waiter = this.budget.whenFree(bytes, () -> {
-			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, bytes));
+		long reserved = Math.min(Math.min(Holding.arrayBytes(bytes), bytes + UNUSED_BYTES_MAX), this.budget.bytesMax());
+		MemoryBudget.Waiter waiter = this.budget.whenFree(reserved, () -> {
+			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, reserved));
 			Attempt.now(counted, () -> step.accept(counted));
 		});
 		if (waiter != null) {

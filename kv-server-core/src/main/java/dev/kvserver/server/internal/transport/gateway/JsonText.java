@@ -28,6 +28,9 @@ final class JsonText implements Appendable {
 	 */
 	private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(002[67]|003[c-e]|202[89])|.)");
 
+	/** The writer copies what it gets into an array of twice the size. */
+	private static final int CHARS_MAX = 8 << 10;
+
 	private final Writer writer;
 
 	private JsonText(Writer writer) {
@@ -52,7 +55,10 @@ final class JsonText implements Appendable {
 	@Override
 	public Appendable append(CharSequence text) throws IOException {
 		String json = text.toString();
-		this.writer.write(json.contains("\\u") ? ESCAPE.matcher(json).replaceAll(JsonText::plain) : json);
+		String plain = json.contains("\\u") ? ESCAPE.matcher(json).replaceAll(JsonText::plain) : json;
+		for (int at = 0; at < plain.length(); at += CHARS_MAX) {
+			this.writer.write(plain, at, Math.min(CHARS_MAX, plain.length() - at));
+		}
 		return this;
 	}
 

@@ -8,6 +8,8 @@ import dev.kvserver.server.tls.RejectedConnections;
 import dev.kvserver.server.tls.TlsContext;
 import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsOptions;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -27,6 +29,14 @@ final class PortTls implements AutoCloseable {
 	private static final Logger logger = LoggerFactory.getLogger(PortTls.class);
 
 	private static final int IDLE_SECONDS = 10;
+
+	/**
+	 * The JDK's TLS needs buffers on the heap. With Netty's default, each thread would
+	 * keep 4 MB of them for ever. These chunks have 32 pages of 8 KB.
+	 */
+	private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true,
+			PooledByteBufAllocator.defaultNumHeapArena(), PooledByteBufAllocator.defaultNumDirectArena(), 8 << 10, 5,
+			PooledByteBufAllocator.defaultSmallCacheSize(), PooledByteBufAllocator.defaultNormalCacheSize(), false);
 
 	private volatile TlsOptions options;
 
@@ -80,6 +90,7 @@ final class PortTls implements AutoCloseable {
 	 */
 	void addAfter(ChannelHandlerContext before, TlsContext.Inside inside, TlsStage.Secured next) {
 		TlsContext current = this.context;
+		before.channel().config().setAllocator(BUFFERS);
 		SslHandler handler = current.netty(inside).newHandler(before.alloc(), this.handshakes);
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
 		TlsStage stage = new TlsStage(handler, current, this.rejected, next, this.handshakes, this.handshakeNanos);
