@@ -130,7 +130,8 @@ class ServiceResolverTests {
 			assertThat(call(other, false)).isEqualTo("one");
 			other.shutdownNow();
 		}
-		assertThat(this.registry.server().status().watches().watchers()).isEqualTo(1);
+		// The registration watches its own key, after a moment.
+		assertThat(this.registry.server().status().watches().watchers()).isBetween(1, 2);
 	}
 
 	@Test

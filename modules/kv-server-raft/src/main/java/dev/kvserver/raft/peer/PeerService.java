@@ -8,7 +8,6 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import io.grpc.Metadata;
@@ -118,10 +117,6 @@ public final class PeerService {
 		}
 		if (!admit(receiver, sender(headers))) {
 			return reject(call, Status.UNAVAILABLE.withDescription("too many unknown members have connected"));
-		}
-		ResponseHolder holder = ResponseHolder.CURRENT.get();
-		if (holder != null) {
-			holder.holding().logIn();
 		}
 		return listener.apply(receiver);
 	}

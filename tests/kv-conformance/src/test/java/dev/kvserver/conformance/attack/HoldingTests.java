@@ -87,9 +87,9 @@ class HoldingTests {
 	/** For caches, and for the history of the keys. */
 	private static final long MORE_HEAP_BYTES_MAX = 24 << 20;
 
-	/** The short run of the build always makes the same choices. */
+	/** The runs of a build machine, up to a minute, always make the same choices. */
 	private final long seed = Long.getLong("kv.seed",
-			(Long.getLong("kv.hold.seconds") != null) ? System.nanoTime() : 1);
+			(Long.getLong("kv.hold.seconds", 0) > 60) ? System.nanoTime() : 1);
 
 	private final OursProcess server = new OursProcess(true, Duration.ofMinutes(10), "simple").withHeap("128m")
 		.withTls()

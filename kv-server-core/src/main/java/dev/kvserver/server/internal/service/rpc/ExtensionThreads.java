@@ -9,8 +9,11 @@ import java.util.function.Consumer;
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -80,7 +83,16 @@ public final class ExtensionThreads implements AutoCloseable {
 	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		Events<?> events = EVENTS.get();
-		return next.startCall((events != null) ? new Responses<>(call, events) : call, headers);
+		if (events == null) {
+			return next.startCall(call, headers);
+		}
+		Responses<Q, A> responses = new Responses<>(call, events);
+		ResponseHolder holder = ResponseHolder.CURRENT.get();
+		return (holder == null) ? next.startCall(responses, headers)
+				: Contexts.interceptCall(
+						Context.current()
+							.withValue(ResponseHolder.CURRENT, new DelayedHolder(holder, responses.messages)),
+						responses, headers, next);
 	}
 
 	@Override
@@ -178,6 +190,26 @@ public final class ExtensionThreads implements AutoCloseable {
 		@Override
 		public void onComplete() {
 			execute(() -> end(ServerCall.Listener::onComplete));
+		}
+
+	}
+
+	/** The transport does not know of the messages that wait for the application. */
+	private record DelayedHolder(ResponseHolder holder, AtomicInteger messages) implements ResponseHolder {
+
+		@Override
+		public void hold(ResponseMemory taken) {
+			this.holder.hold(taken);
+		}
+
+		@Override
+		public Holding holding() {
+			return this.holder.holding();
+		}
+
+		@Override
+		public boolean isDrained() {
+			return this.messages.get() == 0 && this.holder.isDrained();
 		}
 
 	}

@@ -82,7 +82,6 @@ public final class WatchStream {
 	 * Adds a request. Requests are handled in order when the sink is ready. A watch
 	 * without start revision begins after the revision that the store has during this
 	 * call. It therefore includes everything that the client writes after its request.
-	 *
 	 */
 	public void request(WatchRequest request) {
 		this.sink.keep(heapBytes(request));

@@ -6,11 +6,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +80,22 @@ public final class PeerPort implements AutoCloseable {
 	public void serve(Supplier<@Nullable PeerMember> member, List<ServerServiceDefinition> services) {
 		PeerEndpoints endpoints = new PeerEndpoints(member);
 		this.routes.complete(endpoints.routes(), endpoints.trees());
-		this.port.complete(services);
+		this.port.complete(KvPort.intercept(services, List.<ServerInterceptor>of(PeerPort::noteAcceptance)));
+	}
+
+	/** A service sends headers if it accepts a member, which is then no stranger. */
+	private static <Q, A> ServerCall.Listener<Q> noteAcceptance(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		Holding holding = ResponseHolder.CURRENT.get().holding();
+		return next.startCall(new SimpleForwardingServerCall<>(call) {
+
+			@Override
+			public void sendHeaders(Metadata accepted) {
+				holding.logIn();
+				super.sendHeaders(accepted);
+			}
+
+		}, headers);
 	}
 
 	/**
