@@ -78,11 +78,15 @@ public final class TxnWork {
 		// The current revision is an earlier one when the transaction is applied.
 		boolean earlier = request.getRevision() > 0;
 		long keys = earlier ? txn.countWithDeleted(range, stepsMax / SELECT_STEPS + 1) : txn.cost(request).keys();
-		long values = request.getKeysOnly() ? 0 : Math.min(keys, (request.getLimit() > 0) ? request.getLimit() : keys);
-		if (earlier || request.getSortTarget() == RangeRequest.SortTarget.VALUE) {
-			values = keys;
+		if (request.getCountOnly()) {
+			return keys * SELECT_STEPS;
 		}
-		return keys * SELECT_STEPS + (request.getCountOnly() ? 0 : values(txn.cost(range), values));
+		if (request.getSortTarget() == RangeRequest.SortTarget.VALUE) {
+			return keys * SELECT_STEPS + values(txn.cost(range), keys);
+		}
+		// The limit for responses applies to the size of these values.
+		long values = request.getKeysOnly() ? 0 : Math.min(keys, (request.getLimit() > 0) ? request.getLimit() : keys);
+		return keys * SELECT_STEPS + (earlier ? keys : values) * VALUE_STEPS;
 	}
 
 	/** The steps to read a number of values that have the average size of a range. */

@@ -31,6 +31,7 @@ import org.springframework.core.env.Environment;
 public final class KvEndpointAutoConfiguration {
 
 	@Bean
+	@ConditionalOnMissingBean
 	SecretSanitizer kvSecretSanitizer(Environment environment) {
 		return new SecretSanitizer(environment);
 	}
