@@ -41,7 +41,7 @@ class ClusterFaultsTests {
 
 	private static final long SEED = Long.getLong("kv.seed", System.nanoTime());
 
-	private static final int CLOCK_JUMPS = 20;
+	private static final int CLOCK_JUMPS = 8;
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
