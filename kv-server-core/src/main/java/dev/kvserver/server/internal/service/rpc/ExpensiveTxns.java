@@ -9,6 +9,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.replication.apply.TxnCost;
 import dev.kvserver.server.internal.replication.apply.TxnWork;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -38,6 +39,8 @@ final class ExpensiveTxns {
 
 	private final Executor readers;
 
+	private final LargeResponses large;
+
 	private final long stepsMax;
 
 	/** The first one is being executed. Guarded by itself. */
@@ -46,7 +49,8 @@ final class ExpensiveTxns {
 	/** Prevents a deep recursion if all fail at once. */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
-	ExpensiveTxns(MvccStore store, Executor readers, int maxTxnOps) {
+	ExpensiveTxns(MvccStore store, Executor readers, LargeResponses large, int maxTxnOps) {
+		this.large = large;
 		this.store = store;
 		this.readers = readers;
 		this.stepsMax = STEPS_PER_OP * Math.max(OPS_MIN, maxTxnOps);
@@ -59,6 +63,15 @@ final class ExpensiveTxns {
 
 	private boolean exceeds(TxnRequest request, long steps) {
 		return requireNonNull(this.store.readInMemory((txn) -> TxnWork.steps(txn, request, steps))) > steps;
+	}
+
+	private void requireAffordable(TxnRequest request) {
+		if (exceeds(request, this.stepsMax)) {
+			// If both apply, the other error is more helpful.
+			this.large
+				.requireFit(requireNonNull(this.store.readInMemory((txn) -> TxnCost.atMost(txn, request))).bytes());
+			throw EtcdError.TOO_MANY_OPS.exception();
+		}
 	}
 
 	/**
@@ -99,9 +112,7 @@ final class ExpensiveTxns {
 				if (isAbandoned()) {
 					throw EtcdError.TIMEOUT.exception();
 				}
-				if (exceeds(this.request, ExpensiveTxns.this.stepsMax)) {
-					throw EtcdError.TOO_MANY_OPS.exception();
-				}
+				requireAffordable(this.request);
 				this.propose.accept(this);
 			});
 		}

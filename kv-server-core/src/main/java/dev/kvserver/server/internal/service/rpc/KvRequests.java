@@ -90,7 +90,8 @@ public final class KvRequests {
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
 			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
 		this(store, proposer, barrier, headers, new RequestChecks(options), quota, readers,
-				new LargeResponses(memory, readers), new ExpensiveTxns(store, readers, options.maxTxnOps()), access,
+				new LargeResponses(memory, readers),
+				new ExpensiveTxns(store, readers, new LargeResponses(memory, readers), options.maxTxnOps()), access,
 				Credentials.NONE);
 	}
 

@@ -36,9 +36,7 @@ final class LargeResponses {
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	void whenFree(long bytes, Completion completion, Consumer<Completion> step) {
-		if (bytes > this.budget.bytesMax()) {
-			throw ResponseMemory.tooLarge(bytes, this.budget.bytesMax());
-		}
+		requireFit(bytes);
 		if (bytes <= ResponseMemory.FREE_BYTES) {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
 			return;
@@ -54,6 +52,13 @@ final class LargeResponses {
 					completion.failed(EtcdError.TIMEOUT.exception());
 				}
 			});
+		}
+	}
+
+	/** Throws {@code RESPONSE_TOO_LARGE} for a size that exceeds the whole budget. */
+	void requireFit(long bytes) {
+		if (bytes > this.budget.bytesMax()) {
+			throw ResponseMemory.tooLarge(bytes, this.budget.bytesMax());
 		}
 	}
 
