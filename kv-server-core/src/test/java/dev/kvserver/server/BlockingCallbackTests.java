@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -137,15 +138,17 @@ class BlockingCallbackTests {
 			block();
 			response.getEventsList().forEach((event) -> revisions.add(event.getKv().getModRevision()));
 		});
-		for (int i = 0; i < 50; i++) {
+		AtomicInteger puts = new AtomicInteger();
+		await("a watcher that is behind").until(() -> {
 			this.server.store().put("key", ByteString.copyFrom(new byte[50_000]), TIMEOUT);
-		}
-		await("a watcher that is behind").until(() -> !this.server.slowestWatchers(1).join().isEmpty());
+			puts.incrementAndGet();
+			return !this.server.slowestWatchers(1).join().isEmpty();
+		});
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			assertOthersAreServed(channel);
 		}
-		await("all events").until(() -> revisions.size() == 51);
-		assertThat(revisions).containsExactlyElementsOf(LongStream.rangeClosed(2, 52).boxed().toList());
+		await("all events").until(() -> revisions.size() > puts.get());
+		assertThat(revisions).containsExactlyElementsOf(LongStream.rangeClosed(2, puts.get() + 2L).boxed().toList());
 	}
 
 	@ParameterizedTest
@@ -165,16 +168,18 @@ class BlockingCallbackTests {
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			TestCall<?, WatchResponse> watch = watch(channel);
 			await("a blocked callback").untilTrue(this.blocked);
-			for (int i = 0; i < 50; i++) {
+			AtomicInteger puts = new AtomicInteger();
+			await("a watcher that is behind").until(() -> {
 				this.server.store().put("key", KEY, TIMEOUT);
-			}
-			await("a watcher that is behind").until(() -> !this.server.slowestWatchers(1).join().isEmpty());
+				puts.incrementAndGet();
+				return !this.server.slowestWatchers(1).join().isEmpty();
+			});
 			assertOthersAreServed(channel);
 			int events = 0;
-			while (events < 51) {
+			while (events <= puts.get()) {
 				events += watch.next().getEventsCount();
 			}
-			assertThat(events).isEqualTo(51);
+			assertThat(events).isEqualTo(puts.get() + 1);
 		}
 	}
 

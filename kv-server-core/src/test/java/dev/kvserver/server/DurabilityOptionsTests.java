@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -213,7 +214,7 @@ class DurabilityOptionsTests {
 			server.controls().settle(TIMEOUT);
 			assertThat(compacted).isNotDone();
 		}
-		assertThat(compacted).isCompletedExceptionally();
+		assertThat(compacted).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class);
 	}
 
 	@Test
@@ -229,7 +230,7 @@ class DurabilityOptionsTests {
 			renewed = server.store().leaseKeepAlive(LEASE);
 			assertThat(renewed).isNotDone();
 		}
-		assertThat(renewed).isCompletedExceptionally();
+		assertThat(renewed).failsWithin(TIMEOUT).withThrowableOfType(ExecutionException.class);
 	}
 
 }

@@ -96,7 +96,7 @@ class SharedSecretTests {
 		start(1, null);
 
 		awaitReason(0, "SSL");
-		assertThat(this.cluster.get(1).health().reason()).contains("Waiting for m0");
+		awaitReason(1, "Waiting for m0");
 	}
 
 	private void start(int member, @Nullable TlsOptions tls) {

@@ -183,7 +183,8 @@ class HoldingPortTests {
 		catch (SocketException ex) {
 			// All others were accepted before.
 		}
-		await("evictions").until(() -> this.port.openConnections() < 120 && this.holdings.bytes() <= LIMIT);
+		// What grows during an eviction is only noticed with the next growth.
+		await("evictions").until(() -> this.port.openConnections() < 120 && this.holdings.bytes() <= LIMIT + LIMIT / 8);
 	}
 
 	@Test

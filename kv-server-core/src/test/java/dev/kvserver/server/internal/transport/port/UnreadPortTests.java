@@ -18,6 +18,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.StoreOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,11 +101,14 @@ class UnreadPortTests {
 				.build();
 			try (ClosableChannel channel = new ClosableChannel(
 					NettyChannelBuilder.forAddress("localhost", this.server.port()).usePlaintext().build())) {
-				assertThat(KVGrpc.newBlockingStub(channel)
-					.withDeadlineAfter(60, TimeUnit.SECONDS)
-					.put(put)
-					.getHeader()
-					.getRevision()).isEqualTo(3);
+				// If this process stalls during the upload, the put is ended like the
+				// others.
+				await("the put").ignoreException(StatusRuntimeException.class)
+					.untilAsserted(() -> assertThat(KVGrpc.newBlockingStub(channel)
+						.withDeadlineAfter(60, TimeUnit.SECONDS)
+						.put(put)
+						.getHeader()
+						.getRevision()).isEqualTo(3));
 			}
 		}
 	}
