@@ -5,6 +5,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -214,23 +215,26 @@ class BlockingCallbackTests {
 	}
 
 	@Test
-	void service() throws Exception {
+	void serviceWhichHasSentAResponseBefore() throws InterruptedException {
 		MethodDescriptor<PutRequest, PutResponse> method = KVGrpc.getPutMethod()
 			.toBuilder()
+			.setType(MethodDescriptor.MethodType.SERVER_STREAMING)
 			.setFullMethodName("app.Slow/Put")
 			.build();
 		ServerServiceDefinition slow = ServerServiceDefinition.builder("app.Slow")
-			.addMethod(method, ServerCalls.asyncUnaryCall((request, observer) -> {
-				block();
+			.addMethod(method, ServerCalls.asyncServerStreamingCall((request, observer) -> {
 				observer.onNext(PutResponse.getDefaultInstance());
+				block();
 				observer.onCompleted();
 			}))
 			.build();
 		this.server.listen(new KvServerExtensions(List.of(), List.of(() -> slow), List.of()));
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
-			Future<PutResponse> call = ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), PUT);
+			Iterator<PutResponse> responses = ClientCalls.blockingServerStreamingCall(channel, method,
+					CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), PUT);
+			assertThat(responses.next()).isEqualTo(PutResponse.getDefaultInstance());
 			assertOthersAreServed(channel);
-			assertThat(call.get(1, TimeUnit.MINUTES)).isEqualTo(PutResponse.getDefaultInstance());
+			assertThat(responses.hasNext()).isFalse();
 		}
 	}
 

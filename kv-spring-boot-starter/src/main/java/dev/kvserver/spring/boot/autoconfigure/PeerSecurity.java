@@ -96,7 +96,8 @@ final class PeerSecurity {
 			return;
 		}
 		for (X509Certificate ofMembers : authorities(members)) {
-			if (authorities(clients).stream().anyMatch((ofClients) -> includes(ofMembers, ofClients))) {
+			if (authorities(clients).stream()
+				.anyMatch((ofClients) -> includes(ofMembers, ofClients) || includes(ofClients, ofMembers))) {
 				throw new PeerSecurityException(
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
 								+ ofMembers.getSubjectX500Principal()

@@ -98,7 +98,7 @@ public final class ClientPort implements AutoCloseable {
 		List<ServerServiceDefinition> services = added.services().stream().map(KvGrpcService::definition).toList();
 		ExtensionThreads threads = this.engine.workers().extensions();
 		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
-		List<ServerInterceptor> interceptors = threads.around(added.interceptors());
+		List<ServerInterceptor> interceptors = threads.before(added.interceptors());
 		this.routes.complete(handlers.routes(), handlers.trees());
 		this.port.complete(KvPort.intercept(services, interceptors));
 		if (this.inProcess != null) {

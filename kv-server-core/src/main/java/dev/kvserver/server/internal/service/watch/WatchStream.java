@@ -219,6 +219,7 @@ public final class WatchStream {
 	void end() {
 		this.ended = true;
 		this.watchers.clear();
+		count(-this.watchersBytes);
 		this.behind.clear();
 		discardRequests();
 		this.batch = null;

@@ -38,6 +38,8 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 
 	private final AtomicBoolean arriving = new AtomicBoolean();
 
+	private volatile boolean closed;
+
 	/**
 	 * Creates it without threads.
 	 * @param name the name of the threads
@@ -96,6 +98,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 		this.working.decrementAndGet();
 		// A task may have been added while this thread still counted.
 		addThread();
+		endIfDone();
 	}
 
 	private void run(Runnable task) {
@@ -114,7 +117,15 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	/** Lets the threads end when all tasks are done. Does not wait for them. */
 	@Override
 	public void close() {
-		this.threads.shutdown();
+		this.closed = true;
+		endIfDone();
+	}
+
+	/** A task that is running may wait for one of those behind it. */
+	private void endIfDone() {
+		if (this.closed && this.tasks.isEmpty()) {
+			this.threads.shutdown();
+		}
 	}
 
 }

@@ -334,6 +334,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			notifyListener(ServerCall.Listener::onCancel);
 			execute(this::countAbandoned);
 			this.context.cancel(null);
+			releaseResponse();
 		}
 	}
 
@@ -366,10 +367,14 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			}
 		}
 		finally {
-			ResponseMemory taken = this.response.getAndSet(null);
-			if (taken != null) {
-				taken.release();
-			}
+			releaseResponse();
+		}
+	}
+
+	private void releaseResponse() {
+		ResponseMemory taken = this.response.getAndSet(null);
+		if (taken != null) {
+			taken.release();
 		}
 	}
 
@@ -426,6 +431,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		@Override
 		public void hold(ResponseMemory taken) {
 			GatewayCall.this.response.set(taken);
+			// An interceptor need not pass on the response of a call that has ended.
+			if (GatewayCall.this.ended.isDone()) {
+				releaseResponse();
+			}
 		}
 
 		@Override

@@ -278,6 +278,10 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		this.closing = true;
 		if (this.end == End.NONE) {
 			this.end = how;
+			if (holding().isLoggedIn()) {
+				// With an interceptor of the application, this is not known at the start.
+				head().setLoggedIn();
+			}
 			releaseRequest();
 			deliver();
 		}
