@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.mvcc;
 
 import java.io.IOException;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -20,6 +21,9 @@ final class KeyValues {
 
 	/** The size of a message without key and value, and of its reference in a list. */
 	static final int MESSAGE_BYTES = 128;
+
+	/** Below half of the smallest region of the G1 collector. */
+	private static final int PIECE_BYTES = 250 << 10;
 
 	private KeyValues() {
 	}
@@ -83,6 +87,23 @@ final class KeyValues {
 		catch (InvalidProtocolBufferException ex) {
 			throw unreadable(main, sub, ex);
 		}
+	}
+
+	/**
+	 * Splits a large value, for a response that may wait for its client. The collector
+	 * cannot move a large array, and leaves the rest of its last region unused.
+	 */
+	static KeyValue inPieces(KeyValue kv) {
+		ByteString value = kv.getValue();
+		if (value.size() <= 2 * PIECE_BYTES) {
+			return kv;
+		}
+		ByteString pieces = ByteString.EMPTY;
+		for (int at = 0; at < value.size(); at += PIECE_BYTES) {
+			ByteString piece = value.substring(at, Math.min(value.size(), at + PIECE_BYTES));
+			pieces = pieces.concat(Bytes.wrap(piece.toByteArray()));
+		}
+		return kv.toBuilder().setValue(pieces).build();
 	}
 
 	/** Decodes only the key, which is the first field; faster than {@link #decode}. */

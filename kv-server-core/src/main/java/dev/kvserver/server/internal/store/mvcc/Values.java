@@ -47,7 +47,7 @@ final class Values {
 		}
 		KeyValue stored = keyValue(key.modRevision(), key.sub());
 		this.cache.fill(key, Bytes.of(stored.getValue()));
-		return stored;
+		return (key.peekValue() != null) ? stored : KeyValues.inPieces(stored);
 	}
 
 	/** Caches a value that will probably be read, if there is space. */
@@ -57,7 +57,7 @@ final class Values {
 
 	/** The key value of the change at a revision. */
 	KeyValue keyValue(Revision at) {
-		return keyValue(at.main(), at.sub());
+		return KeyValues.inPieces(keyValue(at.main(), at.sub()));
 	}
 
 	private KeyValue keyValue(long main, long sub) {

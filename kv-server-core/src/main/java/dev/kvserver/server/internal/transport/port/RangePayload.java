@@ -3,13 +3,17 @@ package dev.kvserver.server.internal.transport.port;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.WireFormat;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.transport.http2.Payload;
 
 /**
  * A list of keys that waits to be sent. It is encoded step by step while it is sent, so
- * that a long list does not need its memory twice.
+ * that a long list does not need its memory twice. Large values are not copied at all.
  */
 final class RangePayload extends Payload {
 
@@ -25,6 +29,9 @@ final class RangePayload extends Payload {
 	private int partAt;
 
 	private int partEnd;
+
+	/** What follows the part: the rest of a large value, and the fields after it. */
+	private ByteString large = ByteString.EMPTY;
 
 	private int nextKey;
 
@@ -54,15 +61,63 @@ final class RangePayload extends Payload {
 		int at = offset;
 		int end = offset + length;
 		while (at < end) {
-			if (this.partAt == this.partEnd) {
+			if (this.partAt < this.partEnd) {
+				int bytes = Math.min(end - at, this.partEnd - this.partAt);
+				System.arraycopy(this.part, this.partAt, target, at, bytes);
+				this.partAt += bytes;
+				at += bytes;
+			}
+			else if (!this.large.isEmpty()) {
+				int bytes = Math.min(end - at, this.large.size());
+				this.large.substring(0, bytes).copyTo(target, at);
+				this.large = this.large.substring(bytes);
+				at += bytes;
+			}
+			else if (isLarge(this.nextKey)) {
+				encodeLarge(this.response.getKvs(this.nextKey++));
+			}
+			else {
 				encodeNext();
 			}
-			int bytes = Math.min(end - at, this.partEnd - this.partAt);
-			System.arraycopy(this.part, this.partAt, target, at, bytes);
-			at += bytes;
-			this.partAt += bytes;
 		}
 		this.remaining -= length;
+	}
+
+	private boolean isLarge(int key) {
+		return key >= 0 && key < this.response.getKvsCount()
+				&& this.response.getKvs(key).getValue().size() > PART_BYTES_MIN;
+	}
+
+	/** Encodes what precedes the bytes of the value. */
+	private void encodeLarge(KeyValue kv) {
+		KeyValue after = KeyValue.newBuilder().setLease(kv.getLease()).setUnknownFields(kv.getUnknownFields()).build();
+		KeyValue before = kv.toBuilder()
+			.clearValue()
+			.clearLease()
+			.setUnknownFields(UnknownFieldSet.getDefaultInstance())
+			.build();
+		this.large = kv.getValue().concat(after.toByteString());
+		CodedOutputStream out = newPart(
+				CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, kv) - this.large.size());
+		try {
+			out.writeTag(RangeResponse.KVS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+			out.writeUInt32NoTag(kv.getSerializedSize());
+			before.writeTo(out);
+			out.writeTag(KeyValue.VALUE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+			out.writeUInt32NoTag(kv.getValue().size());
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
+		}
+	}
+
+	private CodedOutputStream newPart(int bytes) {
+		if (this.part.length < bytes) {
+			this.part = new byte[bytes];
+		}
+		this.partAt = 0;
+		this.partEnd = bytes;
+		return CodedOutputStream.newInstance(this.part, 0, bytes);
 	}
 
 	private void encodeNext() {
@@ -72,22 +127,17 @@ final class RangePayload extends Payload {
 		int last = this.nextKey;
 		int bytes = 0;
 		int keys = this.response.getKvsCount();
-		while (last < keys && bytes < PART_BYTES_MIN) {
+		while (last < keys && bytes < PART_BYTES_MIN && !isLarge(last)) {
 			bytes += size(last++);
 		}
 		boolean end = last == keys;
 		bytes += end ? endSize() : 0;
-		if (this.part.length < bytes) {
-			this.part = new byte[bytes];
-		}
 		try {
-			encode(CodedOutputStream.newInstance(this.part, 0, bytes), last, end);
+			encode(newPart(bytes), last, end);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
 		}
-		this.partAt = 0;
-		this.partEnd = bytes;
 		this.nextKey = last;
 		this.endIsEncoded = end;
 	}

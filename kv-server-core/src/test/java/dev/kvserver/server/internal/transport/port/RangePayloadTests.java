@@ -41,8 +41,13 @@ class RangePayloadTests {
 			response.setHeader(ResponseHeader.newBuilder().setRevision(random.nextInt(3)));
 		}
 		for (int keys = random.nextInt(50); keys > 0; keys--) {
-			int bytes = random.nextInt((keys % 10 == 0) ? 50_000 : 300);
-			response.addKvs(KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[bytes])).setVersion(keys));
+			byte[] value = new byte[random.nextInt((random.nextInt(5) == 0) ? 50_000 : 300)];
+			random.nextBytes(value);
+			response.addKvs(KeyValue.newBuilder()
+				.setKey(ByteString.copyFromUtf8("key" + keys))
+				.setValue(ByteString.copyFrom(value))
+				.setVersion(keys)
+				.setLease(random.nextInt(2)));
 		}
 		return response.build();
 	}
