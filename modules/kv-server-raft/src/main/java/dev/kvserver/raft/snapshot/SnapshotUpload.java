@@ -37,9 +37,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 
 	private static final String PREFIX = "sending-";
 
-	private static final int LINES_MAX = 10;
-
-	private final LogLimit limit = new LogLimit(LINES_MAX, System::nanoTime);
+	private final LogLimit limit = new LogLimit(LogLimit.LINES_MAX, System::nanoTime);
 
 	private final SnapshotStore store;
 

@@ -179,6 +179,18 @@ class SmallHeapTests {
 		}
 	}
 
+	/** Together, the requests are larger than the memory for open calls. */
+	@Test
+	void largeRequestsThatAreSentAtOnceWaitInTheClient() {
+		try (Connection connection = new Connection(this.server.port())) {
+			RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[100_000])).build();
+			List<CompletableFuture<Outcome>> calls = IntStream.range(0, 2_000)
+				.mapToObj((i) -> connection.start(Call.of(KVGrpc.getRangeMethod(), request)))
+				.toList();
+			assertThat(calls.stream().map((call) -> Connection.join(call).text()).distinct()).containsExactly("");
+		}
+	}
+
 	@Test
 	void deletedValuesNeverFillTheHeap() {
 		try (Connection connection = new Connection(this.server.port())) {

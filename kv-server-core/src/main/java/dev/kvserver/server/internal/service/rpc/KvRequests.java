@@ -165,9 +165,8 @@ public final class KvRequests {
 			completeRange(found, info, begin, completion);
 		}
 		else {
-			// A single value can be large, too. Thousands of them must wait for memory,
-			// not
-			// in front of the small reads.
+			// A single value can be large, too. Thousands of such reads must wait for
+			// memory, and not in front of the small ones.
 			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().cost(request) : cost).bytes();
 			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}

@@ -15,6 +15,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
@@ -57,8 +58,6 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	private static final Status DISCONNECTED = Status.CANCELLED.withDescription("context canceled");
 
 	private static final Status TIMED_OUT = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
-
-	static final Status UNEXPECTED = Status.UNKNOWN.withDescription("unexpected error, see the log of the server");
 
 	private final GatewayMethod<Q, S> method;
 
@@ -255,7 +254,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 		catch (Throwable ex) {
 			FAILURES.report("A call of " + getMethodDescriptor().getFullMethodName() + " failed", ex);
-			cancel(UNEXPECTED);
+			cancel(Statuses.UNEXPECTED);
 		}
 	}
 

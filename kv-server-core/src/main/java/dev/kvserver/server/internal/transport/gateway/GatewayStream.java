@@ -10,6 +10,7 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.grpc.ServerCall;
@@ -132,7 +133,7 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 		}
 		catch (Throwable ex) {
 			// The service may have closed the call with a successful status.
-			finish(UNEXPECTED);
+			finish(Statuses.UNEXPECTED);
 			throw ex;
 		}
 	}

@@ -230,6 +230,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		}
 	}
 
+	/** Changes the initial flow-control window of streams. */
+	void writeStreamWindow(int bytes) {
+		writeSetting(output().frame(Frames.SETTINGS, 0, 0, 6), 4, bytes);
+	}
+
 	private void writeSetting(int at, int name, int value) {
 		byte[] target = output().buffer();
 		target[at] = 0;
@@ -328,6 +333,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	private void endTurn() {
+		if (!this.over) {
+			this.window.adjust();
+		}
 		this.inTurn = false;
 		output().flush();
 		count();

@@ -47,6 +47,9 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	/** Bytes of the response that were sent since the last check. */
 	int sentBytes;
 
+	/** The memory of the body that has arrived and waits to be processed. */
+	private long unreadBytes;
+
 	/** Whether data has arrived since the last check. */
 	boolean hasReceived;
 
@@ -360,7 +363,24 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 		this.connection.memory().add(bytes);
 	}
 
+	/**
+	 * Counts the part of the request's body that waits to be processed.
+	 * @param bytes its memory, which replaces the previous value
+	 */
+	protected final void setUnread(long bytes) {
+		long more = (this.over ? 0 : bytes) - this.unreadBytes;
+		this.unreadBytes += more;
+		this.holding.keep(more);
+		this.connection.window().addUnread(more);
+	}
+
+	/** Whether only small requests fit into the initial window of a stream. */
+	protected final boolean hasNarrowWindow() {
+		return this.connection.window().isNarrow();
+	}
+
 	final void releaseHeld() {
+		setUnread(0);
 		if (this.responseBytes != 0) {
 			holdResponse(-this.responseBytes);
 		}

@@ -245,10 +245,8 @@ final class Http2Streams {
 	}
 
 	void returnWindow(Http2Stream stream) {
-		if (2 * stream.receiveWindow <= Frames.FIRST_WINDOW && !stream.remoteEnded && !stream.isOver()
-				&& stream.isReading()) {
-
-			int more = this.limits.windowBytes() - stream.receiveWindow;
+		int more = this.connection.window().streamUpdate(stream.receiveWindow);
+		if (more > 0 && !stream.remoteEnded && !stream.isOver() && stream.isReading()) {
 			this.connection.output().frame(Frames.WINDOW_UPDATE, stream.id(), more);
 			stream.receiveWindow += more;
 		}

@@ -1,12 +1,20 @@
 package dev.kvserver.server.internal.transport.http2;
 
 /**
- * The flow-control window for data that a client sends on a connection. It starts with
- * the size that HTTP/2 prescribes, and doubles with each update. It is never withheld,
- * since that would stop all clients of a proxy: the windows of streams hold back single
- * requests. Confined to the connection's event loop.
+ * The flow control for data that a client sends on a connection. Confined to the
+ * connection's event loop.
+ * <p>
+ * The window of the connection starts with the size that HTTP/2 prescribes, and doubles
+ * with each update. It is never withheld, since that would stop all clients of a proxy:
+ * the windows of streams hold back single requests. While much of the received data waits
+ * to be processed, the initial window of streams is narrowed. Further requests then wait
+ * in the client, and small ones still pass.
  */
 final class ReceiveWindow {
+
+	private static final int UNREAD_BYTES_MAX = 1 << 20;
+
+	private static final int NARROW_BYTES = 1 << 10;
 
 	private final Http2Connection connection;
 
@@ -18,9 +26,49 @@ final class ReceiveWindow {
 	/** Received since the last window update. */
 	private int unreturned;
 
+	/** The memory of all requests that wait to be processed. */
+	private long unreadBytes;
+
+	/** The initial window of streams, as last sent to the client. */
+	private int streamBytes = Frames.FIRST_WINDOW;
+
 	ReceiveWindow(Http2Connection connection, int bytesMax) {
 		this.connection = connection;
 		this.bytesMax = bytesMax;
+	}
+
+	void addUnread(long more) {
+		this.unreadBytes += more;
+	}
+
+	/** Narrows or restores the initial window of streams. Called between frames. */
+	void adjust() {
+		boolean narrow = this.unreadBytes > (isNarrow() ? 0 : UNREAD_BYTES_MAX);
+		if (narrow == isNarrow()) {
+			return;
+		}
+		this.streamBytes = narrow ? NARROW_BYTES : Frames.FIRST_WINDOW;
+		this.connection.writeStreamWindow(this.streamBytes);
+		if (narrow) {
+			// The setting also shrinks the windows of open streams.
+			for (Http2Stream stream : this.connection.streams().all()) {
+				this.connection.streams().returnWindow(stream);
+			}
+		}
+	}
+
+	boolean isNarrow() {
+		return this.streamBytes == NARROW_BYTES;
+	}
+
+	/**
+	 * Returns by how much to extend the window of a stream.
+	 * @param left what the stream may still receive, if its window is not narrowed
+	 * @return 0 if enough is left
+	 */
+	int streamUpdate(int left) {
+		int cut = Frames.FIRST_WINDOW - this.streamBytes;
+		return (left - cut > this.streamBytes / 2) ? 0 : Math.max(this.bytesMax, Frames.FIRST_WINDOW + cut) - left;
 	}
 
 	/** A frame is smaller than half of the window, so it cannot exceed it. */

@@ -29,8 +29,6 @@ final class MessageReader {
 
 	private static final int GZIP_FACTOR_MAX = 1032;
 
-	private static final int LARGE_BYTES = 60 << 10;
-
 	private static final byte[] NONE = {};
 
 	private final GrpcHead head;
@@ -150,11 +148,9 @@ final class MessageReader {
 				+ ((shape != null && hasNext()) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
 	}
 
-	/**
-	 * Whether a message is incomplete, and may not fit into the first window of a stream.
-	 */
-	boolean isReceivingLarge() {
-		return hasRest() && !hasNext() && size() > LARGE_BYTES;
+	/** Whether a message is incomplete, and larger than the given size. */
+	boolean isReceivingAbove(int sizeBytes) {
+		return hasRest() && !hasNext() && size() > sizeBytes;
 	}
 
 	/** Discards what was not read. */

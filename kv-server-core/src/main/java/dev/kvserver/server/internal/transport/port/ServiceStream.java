@@ -8,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
@@ -40,8 +41,8 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(ServiceStream.class));
 
-	private static final Status UNEXPECTED = Status.UNKNOWN
-		.withDescription("unexpected error, see the log of the server");
+	/** Smaller messages fit into the usual initial window of a stream. */
+	private static final int FIRST_WINDOW_BYTES = 60 << 10;
 
 	private static final Status OUT_OF_MEMORY = Status.RESOURCE_EXHAUSTED
 		.withDescription("the server is out of memory");
@@ -74,9 +75,6 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private final @Nullable String timeout;
 
 	private final MessageReader reader;
-
-	/** The memory of the reader that is counted as kept. */
-	private long readerBytes;
 
 	/** The memory for the next message, if that is large. */
 	private @Nullable RequestMemory nextMemory;
@@ -208,13 +206,11 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private void keepUnread() {
 		boolean wanted = this.requested > 0 || this.method.descriptor().getType().clientSendsOneMessage();
 		if (this.nextMemory == null && wanted && !this.closing && !hasUnaryRequest()
-				&& this.reader.isReceivingLarge()) {
+				&& this.reader.isReceivingAbove(hasNarrowWindow() ? RequestMemory.SMALL_BYTES : FIRST_WINDOW_BYTES)) {
 			reserve(this.reader.nextHeapBytes(null) + RequestMemory.SMALL_BYTES);
 		}
 		long reserved = (this.nextMemory != null && !this.waitsForMemory) ? this.nextMemory.requestBytes() : 0;
-		long bytes = Math.max(0, Holding.arrayBytes(this.reader.keep()) - reserved);
-		holding().keep(bytes - this.readerBytes);
-		this.readerBytes = bytes;
+		setUnread(Math.max(0, Holding.arrayBytes(this.reader.keep()) - reserved));
 	}
 
 	private void reserve(long bytes) {
@@ -523,7 +519,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	protected void onFailure(Throwable failure) {
 		FAILURES.report("A call failed unexpectedly", failure);
 		onResponded();
-		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : UNEXPECTED);
+		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : Statuses.UNEXPECTED);
 	}
 
 	/** Ends the call instead of the service, to which it looks cancelled. */
