@@ -43,8 +43,14 @@ final class Callers {
 
 	/** Called for each probe. Members of versions that cannot call back send none. */
 	synchronized void probed(PeerInbox caller, long nowNanos) {
-		this.probed.keySet().removeIf(PeerInbox::isClosed);
-		this.probed.put(caller, nowNanos);
+		if (!caller.isClosed()) {
+			this.probed.put(caller, nowNanos);
+		}
+	}
+
+	/** Called when a connection has ended, after which it counts as closed. */
+	synchronized void closed(PeerInbox caller) {
+		this.probed.remove(caller);
 	}
 
 	/**

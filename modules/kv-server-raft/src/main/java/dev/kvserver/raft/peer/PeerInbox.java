@@ -36,6 +36,9 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	/** When the sender was last seen to be a member. */
 	private long memberNanos = System.nanoTime();
 
+	/** Knows this stream since its first probe. */
+	private volatile @Nullable Callers callers;
+
 	/** Only changed while this is locked. */
 	private volatile boolean closed;
 
@@ -84,7 +87,9 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 					close(Status.UNAVAILABLE.withDescription("the member was removed"));
 					return;
 				}
-				receiver.peers().link(this.sender).callers().probed(this, System.nanoTime());
+				Callers known = receiver.peers().link(this.sender).callers();
+				this.callers = known;
+				known.probed(this, System.nanoTime());
 			}
 			receiver.handle(this.sender, message, this);
 			this.call.request(1);
@@ -138,9 +143,16 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	}
 
 	/** Returns whether the stream was open. */
-	private synchronized boolean end() {
-		boolean open = !this.closed;
-		this.closed = true;
+	private boolean end() {
+		boolean open;
+		synchronized (this) {
+			open = !this.closed;
+			this.closed = true;
+		}
+		Callers known = this.callers;
+		if (known != null) {
+			known.closed(this);
+		}
 		return open;
 	}
 

@@ -91,6 +91,19 @@ class PeerServiceTests {
 		assertThat(this.callers.current(now + 5 * SECOND)).isSameAs(second);
 	}
 
+	/** Otherwise a caller could leave any number of them behind. */
+	@Test
+	void streamThatHasEndedIsForgotten() {
+		long before = System.nanoTime();
+		PeerInbox inbox = (PeerInbox) open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
+		inbox.onMessage(PeerMessage.encode(MessageKind.PROBE, 1, Empty.getDefaultInstance()));
+		assertThat(this.callers.hasProbed(inbox, before)).isTrue();
+
+		inbox.onCancel();
+
+		assertThat(this.callers.hasProbed(inbox, before)).isFalse();
+	}
+
 	@Test
 	void removedMemberIsNotAskedToCallBack() {
 		probe(10, System.nanoTime());
