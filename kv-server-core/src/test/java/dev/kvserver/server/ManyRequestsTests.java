@@ -147,7 +147,7 @@ class ManyRequestsTests {
 	private KvServerOptions options() {
 		return KvServerOptions.builder()
 			.dataDirectory(this.directory)
-			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(5L * LARGE_PUTS * MEGABYTE)).build())
+			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(10L * LARGE_PUTS * MEGABYTE)).build())
 			.build();
 	}
 

@@ -48,7 +48,7 @@ public class GrpcProperties {
 	private int maxResets = 10000;
 
 	/**
-	 * Maximum memory for responses in transit. Large requests can use half as much in
+	 * Maximum memory for responses in transit. Large requests can use a quarter of it in
 	 * addition. When it is used up, large ones wait, and calls of clients that do not
 	 * read are ended. When 0, a quarter of the maximum heap size.
 	 */

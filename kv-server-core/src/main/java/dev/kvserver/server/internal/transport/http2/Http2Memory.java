@@ -14,15 +14,12 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 
 	/**
 	 * Creates the shared memory.
-	 * @param budget counts responses; requests get half as much, and those of strangers
-	 * an eighth
+	 * @param budget counts responses
+	 * @param requestBytes the limit for requests; those of strangers get a quarter of it
+	 * in addition
 	 */
-	public Http2Memory(MemoryBudget budget) {
-		this(budget, part(budget, 2), part(budget, 8));
-	}
-
-	private static MemoryBudget part(MemoryBudget budget, int divisor) {
-		return new MemoryBudget(Math.max(1, budget.bytesMax() / divisor));
+	public Http2Memory(MemoryBudget budget, long requestBytes) {
+		this(budget, new MemoryBudget(Math.max(1, requestBytes)), new MemoryBudget(Math.max(1, requestBytes / 4)));
 	}
 
 }

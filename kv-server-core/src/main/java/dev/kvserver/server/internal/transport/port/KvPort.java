@@ -47,6 +47,9 @@ public final class KvPort implements AutoCloseable {
 
 	private static final int PEER_CONNECTIONS_MIN = 128;
 
+	/** The heap that a server needs without clients and data, with some reserve. */
+	private static final long IDLE_BYTES = 48 << 20;
+
 	private final PortUse use;
 
 	private final PortOptions options;
@@ -120,8 +123,9 @@ public final class KvPort implements AutoCloseable {
 		int connections = options.limits().maxConnections();
 		// Both ports together must leave files for the store.
 		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
-		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), memory(options),
-				new Holdings(Runtime.getRuntime().maxMemory() / 8, connectionsMax, () -> true));
+		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false),
+				new MemoryBudget(Runtime.getRuntime().maxMemory() / 32),
+				new Holdings(openBytesMax() / 2, connectionsMax, () -> true));
 	}
 
 	/**
@@ -143,13 +147,25 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Creates the limit for what clients keep open, which is a quarter of the heap.
+	 * Creates the limit for what clients keep open.
 	 * @param options the limit for connections
 	 * @param loginRequired whether authentication is enabled now
 	 * @return the limit
 	 */
 	public static Holdings holdings(PortOptions options, BooleanSupplier loginRequired) {
-		return new Holdings(Runtime.getRuntime().maxMemory() / 4, options.limits().maxConnections(), loginRequired);
+		return new Holdings(openBytesMax(), options.limits().maxConnections(), loginRequired);
+	}
+
+	/** All limits must also fit into a small heap when they are reached at once. */
+	private static long openBytesMax() {
+		long heapBytes = Runtime.getRuntime().maxMemory();
+		return Math.max(heapBytes / 8, (heapBytes - IDLE_BYTES) / 4);
+	}
+
+	/** Clients receive more than they send, and members the other way round. */
+	private Http2Memory http2Memory() {
+		long responseBytes = this.memory.bytesMax();
+		return new Http2Memory(this.memory, (this.use == PortUse.PEERS) ? 2 * responseBytes : responseBytes / 4);
 	}
 
 	/**
@@ -228,7 +244,7 @@ public final class KvPort implements AutoCloseable {
 		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
 				set.limits().maxConcurrentStreams(), set.limits().maxResets(), set.keepalive().minTime().toNanos(),
 				set.keepalive().permitWithoutStream(), set.keepalive().interval().toNanos(),
-				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), new Http2Memory(this.memory));
+				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), http2Memory());
 	}
 
 	private @Nullable PortTls tls() {
