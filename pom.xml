@@ -45,6 +45,7 @@
 		<module>modules/kv-spring-cloud</module>
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-own-jraft</module>
+		<module>tests/kv-security</module>
 		<module>sample-app</module>
 		<module>tests/kv-conformance</module>
 		<module>tests/kv-benchmarks</module>

@@ -65,6 +65,7 @@ kv:
     grpc:
       max-request-size: 1536KB
       max-txn-ops: 128
+      services: identityService       # the client port also serves this @GrpcService bean
       reflection: false               # 'true' is required by grpcurl
       keepalive:
         min-time: 5s                  # clients that ping more often are disconnected
@@ -87,10 +88,9 @@ kv:
       enabled: true                   # etcd's lock service
     warnings:
       apply-duration: 100ms           # slower requests are logged
-    logging:
+    interceptors:                     # the profile 'secure' enables several, see application-secure.yml
       audit: false                    # 'true' logs all changes with their users
-    # observation:
-    #   enabled: false                # observations are created if the application uses tracing
+      read-only: false                # 'true' refuses all changes by clients
     lifecycle:
       shutdown-grace: 5s              # maximum time to wait for active calls at shutdown
 

@@ -24,8 +24,8 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * etcd's services for a gRPC server of the application, in addition to the client port.
- * Users, permissions and metrics are the same. Limits, keepalive and interceptors are
- * those of the other server. Does not contain the services for health and reflection.
+ * Users, permissions and metrics are the same. Limits and keepalive are those of the
+ * other server. Does not contain the services for health and reflection.
  * <p>
  * Call {@link #resume()} when that server has started, and {@link #drain()} before it
  * stops, since watches and other streams do not end by themselves. Thread-safe.

@@ -40,6 +40,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -230,15 +231,18 @@ public final class KvServer implements AutoCloseable {
 	/**
 	 * Creates etcd's services for a gRPC server of the application, in addition to the
 	 * client port.
+	 * @param interceptors called in this order, after those of the other server
 	 * @param authenticator determines the users of calls, {@code null} to use only tokens
 	 * and certificates as in etcd
 	 * @return the services, which can be used until they or the server are closed
 	 */
-	public KvGrpcServices grpcServices(@Nullable KvAuthenticator authenticator) {
+	public KvGrpcServices grpcServices(List<? extends ServerInterceptor> interceptors,
+			@Nullable KvAuthenticator authenticator) {
+		List<ServerInterceptor> added = List.copyOf(interceptors);
 		synchronized (this.lock) {
 			KvGrpcServices services = new KvGrpcServices(this.engine.await(),
 					(on) -> new Services(this.options, on, this::clientUrls),
-					(on) -> Services.interceptors(this.options, on, authenticator), this::forget);
+					(on) -> Services.interceptors(this.options, on, added, authenticator), this::forget);
 			this.grpcServices.add(services);
 			return services;
 		}

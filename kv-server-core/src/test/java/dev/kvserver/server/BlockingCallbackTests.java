@@ -228,7 +228,7 @@ class BlockingCallbackTests {
 				observer.onCompleted();
 			}))
 			.build();
-		this.server.listen(new KvServerExtensions(List.of(), List.of(() -> slow), List.of()));
+		this.server.listen(new KvServerExtensions(List.of(), List.of(slow), List.of()));
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			Iterator<PutResponse> responses = ClientCalls.blockingServerStreamingCall(channel, method,
 					CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT), PUT);

@@ -19,7 +19,6 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.failure.NameInUseException;
@@ -93,7 +92,7 @@ class InProcessNameTests {
 			}
 
 		};
-		KvGrpcService added = () -> ServerServiceDefinition.builder("example.Added").build();
+		ServerServiceDefinition added = ServerServiceDefinition.builder("example.Added").build();
 		this.server.listen(new KvServerExtensions(List.of(), List.of(added), List.of(interceptor)));
 		KVGrpc.newBlockingStub(this.channel).put(PUT);
 		assertThat(this.server.status().revision()).isEqualTo(2);

@@ -44,7 +44,7 @@ class KvGrpcServicesTests {
 	private final KvServer server = KvServer
 		.open(KvServerOptions.builder().advertisedUrls(List.of("http://example.org:2379")).build());
 
-	private final KvGrpcServices services = this.server.grpcServices(null);
+	private final KvGrpcServices services = this.server.grpcServices(List.of(), null);
 
 	@SuppressWarnings("NullAway.Init")
 	private Server other;

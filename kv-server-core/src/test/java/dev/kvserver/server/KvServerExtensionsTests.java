@@ -151,7 +151,7 @@ class KvServerExtensionsTests {
 			}
 			assertThat(send("GET", "/app").statusCode()).isEqualTo(503);
 			KvServerExtensions all = new KvServerExtensions(List.of(new Endpoint("/app", Set.of("GET"), "")),
-					List.of(KvServerExtensionsTests::echo), List.of());
+					List.of(echo()), List.of());
 			this.server.listen(all);
 			for (Channel each : List.of(channel, inProcess)) {
 				assertThat(ClientCalls.blockingUnaryCall(each, ECHO, CallOptions.DEFAULT, request).getKey())
@@ -164,14 +164,13 @@ class KvServerExtensionsTests {
 	}
 
 	@Test
-	void interceptorsAreCalledInTheirOrderForAllTypesOfCalls() throws Exception {
+	void interceptorsAreCalledInTheirOrderForAllCallsOfTheOwnServices() throws Exception {
 		List<String> seen = Collections.synchronizedList(new ArrayList<>());
-		this.server.listen(new KvServerExtensions(List.of(), List.of(KvServerExtensionsTests::echo),
+		this.server.listen(new KvServerExtensions(List.of(), List.of(echo()),
 				List.of(new RecordingInterceptor("first", seen), new RecordingInterceptor("second", seen))));
 		try (ClosableChannel channel = new ClosableChannel(this.server.port())) {
 			ClientCalls.blockingUnaryCall(channel, ECHO, CallOptions.DEFAULT, PutRequest.getDefaultInstance());
-			assertThat(seen).containsExactly("first app.Echo/Key", "second app.Echo/Key");
-			seen.clear();
+			assertThat(seen).isEmpty();
 			refused(channel);
 			assertThat(seen).containsExactly("first etcdserverpb.KV/Put", "second etcdserverpb.KV/Put");
 			seen.clear();
@@ -211,7 +210,7 @@ class KvServerExtensionsTests {
 	}
 
 	private static KvServerExtensions services(ServerServiceDefinition service) {
-		return new KvServerExtensions(List.of(), List.of(() -> service), List.of());
+		return new KvServerExtensions(List.of(), List.of(service), List.of());
 	}
 
 	private static ServerServiceDefinition echo() {

@@ -28,6 +28,7 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.service.rpc.CallAudit;
 import dev.kvserver.server.internal.service.rpc.KvService;
@@ -58,6 +59,9 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 /** Options for optional services, syncs and the logging of requests. */
 @Timeout(300)
 class OperationOptionsTests {
+
+	private static final KvServerExtensions AUDITED = new KvServerExtensions(List.of(), List.of(),
+			List.of(KvInterceptors.audit()));
 
 	private static KvServerOptions.Builder options() {
 		return KvServerOptions.builder()
@@ -140,8 +144,7 @@ class OperationOptionsTests {
 	void putPassesInterceptorsAndServiceWithoutAuthAndExtensions() {
 		try (Logged logged = new Logged("dev.kvserver.server.internal.support.metrics");
 				AuthServer server = AuthServer.open(options()
-					.requestLog(
-							new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1), false))
+					.requestLog(new RequestLogOptions(RequestLogOptions.DEFAULTS.slowApply(), Duration.ofNanos(1)))
 					.build())) {
 			assertThatRuntimeException()
 				.isThrownBy(() -> KVGrpc.newBlockingStub(server.anonymous()).put(put("", "no key")))
@@ -172,10 +175,7 @@ class OperationOptionsTests {
 
 	@Test
 	void auditLogContainsUserAndRequest() {
-		try (Logged logged = new Logged(CallAudit.CATEGORY);
-				AuthServer server = AuthServer.open(
-						options().requestLog(new RequestLogOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), true))
-							.build())) {
+		try (Logged logged = new Logged(CallAudit.CATEGORY); AuthServer server = AuthServer.open(AUDITED)) {
 			server.addUser("alice");
 			server.grant("alice", Permission.Type.READWRITE, "a", "b");
 			server.enable();
@@ -202,10 +202,7 @@ class OperationOptionsTests {
 
 	@Test
 	void auditLogContainsClientsOfTheGateway() throws Exception {
-		try (Logged logged = new Logged(CallAudit.CATEGORY);
-				AuthServer server = AuthServer.open(
-						options().requestLog(new RequestLogOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), true))
-							.build())) {
+		try (Logged logged = new Logged(CallAudit.CATEGORY); AuthServer server = AuthServer.open(AUDITED)) {
 			server.enable();
 			logged.clear();
 			post(server, "auth/authenticate", "{\"name\":\"root\",\"password\":\"guess\"}");
@@ -227,10 +224,7 @@ class OperationOptionsTests {
 
 	@Test
 	void auditLogDoesNotContainReads() {
-		try (Logged logged = new Logged(CallAudit.CATEGORY);
-				AuthServer server = AuthServer.open(
-						options().requestLog(new RequestLogOptions(Duration.ofSeconds(1), Duration.ofSeconds(1), true))
-							.build())) {
+		try (Logged logged = new Logged(CallAudit.CATEGORY); AuthServer server = AuthServer.open(AUDITED)) {
 			RangeRequest range = RangeRequest.newBuilder().setKey(bytes("a")).build();
 			AuthServer.call(server.anonymous(), KVGrpc.getRangeMethod(), range);
 			RequestOp read = RequestOp.newBuilder().setRequestRange(range).build();

@@ -4,11 +4,10 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.grpc.stub.StreamObserver;
-
-import org.springframework.stereotype.Service;
+import org.springframework.grpc.server.service.GrpcService;
 
 /** gRPC service that returns the name of this instance. */
-@Service
+@GrpcService
 class IdentityService extends IdentityGrpc.IdentityImplBase {
 
 	private final KvLeadership leadership;

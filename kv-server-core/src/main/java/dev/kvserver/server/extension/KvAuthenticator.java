@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 public interface KvAuthenticator {
 
 	/**
-	 * Returns the user of a call. Called once for each call on the threads of
-	 * {@link KvServerInterceptor}s, and may block. If it throws an exception, the call
+	 * Returns the user of a call. Called after all interceptors, on the threads of
+	 * {@link KvServerInterceptor}s, and may block. A rate limit per user and the audit
+	 * log of a refused call ask for the user as well. If it throws an exception, the call
 	 * fails with {@code etcdserver: invalid auth token}.
 	 * @param call the call; its attributes describe the connection
 	 * @param headers the metadata of the call; for the JSON gateway, the headers that it

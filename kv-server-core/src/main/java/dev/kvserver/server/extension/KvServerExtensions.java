@@ -2,25 +2,31 @@ package dev.kvserver.server.extension;
 
 import java.util.List;
 
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Extensions of the application for the client port. Immutable.
  * <p>
  * Interceptors and the authenticator must be known when the port is opened, since they
- * apply to all calls. Handlers and services can be added later.
+ * apply from the first call on. Handlers and services can be added later.
  *
  * @param httpHandlers HTTP handlers with different paths
- * @param services gRPC services
- * @param interceptors interceptors for all calls, called in this order
+ * @param services further gRPC services, like etcd's {@code ServiceRegister}, each with
+ * the interceptors that it needs. They may block, on the threads of
+ * {@link KvServerInterceptor}s. The server does not authenticate their callers. None may
+ * have the name of a service of the server
+ * @param interceptors interceptors for all calls of the server's own services, called in
+ * this order; see {@link KvServerInterceptor} for their threads
  * @param authenticator determines the users of calls, {@code null} to use only tokens and
  * certificates as in etcd
  * @param starting whether the application is still starting and will add handlers and
  * services; until then, calls of unknown services fail with UNAVAILABLE, and unknown
  * paths get status 503
  */
-public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<KvGrpcService> services,
-		List<KvServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
+public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
+		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
 
 	/** No extensions. */
 	public static final KvServerExtensions NONE = new KvServerExtensions(List.of(), List.of(), List.of());
@@ -40,9 +46,9 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<KvGrpcSe
 	 * @param services see {@link #services()}
 	 * @param interceptors see {@link #interceptors()}
 	 */
-	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<KvGrpcService> services,
-			List<KvServerInterceptor> interceptors) {
-		this(httpHandlers, services, interceptors, null, false);
+	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
+			List<? extends ServerInterceptor> interceptors) {
+		this(httpHandlers, services, List.copyOf(interceptors), null, false);
 	}
 
 }

@@ -3,13 +3,12 @@ package dev.kvserver.server.extension;
 import io.grpc.ServerInterceptor;
 
 /**
- * An interceptor for all calls on the client port: those of etcd's services, over gRPC
- * and the JSON gateway, and those of {@link KvGrpcService}s. This is a separate type so
- * that interceptors for other gRPC servers of the application are not applied to etcd's
- * clients. It may block: like the calls of its listeners and of the {@code ServerCall}
- * that it passes on, it runs on a pool of up to 200 threads, one event of a call at a
- * time. If 10,000 events wait for a thread, new calls fail with
- * {@code etcdserver: too many requests}.
+ * An interceptor that is meant for this server. In a Spring application, such a bean
+ * guards etcd's services on every way in, and all services of the client port, but no
+ * other gRPC service of the application. Like any interceptor, it may block: like the
+ * calls of its listeners and of the {@code ServerCall} that it passes on, it runs on a
+ * pool of up to 200 threads, one event of a call at a time. If 10,000 events wait for a
+ * thread, new calls fail with {@code etcdserver: too many requests}.
  */
 public interface KvServerInterceptor extends ServerInterceptor {
 
@@ -22,6 +21,15 @@ public interface KvServerInterceptor extends ServerInterceptor {
 	 */
 	default boolean isNonBlocking() {
 		return false;
+	}
+
+	/**
+	 * Whether an interceptor needs threads on which it may block.
+	 * @param interceptor an interceptor of any type
+	 * @return {@code false} only if it is {@linkplain #isNonBlocking() non-blocking}
+	 */
+	static boolean mayBlock(ServerInterceptor interceptor) {
+		return !(interceptor instanceof KvServerInterceptor own && own.isNonBlocking());
 	}
 
 }

@@ -8,13 +8,12 @@ import java.time.Duration;
  * @param slowApply how long it can take to apply a request before it is counted and
  * logged as slow; above 0
  * @param slowCall how long a unary call can take before it is logged; above 0
- * @param audit whether all changes are logged with the user who made them
  */
-public record RequestLogOptions(Duration slowApply, Duration slowCall, boolean audit) {
+public record RequestLogOptions(Duration slowApply, Duration slowCall) {
 
-	/** etcd's defaults: 100 ms, 300 ms, no audit. */
+	/** etcd's defaults: 100 ms, 300 ms. */
 	public static final RequestLogOptions DEFAULTS = new RequestLogOptions(Duration.ofMillis(100),
-			Duration.ofMillis(300), false);
+			Duration.ofMillis(300));
 
 	/**
 	 * Checks the durations.
@@ -27,17 +26,12 @@ public record RequestLogOptions(Duration slowApply, Duration slowCall, boolean a
 
 	/** Returns a copy with another {@link #slowApply()}. */
 	public RequestLogOptions withSlowApply(Duration value) {
-		return new RequestLogOptions(value, this.slowCall, this.audit);
+		return new RequestLogOptions(value, this.slowCall);
 	}
 
 	/** Returns a copy with another {@link #slowCall()}. */
 	public RequestLogOptions withSlowCall(Duration value) {
-		return new RequestLogOptions(this.slowApply, value, this.audit);
-	}
-
-	/** Returns a copy with another {@link #audit()}. */
-	public RequestLogOptions withAudit(boolean value) {
-		return new RequestLogOptions(this.slowApply, this.slowCall, value);
+		return new RequestLogOptions(this.slowApply, value);
 	}
 
 }

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -30,6 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.grpc.server.GrpcServerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -91,6 +91,12 @@ class OlderGrpcStarterTests {
 			.withMessageStartingWith("UNIMPLEMENTED");
 		assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> call(this.ours, GREET, NAME))
 			.withMessage("UNIMPLEMENTED: unknown service sample.Greetings");
+	}
+
+	/** It would serve the same beans without the other starter's interceptors. */
+	@Test
+	void springBootsServerDoesNotStart() {
+		assertThat(this.context.getBeanNamesForType(GrpcServerFactory.class)).isEmpty();
 	}
 
 	private static <Q, A> A call(ManagedChannel channel, MethodDescriptor<Q, A> method, Q request) {

@@ -2,10 +2,13 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.PrincipalMapping;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
@@ -31,6 +34,21 @@ public class AuthProperties {
 	 * --bcrypt-cost).
 	 */
 	private int bcryptCost = 10;
+
+	/**
+	 * Users of the server as whom callers act that Spring Security has authenticated.
+	 * Each entry has a 'user', and the 'name' or an 'authority' of the principal. The
+	 * first matching entry counts.
+	 */
+	private List<PrincipalMapping> principals = new ArrayList<>();
+
+	public List<PrincipalMapping> getPrincipals() {
+		return this.principals;
+	}
+
+	public void setPrincipals(List<PrincipalMapping> principals) {
+		this.principals = principals;
+	}
 
 	public String getToken() {
 		return this.token;

@@ -2,6 +2,8 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -82,6 +84,21 @@ public class GrpcProperties {
 	 * Whether to enable the gRPC service 'grpc.health.v1.Health'.
 	 */
 	private boolean health = true;
+
+	/**
+	 * Names of the application's gRPC service beans that the client port serves, or '*'
+	 * for all. They stay on the application's own server, unless that is disabled with
+	 * 'spring.grpc.server.factory.enabled=false'.
+	 */
+	private List<String> services = new ArrayList<>();
+
+	public List<String> getServices() {
+		return this.services;
+	}
+
+	public void setServices(List<String> services) {
+		this.services = services;
+	}
 
 	public DataSize getMaxRequestSize() {
 		return this.maxRequestSize;

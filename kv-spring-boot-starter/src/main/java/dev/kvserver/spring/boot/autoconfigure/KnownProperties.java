@@ -25,8 +25,11 @@ final class KnownProperties {
 
 	/** Properties that are only read by conditions. */
 	private static final List<String> CONDITION_PROPERTIES = List.of("kv.registration.enabled",
-			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.grpc.expose-on-application-server",
-			"kv.server.observation.enabled");
+			"kv.server.devtools.keep-store", "kv.server.enabled", "kv.server.grpc.expose-on-application-server");
+
+	/** Former names whose replacements are not similar. */
+	private static final Map<String, String> RENAMED = Map.of("kvserverloggingaudit", "kv.server.interceptors.audit",
+			"kvserverobservationenabled", "kv.server.interceptors.observation");
 
 	/** The prefixes of the groups. */
 	private final List<String> groups = new ArrayList<>();
@@ -100,7 +103,7 @@ final class KnownProperties {
 
 	/** Returns the property with the most similar name. */
 	ConfigurationPropertyName nearest(String name) {
-		String plain = lacksServer(name) ? withServer(name) : plain(name);
+		String plain = lacksServer(name) ? withServer(name) : plain(RENAMED.getOrDefault(plain(name), name));
 		return this.names.entrySet()
 			.stream()
 			.min(Comparator.comparingInt((entry) -> distance(plain, entry.getValue())))

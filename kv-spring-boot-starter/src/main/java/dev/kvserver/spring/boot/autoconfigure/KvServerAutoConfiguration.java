@@ -4,6 +4,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -74,6 +75,14 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvStore kvStore(KvServer server) {
 		return server.store();
+	}
+
+	/** Only created if there is a way in. */
+	@Bean
+	@Lazy
+	@ConditionalOnMissingBean
+	InterceptorChain kvInterceptorChain(KvServerProperties properties, ApplicationContext context) {
+		return new InterceptorChain(properties.getInterceptors(), properties.getAuth().getPrincipals(), context);
 	}
 
 	/** Nothing depends on it, so it would not be created in lazy applications. */

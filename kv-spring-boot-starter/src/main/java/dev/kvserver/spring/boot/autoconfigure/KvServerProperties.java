@@ -11,6 +11,7 @@ import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.OptionalServices;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RequestLogOptions;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -87,7 +88,8 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	private final Warnings warnings = new Warnings();
 
-	private final Logging logging = new Logging();
+	@NestedConfigurationProperty
+	private final InterceptorProperties interceptors = new InterceptorProperties();
 
 	@NestedConfigurationProperty
 	private final LifecycleProperties lifecycle = new LifecycleProperties();
@@ -180,8 +182,8 @@ public class KvServerProperties implements KvPropertyGroup {
 		return this.warnings;
 	}
 
-	public Logging getLogging() {
-		return this.logging;
+	public InterceptorProperties getInterceptors() {
+		return this.interceptors;
 	}
 
 	public LifecycleProperties getLifecycle() {
@@ -234,7 +236,6 @@ public class KvServerProperties implements KvPropertyGroup {
 		return OptionsMapper.of(PREFIX, RequestLogOptions.DEFAULTS)
 			.set("warnings.apply-duration", this.warnings.applyDuration, RequestLogOptions::withSlowApply)
 			.set("warnings.request-duration", this.warnings.requestDuration, RequestLogOptions::withSlowCall)
-			.set("logging.audit", this.logging.audit, RequestLogOptions::withAudit)
 			.get();
 	}
 
@@ -455,28 +456,6 @@ public class KvServerProperties implements KvPropertyGroup {
 
 		public void setRequestDuration(Duration requestDuration) {
 			this.requestDuration = requestDuration;
-		}
-
-	}
-
-	/**
-	 * Additional logs.
-	 */
-	public static class Logging {
-
-		/**
-		 * Whether to log every write, login and snapshot with its user and client
-		 * address, in the category 'dev.kvserver.audit'. Values and passwords are not
-		 * logged.
-		 */
-		private boolean audit;
-
-		public boolean isAudit() {
-			return this.audit;
-		}
-
-		public void setAudit(boolean audit) {
-			this.audit = audit;
 		}
 
 	}

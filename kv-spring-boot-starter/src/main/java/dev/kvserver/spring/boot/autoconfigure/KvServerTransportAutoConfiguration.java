@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvAuthenticator;
-import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.ApplicationServices;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -26,10 +25,10 @@ import org.springframework.context.annotation.Role;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the client port. It is opened
  * before the beans of the application are created, so that they can connect to it, and is
- * drained and closed when the context stops. {@link KvHttpHandler}, {@link KvGrpcService}
- * and {@link KvServerInterceptor} beans are added in their order, and a
- * {@link KvAuthenticator} bean determines the user of a call. Interceptors and the
- * authenticator are created together with the port, since they must see every call.
+ * drained and closed when the context stops. {@link KvHttpHandler} beans and the
+ * {@link ApplicationServices} are added when the beans start. The
+ * {@link InterceptorChain} is created together with the port, since it must see every
+ * call.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class)
 @ConditionalOnBean(KvServer.class)
@@ -53,14 +52,15 @@ public final class KvServerTransportAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = START_STOP)
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
-			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, ObjectProvider<KvGrpcService> services,
-			ObjectProvider<KvServerInterceptor> interceptors, ObjectProvider<KvAuthenticator> authenticator) {
-		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), interceptors.orderedStream().toList(),
-				authenticator.getIfAvailable(), true);
+			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain) {
+		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
+				properties.getInterceptors());
+		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
+				chain.authenticator(), true);
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
-				services.orderedStream().toList(), first.interceptors(), first.authenticator(), false);
+				services.create(chain), first.interceptors(), first.authenticator(), false);
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
-				new StartupReport(server.options()), properties.getLifecycle().getPhase());
+				new StartupReport(server.options(), chain.names()), properties.getLifecycle().getPhase());
 		lifecycle.open(first);
 		return lifecycle;
 	}

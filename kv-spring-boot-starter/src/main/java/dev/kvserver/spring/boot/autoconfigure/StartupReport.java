@@ -25,7 +25,10 @@ final class StartupReport {
 
 	private final KvServerOptions options;
 
-	StartupReport(KvServerOptions options) {
+	private final List<String> interceptors;
+
+	StartupReport(KvServerOptions options, List<String> interceptors) {
+		this.interceptors = interceptors;
 		this.options = options;
 	}
 
@@ -35,7 +38,7 @@ final class StartupReport {
 	 */
 	void log(List<InetSocketAddress> bound) {
 		logger.info("KV server started" + listenAddresses(bound) + ", store " + store() + ", member '"
-				+ this.options.name() + "'");
+				+ this.options.name() + "', interceptors " + this.interceptors);
 		List<String> exposed = texts(bound,
 				(address) -> this.options.port().speaksPlaintext(address) && !ip(address).isLoopbackAddress());
 		if (!exposed.isEmpty()) {

@@ -15,13 +15,11 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvAuthenticator;
-import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -61,17 +59,6 @@ class KvServerExtensionsTests {
 			}
 			assertThat(seen).containsExactly("called");
 		});
-	}
-
-	@Test
-	void duplicateServiceFailsTheStart() {
-		this.contextRunner.withUserConfiguration(Added.class)
-			.withBean("again", KvGrpcService.class,
-					() -> () -> ServerServiceDefinition.builder("etcdserverpb.KV").build())
-			.run((context) -> assertThat(context).hasFailed()
-				.getFailure()
-				.hasRootCauseInstanceOf(IllegalArgumentException.class)
-				.hasStackTraceContaining("Two gRPC services of one name"));
 	}
 
 	private static String get(int port, String path) throws Exception {

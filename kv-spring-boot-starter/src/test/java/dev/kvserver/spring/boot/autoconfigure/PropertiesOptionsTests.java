@@ -46,17 +46,16 @@ class PropertiesOptionsTests {
 	 * tests cover.
 	 */
 	private static final Set<String> TESTED_ELSEWHERE = Set.of("kv.server.mode", "kv.server.listen.enabled",
-			"kv.server.devtools.keep-store", "kv.server.grpc.expose-on-application-server",
-			"kv.server.observation.enabled", "management.endpoint.kv.access",
-			"management.endpoint.kv.cache.time-to-live", "management.endpoint.kvsnapshot.access",
-			"management.endpoint.kvsnapshot.cache.time-to-live", "management.info.kv.enabled", "kv.server.enabled",
-			"kv.server.store.type", "kv.server.lifecycle.phase", "kv.server.lifecycle.drain-phase",
-			"management.health.kv.enabled", "kv.server.tls.enabled", "kv.server.tls.bundle", "kv.server.tls.provider",
-			"kv.server.tls.client-auth", "kv.server.tls.allowed-cn", "kv.server.tls.allowed-hostnames",
-			"kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port", "kv.server.tls.min-version",
-			"kv.server.tls.max-version", "kv.server.tls.ciphers", "kv.cluster.discovery-srv",
-			"kv.cluster.discovery-srv-name", "kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
-			"kv.cluster.tls.skip-client-san-verification");
+			"kv.server.devtools.keep-store", "kv.server.grpc.expose-on-application-server", "kv.server.grpc.services",
+			"kv.server.auth.principals", "management.endpoint.kv.access", "management.endpoint.kv.cache.time-to-live",
+			"management.endpoint.kvsnapshot.access", "management.endpoint.kvsnapshot.cache.time-to-live",
+			"management.info.kv.enabled", "kv.server.enabled", "kv.server.store.type", "kv.server.lifecycle.phase",
+			"kv.server.lifecycle.drain-phase", "management.health.kv.enabled", "kv.server.tls.enabled",
+			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
+			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
+			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
+			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
+			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -228,7 +227,6 @@ class PropertiesOptionsTests {
 				new Case("lifecycle.recovery-timeout", "7",
 						new FailurePolicy(FailurePolicy.Action.REOPEN, Duration.ofSeconds(7)),
 						KvServerOptions::onFailure),
-				new Case("logging.audit", "true", true, (options) -> options.requestLog().audit()),
 				new Case("lifecycle.shutdown-grace", "1", Duration.ofSeconds(1), KvServerOptions::shutdownGrace));
 	}
 
@@ -250,6 +248,7 @@ class PropertiesOptionsTests {
 		cases().forEach((each) -> tested.add(fullName(each.property())));
 		Set<String> ofTheServer = new TreeSet<>(MetadataJson.properties().keySet());
 		ofTheServer.removeIf((name) -> name.startsWith("kv.") && !name.matches("kv\\.(server|cluster)\\..*"));
+		ofTheServer.removeIf((name) -> name.startsWith("kv.server.interceptors."));
 		TESTED_ELSEWHERE.stream()
 			.filter((name) -> name.startsWith(TLS))
 			.forEach((name) -> tested.add(name.replace(TLS, "kv.cluster.tls.")));

@@ -19,7 +19,6 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
@@ -34,6 +33,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.channelz.v1.Channel;
@@ -85,7 +85,9 @@ class GrpcFeaturesTests {
 	}
 
 	private ManagedChannel channel(List<BindableService> services, List<KvServerInterceptor> interceptors) {
-		List<KvGrpcService> added = services.stream().<KvGrpcService>map((service) -> service::bindService).toList();
+		List<ServerServiceDefinition> added = services.stream()
+			.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
+			.toList();
 		this.server.listen(new KvServerExtensions(List.of(), added, interceptors));
 		ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", this.server.port())
 			.usePlaintext()

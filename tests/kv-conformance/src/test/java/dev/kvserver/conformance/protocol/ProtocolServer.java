@@ -33,7 +33,7 @@ final class ProtocolServer {
 			port.tls(TlsOptions.builder(new SelfSigned(null, Set.of("localhost"))).build());
 		}
 		KvServer server = KvServer.open(KvServerOptions.builder().port(port.build()).build());
-		server.listen(new KvServerExtensions(List.of(), List.of(InteropService::definition, InteropLoad::service),
+		server.listen(new KvServerExtensions(List.of(), List.of(InteropService.definition(), InteropLoad.service()),
 				List.of()));
 		return server;
 	}

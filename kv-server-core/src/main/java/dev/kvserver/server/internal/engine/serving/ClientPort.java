@@ -6,10 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-import dev.kvserver.server.extension.KvGrpcService;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -30,6 +29,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The client port and its services. A new one is created each time the port is opened.
  */
@@ -42,6 +43,11 @@ public final class ClientPort implements AutoCloseable {
 	private final Engine engine;
 
 	private final GrpcHealth grpcHealth;
+
+	/** The server's own services, without reflection. */
+	private final List<ServerServiceDefinition> own;
+
+	private volatile @Nullable Reflection reflection;
 
 	private final Services etcd;
 
@@ -62,9 +68,14 @@ public final class ClientPort implements AutoCloseable {
 		this.engine = engine;
 		this.grpcHealth = new GrpcHealth(() -> !engine.consensus().hang().isEmpty());
 		this.etcd = new Services(options, engine, this::advertisedUrls);
-		List<ServerServiceDefinition> services = services();
-		List<ServerInterceptor> interceptors = new ArrayList<>(interceptors(added));
-		interceptors.addAll(Services.interceptors(options, engine, added.authenticator()));
+		this.own = ownServices();
+		List<ServerServiceDefinition> services = new ArrayList<>(this.own);
+		if (options.port().reflection()) {
+			describe(List.of());
+			services.addAll(Reflection.services(() -> requireNonNull(this.reflection)));
+		}
+		List<ServerInterceptor> interceptors = Services.interceptors(options, engine, added.interceptors(),
+				added.authenticator());
 		CallMetrics calls = engine.metrics().calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
@@ -87,18 +98,13 @@ public final class ClientPort implements AutoCloseable {
 		}
 	}
 
-	private List<? extends ServerInterceptor> interceptors(KvServerExtensions added) {
-		boolean mayBlock = added.authenticator() != null
-				|| !added.interceptors().stream().allMatch(KvServerInterceptor::isNonBlocking);
-		return mayBlock ? this.engine.workers().extensions().around(added.interceptors()) : added.interceptors();
-	}
-
 	/** Adds the handlers and services of the application when all of them are known. */
 	public void complete(KvServerExtensions added) {
-		List<ServerServiceDefinition> services = added.services().stream().map(KvGrpcService::definition).toList();
+		List<ServerServiceDefinition> services = added.services();
 		ExtensionThreads threads = this.engine.workers().extensions();
 		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
-		List<ServerInterceptor> interceptors = threads.before(added.interceptors());
+		List<ServerInterceptor> interceptors = threads.before(List.of());
+		describe(services);
 		this.routes.complete(handlers.routes(), handlers.trees());
 		this.port.complete(KvPort.intercept(services, interceptors));
 		if (this.inProcess != null) {
@@ -107,15 +113,18 @@ public final class ClientPort implements AutoCloseable {
 		this.complete = true;
 	}
 
-	private List<ServerServiceDefinition> services() {
+	private List<ServerServiceDefinition> ownServices() {
 		List<ServerServiceDefinition> services = new ArrayList<>(this.etcd.bind());
 		if (this.options.services().health()) {
 			services.add(this.grpcHealth.bindService());
 		}
-		if (this.options.port().reflection()) {
-			services.addAll(Reflection.services(services));
-		}
 		return services;
+	}
+
+	private void describe(List<ServerServiceDefinition> added) {
+		if (this.options.port().reflection()) {
+			this.reflection = new Reflection(Stream.concat(this.own.stream(), added.stream()).toList());
+		}
 	}
 
 	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {

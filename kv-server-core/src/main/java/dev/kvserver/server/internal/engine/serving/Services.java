@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
-import dev.kvserver.server.internal.service.rpc.CallAudit;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.CatchUpInterceptor;
 import dev.kvserver.server.internal.service.rpc.ClusterService;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's services and their interceptors, for one engine and one gRPC server. Every call
- * passes those of the application, then {@link #interceptors}, and then reaches a service
- * of {@link #bind()}. New services are needed after {@link #endStreams()}.
+ * passes the {@link #interceptors}, first those of the application, and then reaches a
+ * service of {@link #bind()}. New services are needed after {@link #endStreams()}.
  */
 public final class Services {
 
@@ -86,13 +86,15 @@ public final class Services {
 
 	/** Returns the interceptors in the order in which a call passes them. */
 	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
-			@Nullable KvAuthenticator authenticator) {
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
-		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
-		if (options.requestLog().audit()) {
-			interceptors.add(new CallAudit(auth));
+		if (!added.isEmpty() || authenticator != null) {
+			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
+			interceptors.add(auth.first());
+			interceptors.addAll(mayBlock ? engine.workers().extensions().around(added) : added);
 		}
+		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
 		if (!engine.consensus().leadership().isAlone()) {
 			interceptors.add(engine.leaderInterceptor());

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
@@ -45,12 +46,6 @@ public final class AuthInterceptor implements ServerInterceptor {
 	private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("kv-credentials",
 			Credentials.NONE);
 
-	/**
-	 * Credentials that another interceptor has determined, so that this is only done once
-	 * per call.
-	 */
-	private static final Context.Key<@Nullable Credentials> KNOWN = Context.key("kv-credentials-read");
-
 	private final AuthStore auth;
 
 	private final Access access;
@@ -81,8 +76,8 @@ public final class AuthInterceptor implements ServerInterceptor {
 	 * Returns an interceptor that calls a function to identify callers before it uses
 	 * tokens and certificates.
 	 * @param known returns the name of a call's user, or {@code null} to use the token or
-	 * certificate; called on the network thread, must not block; if it throws, the call
-	 * is rejected as one with an invalid token
+	 * certificate; may block if the call is on {@link ExtensionThreads}; if it throws,
+	 * the call is rejected as one with an invalid token
 	 * @return a new interceptor
 	 */
 	public AuthInterceptor withUsers(BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> known) {
@@ -107,8 +102,11 @@ public final class AuthInterceptor implements ServerInterceptor {
 		if (!guarded && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
 			return next.startCall(call, headers);
 		}
-		Credentials known = KNOWN.get();
-		Credentials credentials = (known != null) ? known : read(call, headers);
+		Credentials credentials = read(call, headers);
+		Caller caller = Caller.CURRENT.get();
+		if (caller != null) {
+			caller.setChecked(credentials);
+		}
 		noteLogin(credentials);
 		Context context = Context.current().withValue(CREDENTIALS, credentials);
 		ServerCall.Listener<Q> listener = Contexts.interceptCall(context, call, headers, next);
@@ -132,24 +130,26 @@ public final class AuthInterceptor implements ServerInterceptor {
 	}
 
 	/**
-	 * Determines the credentials for {@link #with}; {@code null} while auth is disabled.
+	 * Returns the interceptor that precedes those of the application, and provides the
+	 * {@link Caller}. It also notes a login before a large request asks for memory.
 	 */
-	@Nullable Credentials readOnce(ServerCall<?, ?> call, Metadata headers) {
-		return this.auth.state().enabled() ? read(call, headers) : null;
+	public ServerInterceptor first() {
+		return this::introduce;
 	}
 
-	/** A context with credentials that are not determined again. */
-	static Context with(@Nullable Credentials credentials) {
-		return Context.current().withValue(KNOWN, credentials);
+	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (this.auth.state().enabled()) {
+			noteLogin(shown(call, headers));
+		}
+		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this)), call, headers,
+				next);
 	}
 
-	/**
-	 * The user name for the log.
-	 * @return the name, empty without a user and while auth is disabled
-	 * @throws EtcdException if the token is invalid
-	 */
-	String user(@Nullable Credentials credentials) {
-		return (credentials != null) ? this.auth.identify(credentials, this.auth.state()).user() : "";
+	/** See {@link Caller#user}. */
+	String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
+		AuthState state = this.auth.state();
+		return state.enabled() ? this.auth.identify((known != null) ? known : read(call, headers), state).user() : "";
 	}
 
 	private Credentials read(ServerCall<?, ?> call, Metadata headers) {

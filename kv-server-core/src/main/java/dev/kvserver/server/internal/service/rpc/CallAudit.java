@@ -1,22 +1,16 @@
 package dev.kvserver.server.internal.service.rpc;
 
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.proto.etcdserverpb.AlarmRequest;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.TxnReader;
-import dev.kvserver.server.internal.store.auth.Credentials;
-import io.grpc.Contexts;
+import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,42 +21,25 @@ import org.slf4j.LoggerFactory;
  * caller, the request and its status. Reads and watches are not logged, but logins and
  * snapshots are. Values, passwords and tokens are never logged.
  */
-public final class CallAudit implements ServerInterceptor {
+public final class CallAudit implements KvServerInterceptor {
 
 	/** The log category. */
 	public static final String CATEGORY = "dev.kvserver.audit";
 
 	private static final Logger logger = LoggerFactory.getLogger(CATEGORY);
 
-	/** The services with methods that change something. */
-	private static final Set<String> SERVICES = Set.of("etcdserverpb.KV", "etcdserverpb.Lease", "etcdserverpb.Cluster",
-			"etcdserverpb.Maintenance", "etcdserverpb.Auth", "v3electionpb.Election", "v3lockpb.Lock");
-
-	/** Their read-only methods. Names are unique among these services. */
-	private static final Set<String> READS = Set.of("Range", "RangeStream", "LeaseKeepAlive", "LeaseTimeToLive",
-			"LeaseLeases", "MemberList", "Status", "Hash", "HashKV", "AuthStatus", "UserGet", "UserList", "RoleGet",
-			"RoleList", "Leader", "Observe");
-
-	private final AuthInterceptor auth;
-
-	/**
-	 * Creates the interceptor, which must be called before the one that rejects calls.
-	 * @param auth identifies the caller
-	 */
-	public CallAudit(AuthInterceptor auth) {
-		this.auth = auth;
+	@Override
+	public boolean isNonBlocking() {
+		return true;
 	}
 
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		String method = call.getMethodDescriptor().getFullMethodName();
-		int slash = method.lastIndexOf('/');
-		if (!SERVICES.contains(method.substring(0, slash)) || READS.contains(method.substring(slash + 1))) {
+		if (!Changes.isAudited(call.getMethodDescriptor().getFullMethodName())) {
 			return next.startCall(call, headers);
 		}
-		Credentials credentials = this.auth.readOnce(call, headers);
-		Entry entry = new Entry(caller(call, credentials), method);
+		Entry entry = new Entry(call, headers);
 		ServerCall<Q, A> noted = new SimpleForwardingServerCall<>(call) {
 
 			@Override
@@ -72,13 +49,11 @@ public final class CallAudit implements ServerInterceptor {
 			}
 
 		};
-		ServerCall.Listener<Q> listener = Contexts.interceptCall(AuthInterceptor.with(credentials), noted, headers,
-				next);
-		return new SimpleForwardingServerCallListener<>(listener) {
+		return new SimpleForwardingServerCallListener<>(next.startCall(noted, headers)) {
 
 			@Override
 			public void onMessage(Q message) {
-				entry.request = message;
+				entry.received(message);
 				super.onMessage(message);
 			}
 
@@ -91,42 +66,40 @@ public final class CallAudit implements ServerInterceptor {
 		};
 	}
 
-	private String caller(ServerCall<?, ?> call, @Nullable Credentials credentials) {
-		Object address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-		return "user=" + user(credentials) + " client=" + ((address != null) ? address : "-");
-	}
-
-	private String user(@Nullable Credentials credentials) {
-		try {
-			String user = this.auth.user(credentials);
-			return user.isEmpty() ? "-" : AuditText.quote(user);
-		}
-		catch (EtcdException ex) {
-			return "?";
-		}
-	}
-
-	private static boolean isRead(@Nullable Object request) {
-		if (request instanceof AlarmRequest alarm) {
-			return alarm.getAction() == AlarmRequest.AlarmAction.GET;
-		}
-		return request instanceof TxnRequest txn && TxnReader.isReadOnly(txn);
-	}
-
 	/** The log entry of one call. */
 	private static final class Entry {
 
 		private final AtomicBoolean reported = new AtomicBoolean();
 
-		private final String caller;
+		private final @Nullable Caller caller = Caller.CURRENT.get();
 
-		private final String method;
+		private final ServerCall<?, ?> call;
+
+		private final Metadata headers;
 
 		private volatile @Nullable Object request;
 
-		Entry(String caller, String method) {
-			this.caller = caller;
-			this.method = method;
+		private volatile @Nullable String user;
+
+		Entry(ServerCall<?, ?> call, Metadata headers) {
+			this.call = call;
+			this.headers = headers;
+		}
+
+		/** The request may invalidate the token that it was sent with. */
+		void received(Object message) {
+			this.user = user();
+			this.request = message;
+		}
+
+		private String user() {
+			try {
+				String name = (this.caller != null) ? this.caller.user(this.call, this.headers) : "";
+				return name.isEmpty() ? "-" : AuditText.quote(name);
+			}
+			catch (EtcdException ex) {
+				return "?";
+			}
 		}
 
 		void report(Status status) {
@@ -146,8 +119,10 @@ public final class CallAudit implements ServerInterceptor {
 
 		private void log(String status) {
 			Object known = this.request;
-			if (!isRead(known)) {
-				logger.info("{} method={}{} status={}", this.caller, this.method,
+			if (!Changes.isRead(known)) {
+				Object address = this.call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+				logger.info("user={} client={} method={}{} status={}", (known != null) ? this.user : user(),
+						(address != null) ? address : "-", this.call.getMethodDescriptor().getFullMethodName(),
 						(known instanceof Message message) ? AuditText.of(message) : "", status);
 			}
 		}

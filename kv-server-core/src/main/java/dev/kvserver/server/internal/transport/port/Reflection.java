@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -48,7 +49,8 @@ public final class Reflection {
 	/** By the full name of the extended type. */
 	private final Map<String, List<FieldDescriptor>> extensions = new LinkedHashMap<>();
 
-	private Reflection(List<ServerServiceDefinition> described) {
+	/** Describes services, in addition to reflection itself. */
+	public Reflection(List<ServerServiceDefinition> described) {
 		add(ServerReflectionRequest.getDescriptor().getFile());
 		for (ServerServiceDefinition service : described) {
 			this.services.add(service.getServiceDescriptor().getName());
@@ -60,11 +62,10 @@ public final class Reflection {
 
 	/**
 	 * Creates both versions of the service.
-	 * @param described the services to describe, in addition to reflection itself
+	 * @param reflection returns the current description, for each call
 	 * @return the services
 	 */
-	public static List<ServerServiceDefinition> services(List<ServerServiceDefinition> described) {
-		Reflection reflection = new Reflection(described);
+	public static List<ServerServiceDefinition> services(Supplier<Reflection> reflection) {
 		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method = ServerReflectionGrpc
 			.getServerReflectionInfoMethod();
 		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> older = method.toBuilder()
@@ -191,9 +192,9 @@ public final class Reflection {
 		}
 
 		static ServerCalls.BidiStreamingMethod<ServerReflectionRequest, ServerReflectionResponse> of(
-				Reflection reflection) {
+				Supplier<Reflection> reflection) {
 			return (responses) -> {
-				Responder responder = new Responder(reflection,
+				Responder responder = new Responder(reflection.get(),
 						(ServerCallStreamObserver<ServerReflectionResponse>) responses);
 				responder.responses.disableAutoRequest();
 				responder.responses.setOnReadyHandler(responder::requestNext);

@@ -78,7 +78,7 @@ class HoldingPortTests {
 		List<ServerServiceDefinition> services = new ArrayList<>(
 				new Services(this.options, this.engine, List::of).bind());
 		services.add(new GrpcHealth(() -> false).bindService());
-		List<ServerInterceptor> interceptors = Services.interceptors(this.options, this.engine, null);
+		List<ServerInterceptor> interceptors = Services.interceptors(this.options, this.engine, List.of(), null);
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway)),
 				KvPort.intercept(services, interceptors), new CallMetrics(false), this.engine.memory(), this.holdings);

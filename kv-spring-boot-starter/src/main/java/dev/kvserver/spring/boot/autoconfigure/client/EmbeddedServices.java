@@ -2,11 +2,9 @@ package dev.kvserver.spring.boot.autoconfigure.client;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.UUID;
 
 import dev.kvserver.server.KvGrpcServices;
-import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,7 +12,6 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
-import io.grpc.ServerInterceptors;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 
@@ -34,15 +31,12 @@ final class EmbeddedServices implements ClientInterceptor, AutoCloseable {
 	/**
 	 * Starts the in-process server.
 	 * @param services the services of the embedded server
-	 * @param interceptors the interceptors, which are called as on the port
 	 */
-	EmbeddedServices(KvGrpcServices services, List<KvServerInterceptor> interceptors) {
+	EmbeddedServices(KvGrpcServices services) {
 		this.services = services;
 		String name = "kv-jetcd-" + UUID.randomUUID();
 		InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
-		services.definitions()
-			.forEach((service) -> builder
-				.addService(ServerInterceptors.interceptForward(service, List.copyOf(interceptors))));
+		services.definitions().forEach(builder::addService);
 		try {
 			this.server = builder.build().start();
 		}

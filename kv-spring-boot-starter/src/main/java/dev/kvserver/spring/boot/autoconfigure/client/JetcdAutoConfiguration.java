@@ -1,8 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.client;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvAuthenticator;
-import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import io.etcd.jetcd.Client;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -30,10 +29,8 @@ public final class JetcdAutoConfiguration {
 	@Lazy
 	@ConditionalOnBean(KvServer.class)
 	@ConditionalOnMissingBean
-	EmbeddedServices kvEmbeddedServices(KvServer server, ObjectProvider<KvAuthenticator> authenticator,
-			ObjectProvider<KvServerInterceptor> interceptors) {
-		return new EmbeddedServices(server.grpcServices(authenticator.getIfAvailable()),
-				interceptors.orderedStream().toList());
+	EmbeddedServices kvEmbeddedServices(KvServer server, InterceptorChain chain) {
+		return new EmbeddedServices(server.grpcServices(chain.interceptors(), chain.authenticator()));
 	}
 
 	@Bean(destroyMethod = "close")

@@ -8,6 +8,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.springframework.beans.factory.ObjectProvider;
@@ -41,13 +42,14 @@ public final class KvEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
 	KvServerEndpoint kvEndpoint(KvServer server, ObjectProvider<KvLeadership> leadership, ObjectProvider<KvLocks> locks,
-			ObjectProvider<ApplicationRegistration> registration, ObjectProvider<KvConfigWatch> config) {
+			ObjectProvider<ApplicationRegistration> registration, ObjectProvider<KvConfigWatch> config,
+			ObjectProvider<InterceptorChain> chain) {
 		return new KvServerEndpoint(server, () -> {
 			KvLeadership leads = leadership.getIfAvailable();
 			KvLocks holds = locks.getIfUnique();
 			return (leads != null && holds != null) ? CoordinationReport.of(leads, holds, registration.getIfAvailable())
 					: null;
-		}, () -> refusals(config));
+		}, () -> refusals(config), () -> chain.stream().flatMap((each) -> each.names().stream()).toList());
 	}
 
 	@Bean

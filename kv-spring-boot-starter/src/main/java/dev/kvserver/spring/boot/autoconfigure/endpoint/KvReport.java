@@ -26,27 +26,29 @@ import org.jspecify.annotations.Nullable;
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
  * @param refusedConfiguration configuration in the store that this instance does not use
+ * @param interceptors names of the interceptors of the client port, in their order
  */
 public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches,
-		Space space, @Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration) {
+		Space space, @Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
+		List<String> interceptors) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, List<SlowWatcher> slowest, Space space,
-			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals) {
+			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals, List<String> interceptors) {
 		return new KvReport(Status.of(status, health),
 				status.members().stream().map((member) -> MemberRow.of(member, status)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				coordination, refusals);
+				coordination, refusals, interceptors);
 	}
 
 	/** Returns the report while no data can be read. */
 	static KvReport withoutData(KvServerOptions options, KvServerHealth health,
-			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals) {
+			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals, List<String> interceptors) {
 		Status status = new Status(false, health.reason(), options.name(), options.version(), null, null, null, 0, 0, 0,
 				0, 0, 0);
 		return new KvReport(status, List.of(), List.of(), 0, new Watches(0, 0, 0, 0, List.of()),
-				new Space(0, 0, null, null, null, null), coordination, refusals);
+				new Space(0, 0, null, null, null, null), coordination, refusals, interceptors);
 	}
 
 	/**

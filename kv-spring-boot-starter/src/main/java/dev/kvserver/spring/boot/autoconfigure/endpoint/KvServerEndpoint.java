@@ -35,8 +35,11 @@ public final class KvServerEndpoint {
 
 	private final Supplier<List<KvConfigRefusal>> refusals;
 
+	private final Supplier<List<String>> interceptors;
+
 	KvServerEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination,
-			Supplier<List<KvConfigRefusal>> refusals) {
+			Supplier<List<KvConfigRefusal>> refusals, Supplier<List<String>> interceptors) {
+		this.interceptors = interceptors;
 		this.server = server;
 		this.coordination = coordination;
 		this.refusals = refusals;
@@ -52,11 +55,12 @@ public final class KvServerEndpoint {
 	public KvReport kv() throws InterruptedException {
 		KvServerHealth health = this.server.health();
 		if (!health.readable()) {
-			return KvReport.withoutData(this.server.options(), health, this.coordination.get(), this.refusals.get());
+			return KvReport.withoutData(this.server.options(), health, this.coordination.get(), this.refusals.get(),
+					this.interceptors.get());
 		}
 		KvServerStatus status = this.server.status();
 		return KvReport.of(status, health, slowest(), this.forecast.next(status.space()), this.coordination.get(),
-				this.refusals.get());
+				this.refusals.get(), this.interceptors.get());
 	}
 
 	/** Returns an empty list if the watch thread does not respond in time. */

@@ -10,18 +10,15 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import org.springframework.beans.factory.ObjectProvider;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.grpc.server.GrpcServerFactory;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that also registers etcd's services
@@ -33,15 +30,14 @@ import org.springframework.grpc.server.GrpcServerFactory;
 		beforeName = { "org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration",
 				"org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration" })
-@ConditionalOnClass(GrpcServerFactory.class)
 @ConditionalOnBooleanProperty("kv.server.grpc.expose-on-application-server")
 @ConditionalOnBean(KvServer.class)
 public final class KvGrpcBridgeAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvGrpcServices kvGrpcServices(KvServer server, ObjectProvider<KvAuthenticator> authenticator) {
-		return server.grpcServices(authenticator.getIfAvailable());
+	KvGrpcServices kvGrpcServices(KvServer server, InterceptorChain chain) {
+		return server.grpcServices(chain.withoutGlobalOnes(), chain.authenticator());
 	}
 
 	@Bean

@@ -2,8 +2,8 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import io.micrometer.observation.ObservationRegistry;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Conditional;
 @ConditionalOnBean({ KvServer.class, ObservationRegistry.class })
 public final class KvObservationAutoConfiguration {
 
-	@Bean
+	@Bean(InterceptorChain.OBSERVATION_BEAN)
 	@Conditional(ObservedCallsCondition.class)
 	@ConditionalOnMissingBean
 	KvObservationInterceptor kvObservationInterceptor(ObservationRegistry registry,

@@ -12,13 +12,12 @@ import io.grpc.Status;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.Ordered;
 
 /**
  * Creates an observation for each call, and for each write a second one for the time that
  * it waits for the log. Does nothing if there is no observation handler.
  */
-final class KvObservationInterceptor implements KvServerInterceptor, Ordered {
+final class KvObservationInterceptor implements KvServerInterceptor {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 
@@ -57,12 +56,6 @@ final class KvObservationInterceptor implements KvServerInterceptor, Ordered {
 			observed.stop(Status.UNKNOWN.withCause(ex));
 			throw ex;
 		}
-	}
-
-	/** Before the application's interceptors, which may create child observations. */
-	@Override
-	public int getOrder() {
-		return Ordered.HIGHEST_PRECEDENCE + 10;
 	}
 
 }

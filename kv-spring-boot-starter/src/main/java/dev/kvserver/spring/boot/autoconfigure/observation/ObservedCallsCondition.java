@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
  */
 class ObservedCallsCondition extends AnyNestedCondition {
 
-	private static final String PROPERTY = "kv.server.observation.enabled";
+	private static final String PROPERTY = "kv.server.interceptors.observation";
 
 	ObservedCallsCondition() {
 		super(ConfigurationPhase.REGISTER_BEAN);

@@ -1,23 +1,24 @@
 package dev.kvserver.spring.boot.autoconfigure.service;
 
-import java.util.function.IntSupplier;
+import java.net.InetSocketAddress;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvServices;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvServerProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 
 /**
@@ -41,32 +42,33 @@ public final class KvServiceAutoConfiguration {
 	@Conditional(RegistrationCondition.class)
 	ApplicationRegistration kvApplicationRegistration(ApplicationContext context, KvServices services,
 			ObjectProvider<KvRegistrar> registrars, KvRegistrationProperties properties,
-			ObjectProvider<GrpcPort> grpcPort) {
-		IntSupplier port = grpcPort.getIfAvailable(() -> new GrpcPort(() -> 0)).port();
-		return new ApplicationRegistration(context, registrars.getIfAvailable(() -> services::register),
-				new ServedInstances(context.getEnvironment(), properties, port), properties.getDrainDelay());
+			ObjectProvider<GrpcServerLifecycle> grpcServers) {
+		ServedInstances instances = new ServedInstances(context.getEnvironment(), properties,
+				() -> grpcAddress(context, grpcServers));
+		return new ApplicationRegistration(context, registrars.getIfAvailable(() -> services::register), instances,
+				properties.getDrainDelay());
 	}
 
-	/** The port of the application's gRPC server, if it has one. */
-	record GrpcPort(IntSupplier port) {
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnClass(GrpcServerLifecycle.class)
-	static class GrpcServerConfiguration {
-
-		/** In-process servers have no port. */
-		@Bean
-		@ConditionalOnMissingBean
-		GrpcPort kvApplicationGrpcPort(ObjectProvider<GrpcServerLifecycle> servers) {
-			return new GrpcPort(() -> servers.stream()
-				.mapToInt(GrpcServerLifecycle::getPort)
-				.filter((port) -> port > 0)
-				.findFirst()
-				.orElse(0));
+	/**
+	 * The address of the application's gRPC server, or else of the client port if that
+	 * serves the application's services. In-process servers have no port.
+	 */
+	private static @Nullable InetSocketAddress grpcAddress(ApplicationContext context,
+			ObjectProvider<GrpcServerLifecycle> servers) {
+		Environment environment = context.getEnvironment();
+		int port = servers.stream()
+			.mapToInt(GrpcServerLifecycle::getPort)
+			.filter((each) -> each > 0)
+			.findFirst()
+			.orElse(0);
+		if (port > 0) {
+			return InetSocketAddress.createUnresolved(environment.getProperty("spring.grpc.server.address", ""), port);
 		}
-
+		KvServer server = context.getBeanProvider(KvServer.class).getIfUnique();
+		KvServerProperties properties = context.getBeanProvider(KvServerProperties.class).getIfUnique();
+		boolean served = properties != null && !properties.getGrpc().getServices().isEmpty()
+				&& environment.containsProperty("local.kv.server.port");
+		return (server != null && served) ? server.addresses().get(0) : null;
 	}
 
 }

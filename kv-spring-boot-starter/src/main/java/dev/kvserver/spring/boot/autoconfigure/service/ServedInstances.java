@@ -1,9 +1,10 @@
 package dev.kvserver.spring.boot.autoconfigure.service;
 
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 import dev.kvserver.client.KvInstance;
 import dev.kvserver.server.options.DefaultHost;
@@ -22,18 +23,19 @@ final class ServedInstances {
 
 	private final String service;
 
-	private final IntSupplier grpcPort;
+	private final Supplier<@Nullable InetSocketAddress> grpc;
 
 	/**
 	 * Creates the instance, and validates the name.
 	 * @param environment contains the address and port of the web server
 	 * @param properties the registration properties
-	 * @param grpcPort the port of the gRPC server after it has started, 0 for none
+	 * @param grpc the address of the gRPC services after the start, {@code null} for none
 	 */
-	ServedInstances(Environment environment, KvRegistrationProperties properties, IntSupplier grpcPort) {
+	ServedInstances(Environment environment, KvRegistrationProperties properties,
+			Supplier<@Nullable InetSocketAddress> grpc) {
 		this.environment = environment;
 		this.properties = properties;
-		this.grpcPort = grpcPort;
+		this.grpc = grpc;
 		String name = (properties.getService() != null) ? properties.getService()
 				: environment.getProperty("spring.application.name", "");
 		if (name.isEmpty()) {
@@ -50,9 +52,9 @@ final class ServedInstances {
 		if (web != null) {
 			found.put(this.properties.getHttpPrefix() + this.service, web);
 		}
-		int port = this.grpcPort.getAsInt();
-		if (port > 0) {
-			found.put(this.service, instance(host("spring.grpc.server.address"), port, Map.of()));
+		InetSocketAddress address = this.grpc.get();
+		if (address != null) {
+			found.put(this.service, instance(host(address.getHostString()), address.getPort(), Map.of()));
 		}
 		return found;
 	}
@@ -64,7 +66,7 @@ final class ServedInstances {
 			port = this.environment.getProperty("local.server.port", Integer.class, 0);
 		}
 		Map<String, String> more = isEncrypted() ? Map.of("secure", "true") : Map.of();
-		return (port > 0) ? instance(host("server.address"), port, more) : null;
+		return (port > 0) ? instance(host(this.environment.getProperty("server.address", "")), port, more) : null;
 	}
 
 	private boolean isEncrypted() {
@@ -81,13 +83,12 @@ final class ServedInstances {
 	}
 
 	/** Uses the bound address, unless it is a wildcard. */
-	private String host(String boundTo) {
+	private String host(String bound) {
 		String address = this.properties.getAddress();
 		if (address != null) {
 			return KvInstance.of(address).host();
 		}
-		String bound = this.environment.getProperty(boundTo, "");
-		boolean any = bound.isEmpty() || bound.equals("*") || bound.equals("0.0.0.0") || bound.equals("::");
+		boolean any = bound.isEmpty() || bound.equals("*") || bound.equals("0.0.0.0") || bound.matches("::|0(:0){7}");
 		return any ? DefaultHost.address().getHostAddress() : bound;
 	}
 

@@ -51,6 +51,15 @@ class KvEndpointAutoConfigurationTests {
 		.withConfiguration(AutoConfigurations.of(WebEndpointAutoConfiguration.class));
 
 	@Test
+	void reportHasTheChainOfInterceptors() {
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=kv", "kv.server.interceptors.audit=true",
+					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
+			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
+				.containsExactly("read-only", "audit"));
+	}
+
+	@Test
 	void secretsOfTheClusterAreMaskedEvenIfValuesAreShown() {
 		String secret = "0123456789abcdef".repeat(2);
 		String previous = "fedcba9876543210".repeat(2);

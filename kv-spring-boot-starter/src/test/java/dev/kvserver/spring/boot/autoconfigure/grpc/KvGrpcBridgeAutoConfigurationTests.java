@@ -15,14 +15,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.GrpcServerServicesAutoConfiguration;
 import org.springframework.boot.grpc.server.autoconfigure.health.GrpcServerHealthAutoConfiguration;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -126,15 +124,9 @@ class KvGrpcBridgeAutoConfigurationTests {
 	}
 
 	@Test
-	void servicesNeedAServerAndSpringGrpc() {
+	void servicesNeedAServer() {
 		this.contextRunner.withPropertyValues(EXPOSE, "kv.server.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvGrpcServices.class));
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(KvServerAutoConfiguration.class, KvGrpcBridgeAutoConfiguration.class))
-			.withPropertyValues(EXPOSE)
-			.withClassLoader(new FilteredClassLoader(GrpcServerFactory.class))
-			.run((context) -> assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean(KvGrpcServices.class));
 	}
 
 	@Test
@@ -173,7 +165,7 @@ class KvGrpcBridgeAutoConfigurationTests {
 
 		@Bean
 		KvGrpcServices ownServices(KvServer server) {
-			return server.grpcServices(null);
+			return server.grpcServices(List.of(), null);
 		}
 
 	}

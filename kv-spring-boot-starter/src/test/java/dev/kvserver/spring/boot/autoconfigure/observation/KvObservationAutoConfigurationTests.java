@@ -185,7 +185,7 @@ class KvObservationAutoConfigurationTests {
 
 	@Test
 	void registryThatDoesNothingCostsNothing() {
-		this.contextRunner.withPropertyValues("kv.server.observation.enabled=true")
+		this.contextRunner.withPropertyValues("kv.server.interceptors.observation=true")
 			.withBean(ObservationRegistry.class, () -> ObservationRegistry.NOOP)
 			.run((context) -> {
 				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
@@ -197,7 +197,7 @@ class KvObservationAutoConfigurationTests {
 	@Test
 	void nothingIsObservedWhenDisabledOrWithoutRegistryOrServer() {
 		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
-		observed().withPropertyValues("kv.server.observation.enabled=false")
+		observed().withPropertyValues("kv.server.interceptors.observation=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 		observed().withPropertyValues("kv.server.enabled=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
@@ -217,13 +217,13 @@ class KvObservationAutoConfigurationTests {
 		withRegistry.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 		ApplicationContextRunner tracing = withRegistry.withBean(Tracer.class, () -> Tracer.NOOP);
 		tracing.run((context) -> assertThat(context).hasSingleBean(KvObservationInterceptor.class));
-		tracing.withPropertyValues("kv.server.observation.enabled=false")
+		tracing.withPropertyValues("kv.server.interceptors.observation=false")
 			.run((context) -> assertThat(context).doesNotHaveBean(KvObservationInterceptor.class));
 	}
 
 	private ApplicationContextRunner observed() {
 		this.registry.observationConfig().observationHandler(new Collector());
-		return this.contextRunner.withPropertyValues("kv.server.observation.enabled=true")
+		return this.contextRunner.withPropertyValues("kv.server.interceptors.observation=true")
 			.withBean(ObservationRegistry.class, () -> this.registry);
 	}
 

@@ -1,0 +1,82 @@
+package dev.kvserver.server;
+
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.rpc.CallAudit;
+import dev.kvserver.server.internal.service.rpc.CallRefusal;
+import dev.kvserver.server.internal.service.rpc.RateLimit;
+
+/**
+ * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are
+ * thread-safe and do not block.
+ */
+public final class KvInterceptors {
+
+	private static final String ALL_METHODS = "/*";
+
+	private KvInterceptors() {
+	}
+
+	/**
+	 * Logs every write, login and snapshot with its user, its address and its status, in
+	 * the category {@code dev.kvserver.audit}. Values, passwords and tokens are not
+	 * logged. It also logs the calls that later interceptors refuse.
+	 * @return the interceptor
+	 */
+	public static KvServerInterceptor audit() {
+		return new CallAudit();
+	}
+
+	/**
+	 * Refuses all calls of etcd's services that would change something, with
+	 * {@code etcdserver: permission denied}. Reads, transactions that only read, watches,
+	 * logins, snapshots and renewals of leases pass.
+	 * @return the interceptor
+	 */
+	public static KvServerInterceptor readOnly() {
+		return CallRefusal.ofChanges();
+	}
+
+	/**
+	 * Refuses methods with {@code etcdserver: permission denied}. A transaction is also
+	 * refused if it contains a range, a put or a delete, and that method is denied.
+	 * @param methods full names such as {@code etcdserverpb.KV/Compact}, with {@code *}
+	 * after the slash for all methods of a service; unknown ones have no effect
+	 * @return the interceptor
+	 */
+	public static KvServerInterceptor deny(Collection<String> methods) {
+		Set<String> names = Set.copyOf(methods);
+		Set<String> services = names.stream()
+			.filter((name) -> name.endsWith(ALL_METHODS))
+			.map((name) -> name.substring(0, name.length() - ALL_METHODS.length()))
+			.collect(Collectors.toUnmodifiableSet());
+		return CallRefusal.ofMethods((method) -> names.contains(method)
+				|| (!services.isEmpty() && services.contains(method.substring(0, method.lastIndexOf('/')))));
+	}
+
+	/**
+	 * Limits how many calls each caller can start, and refuses further ones with
+	 * {@code etcdserver: too many requests}. A stream counts as one call. Renewals of
+	 * leases and health checks are never limited. Each instance counts for itself.
+	 * @param callsPerSecond the sustained rate, from 0.000001 on
+	 * @param burst how many calls a caller can start at once after a pause, at least 1
+	 * @param perUser whether a caller is a user of the server; otherwise, and for calls
+	 * without a user, it is an IP address
+	 * @param clock measures the time
+	 * @return the interceptor
+	 * @throws IllegalArgumentException if a number is out of range
+	 */
+	public static KvServerInterceptor rateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
+		if (!(callsPerSecond >= 1e-6) || burst < 1) {
+			throw new IllegalArgumentException("callsPerSecond: %s, burst: %d (expected: at least 0.000001 and 1)"
+				.formatted(callsPerSecond, burst));
+		}
+		return new RateLimit(callsPerSecond, burst, perUser, clock);
+	}
+
+}

@@ -1,0 +1,41 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells interceptors the user of a call, although they run before the
+ * {@link AuthInterceptor}. One for each call of etcd's services. Thread-safe.
+ */
+final class Caller {
+
+	static final Context.Key<@Nullable Caller> CURRENT = Context.key("kv-caller");
+
+	private final AuthInterceptor auth;
+
+	/** The credentials whose permissions are checked, once the call has come so far. */
+	private volatile @Nullable Credentials checked;
+
+	Caller(AuthInterceptor auth) {
+		this.auth = auth;
+	}
+
+	void setChecked(Credentials credentials) {
+		this.checked = credentials;
+	}
+
+	/**
+	 * Returns the user. An early result is not kept, since later interceptors can
+	 * authenticate the caller or change the metadata. Blocks if the authenticator does.
+	 * @return the name, empty without a user and while auth is disabled
+	 * @throws EtcdException if the token is invalid
+	 */
+	String user(ServerCall<?, ?> call, Metadata headers) {
+		return this.auth.user(call, headers, this.checked);
+	}
+
+}

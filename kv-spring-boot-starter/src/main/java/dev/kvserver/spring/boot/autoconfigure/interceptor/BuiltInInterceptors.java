@@ -1,0 +1,64 @@
+package dev.kvserver.spring.boot.autoconfigure.interceptor;
+
+import java.util.List;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.KvInterceptors;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+
+/** Creates the built-in interceptors that the properties enable. */
+final class BuiltInInterceptors {
+
+	static final String OBSERVATION = "observation";
+
+	/**
+	 * Those that precede the beans, so that they also see the calls that beans refuse.
+	 */
+	static final List<String> FIRST = List.of(OBSERVATION, "audit");
+
+	/** Those that follow the beans, which may authenticate the caller. */
+	static final List<String> LAST = List.of("deny", "read-only", "rate-limit");
+
+	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
+
+	private BuiltInInterceptors() {
+	}
+
+	/** Returns the interceptor with a name, or {@code null} if it is not enabled. */
+	static @Nullable ServerInterceptor create(String name, InterceptorProperties properties,
+			ApplicationContext context) {
+		List<String> denied = properties.getDeny().getMethods();
+		return switch (name) {
+			case OBSERVATION -> context.containsLocalBean(InterceptorChain.OBSERVATION_BEAN)
+					? context.getBean(InterceptorChain.OBSERVATION_BEAN, ServerInterceptor.class) : null;
+			case "audit" -> properties.isAudit() ? KvInterceptors.audit() : null;
+			case "deny" -> denied.isEmpty() ? null : KvInterceptors.deny(denied);
+			case "read-only" -> properties.isReadOnly() ? KvInterceptors.readOnly() : null;
+			case "rate-limit" -> rateLimit(properties.getRateLimit());
+			default -> throw new IllegalArgumentException(name);
+		};
+	}
+
+	/** Uses the real time, since the clock of a test stands still. */
+	private static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
+		Double rate = properties.getCallsPerSecond();
+		Integer burst = properties.getBurst();
+		if (rate == null && burst == null) {
+			return null;
+		}
+		if (rate == null || !(rate >= 1e-6)) {
+			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "calls-per-second", rate,
+					"A rate limit needs a number above 0. For no limit, remove its properties, or add 'rate-limit' to '"
+							+ InterceptorProperties.PREFIX + "exclude'.");
+		}
+		if (burst != null && burst < 1) {
+			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "burst", burst, "It must be at least 1.");
+		}
+		return KvInterceptors.rateLimit(rate, (burst != null) ? burst : (int) Math.ceil(rate),
+				properties.getPer() == InterceptorProperties.Per.USER, Clock.system());
+	}
+
+}

@@ -1,0 +1,177 @@
+package dev.kvserver.spring.boot.autoconfigure.interceptor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * The interceptors that guard etcd's services on every way in: the built-in ones, the
+ * application's {@code @GlobalServerInterceptor} and {@link KvServerInterceptor} beans,
+ * and further beans that {@code kv.server.interceptors.order} names. Immutable.
+ */
+public final class InterceptorChain {
+
+	/** The name of the bean that is the built-in interceptor {@code observation}. */
+	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
+
+	private final List<Link> links;
+
+	private final boolean springObserves;
+
+	private final Supplier<ServerInterceptor> exceptions;
+
+	private final @Nullable KvAuthenticator authenticator;
+
+	/**
+	 * Creates the chain and its beans.
+	 * @param properties the order and the built-in interceptors
+	 * @param principals the mapping of principals to users, empty for none
+	 * @param context contains the beans
+	 * @throws InvalidConfigurationPropertyValueException if a name is unknown, or a value
+	 * is invalid
+	 */
+	public InterceptorChain(InterceptorProperties properties, List<PrincipalMapping> principals,
+			ApplicationContext context) {
+		InterceptorBeans beans = new InterceptorBeans(context);
+		checkNames(properties, beans);
+		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
+		beans.names()
+			.stream()
+			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
+			.filter((name) -> !properties.getExclude().contains(name))
+			.sorted(Comparator.comparingInt(beans::order))
+			.forEach(
+					(name) -> all.add(new Link(name, beans.get(name), beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));
+		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
+		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
+		this.links = List.copyOf(all);
+		this.springObserves = beans.springObserves();
+		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
+		this.authenticator = authenticator(principals, context);
+	}
+
+	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
+		List<String> known = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST, beans.names())
+			.flatMap(List::stream)
+			.toList();
+		Names.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
+		Names.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
+	}
+
+	private static List<Link> builtIn(List<String> names, InterceptorProperties properties,
+			ApplicationContext context) {
+		List<Link> links = new ArrayList<>();
+		for (String name : names) {
+			ServerInterceptor interceptor = properties.getExclude().contains(name) ? null
+					: BuiltInInterceptors.create(name, properties, context);
+			if (interceptor != null) {
+				links.add(new Link(name, interceptor, Kind.BUILT_IN));
+			}
+		}
+		return links;
+	}
+
+	private static int position(Link link, List<String> order) {
+		int position = order.indexOf(link.name());
+		return (position >= 0) ? position : order.size();
+	}
+
+	private static @Nullable KvAuthenticator authenticator(List<PrincipalMapping> principals,
+			ApplicationContext context) {
+		KvAuthenticator own = context.getBeanProvider(KvAuthenticator.class).getIfAvailable();
+		if (principals.isEmpty()) {
+			return own;
+		}
+		if (!ClassUtils.isPresent("org.springframework.security.config.ObjectPostProcessor",
+				context.getClassLoader())) {
+			throw new InvalidConfigurationPropertyValueException(PrincipalUsers.PROPERTY + "[0].user",
+					principals.get(0).getUser(),
+					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security'.");
+		}
+		return new PrincipalUsers(principals, own);
+	}
+
+	/**
+	 * Returns the names of the interceptors.
+	 * @return the names in the order in which a call passes them, empty for none
+	 */
+	public List<String> names() {
+		return this.links.stream().map(Link::name).toList();
+	}
+
+	/**
+	 * Returns what determines the user of a call.
+	 * @return {@code null} if there are only etcd's tokens and certificates
+	 */
+	public @Nullable KvAuthenticator authenticator() {
+		return this.authenticator;
+	}
+
+	/**
+	 * Returns the interceptors for etcd's services on a server of this starter.
+	 * @return the interceptors in their order
+	 */
+	public List<ServerInterceptor> interceptors() {
+		return withExceptionHandling(this.links);
+	}
+
+	/**
+	 * Returns the interceptors for a service to which Spring gRPC applies the global ones
+	 * itself: one of the application, or one of etcd's on the application's server.
+	 * @return the interceptors in their order. The last one handles exceptions, and may
+	 * block, as the global ones may
+	 */
+	public List<ServerInterceptor> withoutGlobalOnes() {
+		List<ServerInterceptor> interceptors = withExceptionHandling(this.links.stream()
+			.filter((link) -> link.kind() != Kind.GLOBAL && !(this.springObserves && link.isObservation()))
+			.toList());
+		interceptors.add(this.exceptions.get());
+		return interceptors;
+	}
+
+	/**
+	 * Exceptions are handled right before the beans, so that the built-in interceptors
+	 * see the status that the client gets, in any order.
+	 */
+	private List<ServerInterceptor> withExceptionHandling(List<Link> chosen) {
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		boolean handled = false;
+		for (Link link : chosen) {
+			if (link.kind() == Kind.BUILT_IN) {
+				handled = false;
+			}
+			else if (!handled && KvServerInterceptor.mayBlock(link.interceptor())) {
+				interceptors.add(this.exceptions.get());
+				handled = true;
+			}
+			interceptors.add(link.interceptor());
+		}
+		return interceptors;
+	}
+
+	private enum Kind {
+
+		BUILT_IN, GLOBAL, BEAN
+
+	}
+
+	private record Link(String name, ServerInterceptor interceptor, Kind kind) {
+
+		boolean isObservation() {
+			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.OBSERVATION);
+		}
+
+	}
+
+}

@@ -1,0 +1,107 @@
+package dev.kvserver.security;
+
+import java.util.Map;
+
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.GrpcServerFactory;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.oauth2.jwt.BadJwtException;
+import org.springframework.security.oauth2.jwt.Jwt;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+
+import static dev.kvserver.security.Applications.as;
+import static dev.kvserver.security.Applications.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Spring Security in applications whose only gRPC port is the client port. */
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(120)
+class WithoutOwnServerTests {
+
+	private static final String WARNING = "Spring Security does not guard the client port";
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void interceptorGuardsThePort(boolean springsServerEnabled, CapturedOutput output) {
+		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
+				"spring.grpc.server.enabled=" + springsServerEnabled)) {
+			assertThat(context.getBeanNamesForType(GrpcServerFactory.class)).isEmpty();
+			assertThat(call(context, Map.of())).isEqualTo("UNAUTHENTICATED Authentication failed");
+			assertThat(call(context, as("alice"))).isEqualTo("OK");
+			assertThat(output).contains("interceptors [security]").doesNotContain(WARNING);
+		}
+	}
+
+	@Test
+	void resourceServerRequiresItsTokensAsSpringBootDoes() {
+		try (ConfigurableApplicationContext context = Applications.start(ResourceServer.class)) {
+			assertThat(call(context, Map.of())).startsWith("UNAUTHENTICATED");
+			assertThat(call(context, Map.of("authorization", "Bearer forged"))).startsWith("UNAUTHENTICATED");
+			assertThat(call(context, Map.of("authorization", "Bearer valid"))).isEqualTo("OK");
+		}
+	}
+
+	@Test
+	void openPortCausesAWarning(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
+				"kv.server.interceptors.exclude=security")) {
+			assertThat(call(context, Map.of())).isEqualTo("OK");
+			assertThat(output).contains(WARNING);
+		}
+	}
+
+	private static String call(ConfigurableApplicationContext context, Map<String, String> headers) {
+		return WayIn.CLIENT_PORT.call(context, KVGrpc.getPutMethod(), put("a"), headers);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Basic {
+
+		@Bean
+		UserDetailsService users() {
+			return Applications.users();
+		}
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+				.httpBasic(Customizer.withDefaults())
+				.build();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class ResourceServer {
+
+		@Bean
+		JwtDecoder decoder() {
+			return (token) -> {
+				if (!token.equals("valid")) {
+					throw new BadJwtException("invalid");
+				}
+				return Jwt.withTokenValue(token).header("alg", "none").subject("alice").build();
+			};
+		}
+
+	}
+
+}
