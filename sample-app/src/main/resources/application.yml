@@ -23,10 +23,6 @@ server:
   address: localhost                  # '0.0.0.0' allows access from other machines. There is no authentication
   port: 8080                          # the web application
 
-logging:
-  level:                              # the Raft library logs each attempt to reach another member
-    dev.kvserver.shaded.jraft: error
-
 management:
   endpoints:
     web:

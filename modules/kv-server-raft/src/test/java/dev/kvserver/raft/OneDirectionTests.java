@@ -94,6 +94,7 @@ class OneDirectionTests {
 
 			this.cluster.awaitService(behind);
 			assertThat(log.contain("Receiving the whole state")).isTrue();
+			await().until(() -> log.contain("The whole state was sent"));
 		}
 	}
 

@@ -3,6 +3,9 @@ package dev.kvserver.spring.boot.autoconfigure;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvServerStatus;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
@@ -13,6 +16,8 @@ import org.springframework.boot.ssl.SslBundles;
  * options differ, for example because of customizers. Thread-safe.
  */
 public final class EarlyServer implements AutoCloseable {
+
+	private static final Log logger = LogFactory.getLog(EarlyServer.class);
 
 	private final KvStore store;
 
@@ -71,7 +76,22 @@ public final class EarlyServer implements AutoCloseable {
 		}
 		open.replaceOptions(options);
 		this.server = null;
+		logLeader(open);
 		return open;
+	}
+
+	/** Spring Boot discards what is logged before it has read the configuration. */
+	private static void logLeader(KvServer server) {
+		try {
+			KvServerStatus status = server.status();
+			if (status.members().size() > 1 && status.leaderId() != 0) {
+				logger.info("The cluster has the leader " + Long.toHexString(status.leaderId())
+						+ ", and this is member " + Long.toHexString(status.memberId()));
+			}
+		}
+		catch (IllegalStateException ex) {
+			// The server is being reopened, and will log its leader.
+		}
 	}
 
 	/**

@@ -163,6 +163,11 @@ final class PeerConnection {
 		return true;
 	}
 
+	/** Whether the other member has ever accepted a stream. */
+	boolean wasOpen() {
+		return this.process != null;
+	}
+
 	boolean isOpen() {
 		return this.process != null && this.end == null;
 	}

@@ -21,6 +21,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Connects to another member when necessary. Each connection uses the current URLs of the
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 final class PeerLink implements PeerConnection.Listener {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
+
+	/** Has a name of its own, so that applications can turn it off. */
+	private static final Logger etcdLogger = LoggerFactory.getLogger("dev.kvserver.raft.peer.EtcdMessages");
 
 	/** The time before another handshake, which takes much processor time. */
 	private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,6 +57,9 @@ final class PeerLink implements PeerConnection.Listener {
 
 	/** The last known number of its process; empty if unknown. */
 	private volatile String process = "";
+
+	/** Whether it was logged that the member cannot be reached, and still cannot be. */
+	private volatile boolean reported;
 
 	/** Only changed while this is locked. */
 	private volatile @Nullable PeerConnection connection;
@@ -186,6 +193,23 @@ final class PeerLink implements PeerConnection.Listener {
 			this.connection = null;
 			this.ended++;
 			this.failure = reason;
+			if (!old.wasOpen() && !this.closed && !this.peer.isSelf()) {
+				reportUnreachable(reason);
+			}
+		}
+	}
+
+	/**
+	 * Logs the first attempt that fails. That is normal for a member that has not been
+	 * seen yet. An application can start its log later than this member.
+	 */
+	private void reportUnreachable(String reason) {
+		Level level = this.process.isEmpty() ? Level.INFO : Level.WARN;
+		if (!this.reported && logger.isEnabledForLevel(level)) {
+			this.reported = true;
+			logger.atLevel(level)
+				.log("Member {} at {} cannot be reached: {}", Long.toHexString(this.peer.memberId()),
+						String.join(", ", this.peer.urls().get()), reason);
 		}
 	}
 
@@ -216,9 +240,13 @@ final class PeerLink implements PeerConnection.Listener {
 		this.refusal = "";
 		this.version = String.valueOf(response.get(PeerMethods.VERSION));
 		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
+		if (this.reported) {
+			this.reported = false;
+			logger.info("Member {} is connected", Long.toHexString(this.peer.memberId()));
+		}
 		if (!this.peer.isSelf()) {
 			// Start scripts wait for this line of etcd.
-			logger.atInfo()
+			etcdLogger.atInfo()
 				.addKeyValue("stream-reader-type", "stream Message")
 				.addKeyValue("local-member-id", this.peer.headers().get(PeerMethods.FROM))
 				.addKeyValue("remote-peer-id", Long.toHexString(this.peer.memberId()))

@@ -92,6 +92,9 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		try {
 			complete = send(files, sink);
 			sink.end(null);
+			if (complete && this.limit.admit() >= 0) {
+				logger.info("The whole state was sent to member {}", Long.toHexString(sink.receiver()));
+			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
