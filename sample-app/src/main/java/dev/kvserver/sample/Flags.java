@@ -12,14 +12,11 @@ import dev.kvserver.client.KvLocks;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigChangedEvent;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.context.event.EventListener;
-import org.springframework.core.env.Environment;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 import org.springframework.web.server.ResponseStatusException;
@@ -38,12 +35,13 @@ class Flags {
 
 	private final KvLocks locks;
 
-	private final Environment environment;
+	private final KvConfig<SampleProperties> properties;
 
-	Flags(KvClient client, KvLocks locks, Environment environment) {
+	Flags(KvClient client, KvLocks locks, KvConfig<SampleProperties> properties) {
 		this.client = client;
 		this.locks = locks;
-		this.environment = environment;
+		this.properties = properties;
+		properties.onChange((next) -> logger.info("Flags are {}", next.readOnly() ? "read-only" : "writable"));
 	}
 
 	/** Returns all flags at the same revision, sorted by name. */
@@ -109,21 +107,10 @@ class Flags {
 		}
 	}
 
-	/** The environment follows changes of the property in the store. */
 	private void checkWritable() {
-		if (isReadOnly()) {
+		if (this.properties.get().readOnly()) {
 			throw new ResponseStatusException(HttpStatus.FORBIDDEN, "flags are read-only");
 		}
-	}
-
-	private boolean isReadOnly() {
-		return this.environment.getProperty("sample.read-only", Boolean.class, false);
-	}
-
-	/** A value that is not a boolean throws an exception here, which rejects it. */
-	@EventListener(KvConfigChangedEvent.class)
-	void configurationChanged() {
-		logger.info("Flags are {}", isReadOnly() ? "read-only" : "writable");
 	}
 
 	/** Logs the changes of all clients. */

@@ -15,6 +15,8 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +111,24 @@ class RefreshTests {
 			await().until(() -> output.getOut().contains("[config/orders/pool/size] cannot be used"));
 			assertThat(environment.getProperty("pool.size")).isEqualTo("5");
 			assertThat(pool.getSize()).isEqualTo(5);
+		}
+	}
+
+	@Test
+	void typedValueFollowsAndKeepsTheLastGoodOne() {
+		try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=optional:kv:",
+				"kv.config.settle-time=0", "spring.main.sources=" + Pools.class.getName())) {
+			KvClient client = context.getBean(KvClient.class);
+			KvConfig<Pool> pool = context.getBean(KvConfigs.class).get(Pool.class);
+			client.put("config/orders/pool/size", "5");
+			await().until(() -> pool.get().getSize() == 5);
+			client.put("config/orders/pool/size", "abc");
+			client.put("config/orders/limit", "3");
+			await().until(() -> context.getBean(CloudApplication.Limit.class).value() == 3);
+			assertThat(context.getEnvironment().getProperty("pool.size")).isEqualTo("5");
+			assertThat(pool.get().getSize()).isEqualTo(5);
+			client.delete("config/orders/pool/size");
+			await().until(() -> pool.get().getSize() == 0);
 		}
 	}
 

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
@@ -32,18 +35,20 @@ import io.grpc.StatusRuntimeException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.bootstrap.BootstrapContextClosedEvent;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The imported configuration, and the client to reload it. Created while the environment
  * is prepared, and registered as a bean later. Keys are read into {@link ImportedKeys},
  * converted by {@link ConfigDocuments}, and filtered by the {@link ImportPolicy} before
- * they reach the environment. Thread-safe.
+ * they reach the environment. Once the application runs, only {@link ValidChanges} do.
+ * Thread-safe.
  */
 final class ImportedConfig implements AutoCloseable {
 
@@ -61,11 +66,20 @@ final class ImportedConfig implements AutoCloseable {
 	/** Guarded by this. */
 	private final ImportedKeys keys = new ImportedKeys();
 
+	/** Guarded by this. */
+	private final ValidChanges changes = new ValidChanges(this::validate);
+
+	/** The typed values of the application; {@code null} while it starts. */
+	private volatile @Nullable KvConfigs holders;
+
 	/** The keys that the environment was read from. Guarded by this. */
 	private List<KvEntry> applied = List.of();
 
 	/** Whether a rejected change is being undone. Guarded by this. */
 	private boolean reverting;
+
+	/** Whether the next reload keeps no previous values. Guarded by this. */
+	private boolean resetting;
 
 	/** Guarded by this. */
 	private ImportPolicy policy;
@@ -104,7 +118,7 @@ final class ImportedConfig implements AutoCloseable {
 			this.policy = last;
 			this.policyLogger = log;
 			this.refused = Set.of();
-			apply();
+			apply(this.applied);
 		}
 	}
 
@@ -141,13 +155,31 @@ final class ImportedConfig implements AutoCloseable {
 	 * @throws MissingConfigException if the server is unavailable; nothing is changed
 	 * then
 	 * @throws KvConfigException if the server rejects the request, or a document is
-	 * invalid; nothing is changed then
+	 * invalid at the start; nothing is changed then
 	 */
-	synchronized Set<String> reload() {
-		if (!this.reverting) {
-			fetch();
+	Set<String> reload() {
+		Set<String> changed = reloadEnvironment();
+		updateHolders();
+		return changed;
+	}
+
+	private synchronized Set<String> reloadEnvironment() {
+		if (this.reverting) {
+			return apply(this.keys.accepted());
 		}
-		return apply();
+		fetch();
+		List<KvEntry> wanted = this.keys.wanted();
+		List<KvEntry> fallback = this.resetting ? List.of() : this.applied;
+		this.resetting = false;
+		return apply((this.holders != null) ? this.changes.select(fallback, wanted) : wanted);
+	}
+
+	/** Not synchronized, since listeners may block. */
+	private void updateHolders() {
+		KvConfigs current = this.holders;
+		if (current != null) {
+			current.update();
+		}
 	}
 
 	private synchronized void fetch() {
@@ -168,27 +200,76 @@ final class ImportedConfig implements AutoCloseable {
 		this.revision = response.getHeader().getRevision();
 	}
 
+	/** Throws an exception unless the keys are valid. Other threads do not see them. */
+	private synchronized void validate(List<KvEntry> entries) {
+		List<KvPropertySource> all = all();
+		List<Map<String, ImportedProperty>> next = permitted(entries, new HashSet<>());
+		distrust(next);
+		try {
+			for (int i = 0; i < next.size(); i++) {
+				all.get(i).beginTrial(next.get(i));
+			}
+			requireNonNull(this.holders).validate();
+		}
+		finally {
+			all.forEach(KvPropertySource::endTrial);
+		}
+	}
+
 	/** Updates the environment, and returns the names of the changed properties. */
-	private synchronized Set<String> apply() {
-		List<KvEntry> entries = this.keys.wanted();
+	private synchronized Set<String> apply(List<KvEntry> entries) {
 		List<KvPropertySource> all = all();
 		Set<KvConfigRefusal> refusedNow = new LinkedHashSet<>();
-		List<Map<String, ImportedProperty>> next = all.stream()
-			.map((source) -> permitted(source, entries, refusedNow))
-			.toList();
-		// A thread may be about to evaluate a previous value, or see a new one at once.
-		this.untrusted = Stream.concat(properties().stream(), next.stream().flatMap((each) -> each.values().stream()))
-			.filter((property) -> !this.policy.allowsExpressions(property.name()))
-			.toList();
+		List<Map<String, ImportedProperty>> next = permitted(entries, refusedNow);
+		distrust(next);
 		Set<String> changed = new HashSet<>();
 		for (int i = 0; i < next.size(); i++) {
 			changed.addAll(all.get(i).replace(next.get(i)));
 		}
 		this.applied = entries;
+		report(refusedNow);
+		return changed;
+	}
+
+	/** A thread may be about to evaluate a previous value, or see a new one at once. */
+	private synchronized void distrust(List<Map<String, ImportedProperty>> next) {
+		this.untrusted = Stream.concat(properties().stream(), next.stream().flatMap((each) -> each.values().stream()))
+			.filter((property) -> !this.policy.allowsExpressions(property.name()))
+			.toList();
+	}
+
+	/**
+	 * For a key that is held back, the policy judges what the store has. If it refuses
+	 * all of that, and the environment has nothing of the key, there is no other reason.
+	 */
+	private synchronized void report(Set<KvConfigRefusal> refusedNow) {
+		Set<ByteString> used = properties().stream().map((each) -> each.entry().key()).collect(Collectors.toSet());
+		List<KvConfigRefusal> held = new ArrayList<>();
+		for (HeldKey key : Stream.concat(this.keys.held().stream(), this.changes.held().stream()).toList()) {
+			KvConfigRefusal whole = key.refusal();
+			refusedNow.removeIf((previous) -> previous.key().equals(whole.key()));
+			if (!setsNothing(key.entry(), refusedNow) || used.contains(key.key())) {
+				held.add(whole);
+			}
+		}
 		log(refusedNow.stream().filter((refusal) -> !this.refused.contains(refusal)).toList());
 		this.refused = refusedNow;
-		this.refusals = Stream.concat(this.keys.refusals().stream(), refusedNow.stream()).toList();
-		return changed;
+		this.refusals = Stream.concat(held.stream(), refusedNow.stream()).toList();
+	}
+
+	private synchronized boolean setsNothing(@Nullable KvEntry entry, Set<KvConfigRefusal> refusedNow) {
+		try {
+			return entry == null || permitted(List.of(entry), refusedNow).stream().allMatch(Map::isEmpty);
+		}
+		catch (KvConfigException unreadable) {
+			return false;
+		}
+	}
+
+	/** Returns the properties of each source. */
+	private synchronized List<Map<String, ImportedProperty>> permitted(List<KvEntry> entries,
+			Set<KvConfigRefusal> refusedNow) {
+		return all().stream().map((source) -> permitted(source, entries, refusedNow)).toList();
 	}
 
 	private synchronized Map<String, ImportedProperty> permitted(KvPropertySource target, List<KvEntry> entries,
@@ -231,33 +312,40 @@ final class ImportedConfig implements AutoCloseable {
 	/**
 	 * Rejects the changes since {@link #accept}. The next {@link #reload} undoes them.
 	 * Until {@link #endRevert}, it does not need the server, and sees no other changes.
-	 * @return the keys that had changed
+	 * @return the first of the keys that had changed
 	 */
 	synchronized List<String> beginRevert() {
 		this.reverting = true;
-		return this.keys.reject();
+		return KvConfigRefusal.printable(this.keys.reject(this.applied));
 	}
 
 	/** Undoes the rejected changes, unless a reload has done so. */
-	synchronized void endRevert() {
-		this.reverting = false;
-		apply();
+	void endRevert() {
+		synchronized (this) {
+			this.reverting = false;
+			apply(this.keys.accepted());
+		}
+		updateHolders();
 	}
 
 	/**
-	 * Forgets rejected changes, and reads the keys.
+	 * Forgets refused changes, and reads the keys. After the next {@link #reload}, keys
+	 * that are not valid are missing, instead of having their previous values.
 	 * @return whether a reload would change the keys of the environment
 	 */
 	synchronized boolean reset() {
 		this.keys.forgetRejections();
+		this.changes.forget();
 		try {
 			fetch();
 		}
 		catch (MissingConfigException ex) {
 			return false;
 		}
-		this.refusals = List.copyOf(this.refused);
-		return !this.keys.wanted().equals(this.applied);
+		this.resetting = !this.keys.wanted().equals(this.applied);
+		// Only the refusals are changed.
+		apply(this.applied);
+		return this.resetting;
 	}
 
 	/** Returns the properties that are in the environment. */
@@ -361,15 +449,18 @@ final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * Switches to the server and the SSL bundles of the application context.
-	 * @param embedded the store of the embedded server, used if the configuration was
-	 * imported from it
+	 * Switches to the beans of the application context.
+	 * @param typed the values that must remain valid
+	 * @param embedded the store that is used unless the configuration was imported from
+	 * an external server
 	 * @param bundles the SSL bundles, {@code null} if there are none
 	 */
-	synchronized void attach(@Nullable KvStore embedded, @Nullable SslBundles bundles) {
+	synchronized void attach(KvConfigs typed, Supplier<@Nullable KvStore> embedded, @Nullable SslBundles bundles) {
+		this.holders = typed;
 		EarlyClient source = early();
-		if (embedded != null && source.endpoints().isEmpty()) {
-			source.use(embedded);
+		KvStore store = source.endpoints().isEmpty() ? embedded.get() : null;
+		if (store != null) {
+			source.use(store);
 		}
 		if (bundles != null) {
 			source.follow(bundles);

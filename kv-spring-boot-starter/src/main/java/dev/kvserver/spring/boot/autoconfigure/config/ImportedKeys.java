@@ -32,10 +32,19 @@ final class ImportedKeys {
 	/** The keys of each rejected change, {@code null} for deleted ones. */
 	private final List<Map<ByteString, @Nullable KvEntry>> rejected = new ArrayList<>();
 
-	private static SortedMap<ByteString, KvEntry> byKey(Collection<KvEntry> entries) {
+	static SortedMap<ByteString, KvEntry> byKey(Collection<KvEntry> entries) {
 		SortedMap<ByteString, KvEntry> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 		entries.forEach((entry) -> sorted.put(entry.key(), entry));
 		return sorted;
+	}
+
+	/** Returns the keys that are only in one of the maps, or differ, in their order. */
+	static Set<ByteString> changed(Map<ByteString, KvEntry> before, Map<ByteString, KvEntry> after) {
+		Set<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+		keys.addAll(before.keySet());
+		keys.addAll(after.keySet());
+		keys.removeIf((key) -> Objects.equals(before.get(key), after.get(key)));
+		return keys;
 	}
 
 	/** Replaces the keys by those that were read from the store. */
@@ -64,19 +73,21 @@ final class ImportedKeys {
 		this.accepted = byKey(entries);
 	}
 
+	/** Returns the keys of the last {@link #accept}. */
+	List<KvEntry> accepted() {
+		return List.copyOf(this.accepted.values());
+	}
+
 	/** Rejects all changes since {@link #accept}, and returns their keys. */
-	List<String> reject() {
-		Map<ByteString, KvEntry> wanted = byKey(wanted());
-		Set<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
-		keys.addAll(wanted.keySet());
-		keys.addAll(this.accepted.keySet());
-		keys.removeIf((key) -> Objects.equals(wanted.get(key), this.accepted.get(key)));
+	Set<ByteString> reject(List<KvEntry> applied) {
+		Map<ByteString, KvEntry> failed = byKey(applied);
+		Set<ByteString> keys = changed(this.accepted, failed);
 		if (!keys.isEmpty()) {
 			Map<ByteString, @Nullable KvEntry> change = new HashMap<>();
-			keys.forEach((key) -> change.put(key, wanted.get(key)));
+			keys.forEach((key) -> change.put(key, failed.get(key)));
 			this.rejected.add(change);
 		}
-		return keys.stream().map((key) -> KvConfigRefusal.printable(key.toStringUtf8())).toList();
+		return keys;
 	}
 
 	/** Lets all keys follow the store again. */
@@ -85,14 +96,11 @@ final class ImportedKeys {
 	}
 
 	/** Returns the keys whose changes are rejected. */
-	List<KvConfigRefusal> refusals() {
-		List<KvConfigRefusal> refusals = new ArrayList<>();
-		this.rejected.forEach(
-				(change) -> change.forEach((key,
-						entry) -> refusals.add(new KvConfigRefusal(key.toStringUtf8(),
-								(entry != null) ? entry.modRevision() : 0, null,
-								"the application has failed to use this change, and keeps the previous value"))));
-		return refusals;
+	List<HeldKey> held() {
+		List<HeldKey> held = new ArrayList<>();
+		this.rejected.forEach((change) -> change.forEach((key, entry) -> held.add(new HeldKey(key, entry,
+				"the application has failed to use this change, and keeps the previous value"))));
+		return held;
 	}
 
 }

@@ -3,8 +3,14 @@ package dev.kvserver.spring.boot.autoconfigure.config;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-
+import org.jspecify.annotations.Nullable;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.annotation.RegisterReflection;
+import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -12,32 +18,84 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.core.ResolvableType;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} that updates the environment when
- * configuration that was imported with {@code spring.config.import=kv:} changes.
+ * {@link EnableAutoConfiguration Auto-configuration} that updates the environment and
+ * each {@link KvConfig} when configuration that was imported with
+ * {@code spring.config.import=kv:} changes.
  */
 @AutoConfiguration(after = { KvServerAutoConfiguration.class, SslAutoConfiguration.class })
 @EnableConfigurationProperties(KvConfigProperties.class)
+@RegisterReflection(classes = KvConfigAutoConfiguration.Injection.class,
+		memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
 public final class KvConfigAutoConfiguration {
+
+	/** Does not depend on the server, so that beans that the server needs can use it. */
+	@Bean
+	@ConditionalOnMissingBean
+	KvConfigs kvConfigs(ConfigurableApplicationContext context) {
+		return new KvConfigs(context);
+	}
+
+	/**
+	 * Stands for the holders of all types. An {@link InjectionPoint} as a parameter would
+	 * fail the code that fetches all beans of a context, so there is no bean without one.
+	 */
+	@Bean
+	@ConditionalOnMissingBean(name = "kvConfigHolder")
+	@Scope(BeanDefinition.SCOPE_PROTOTYPE)
+	@SuppressWarnings("unchecked")
+	<T> @Nullable KvConfig<T> kvConfigHolder(KvConfigs configs, ConfigurableApplicationContext context) {
+		ResolvableType requested = Injection.currentType(context.getAutowireCapableBeanFactory());
+		if (requested.toClass() != KvConfig.class) {
+			return null;
+		}
+		Class<?> type = requested.getGeneric().resolve();
+		if (type == null) {
+			throw new ConfigTypeException("?");
+		}
+		return configs.get((Class<T>) type);
+	}
 
 	/** Also created without an import, since imports are only known at run time. */
 	@Bean
 	@ConditionalOnMissingBean
 	KvConfigWatch kvConfigWatch(KvConfigProperties properties, ObjectProvider<ImportedConfig> imports,
 			ObjectProvider<KvConfigRefresher> refreshers, ObjectProvider<KvServer> servers,
-			ObjectProvider<SslBundles> bundles, ApplicationEventPublisher publisher) {
+			ObjectProvider<KvStore> stores, KvConfigs configs, ObjectProvider<SslBundles> bundles,
+			ApplicationEventPublisher publisher) {
 		ImportedConfig config = imports.getIfAvailable();
 		if (config == null) {
 			return new KvConfigWatch(null, () -> {
 			}, properties);
 		}
 		KvServer server = servers.getIfAvailable();
-		KvStore embedded = (server != null) ? server.store() : null;
-		config.attach(embedded, bundles.getIfAvailable());
+		// A test can replace the embedded server by a cluster.
+		config.attach(configs, () -> (server != null) ? server.store() : stores.getIfUnique(),
+				bundles.getIfAvailable());
 		KvConfigRefresher refresher = refreshers.getIfAvailable(() -> new EnvironmentRefresher(config, publisher));
 		return new KvConfigWatch(config, refresher, properties);
+	}
+
+	/** Receives the place for which Spring is resolving a dependency. */
+	record Injection(InjectionPoint point) {
+
+		static ResolvableType currentType(AutowireCapableBeanFactory beans) {
+			try {
+				Injection current = (Injection) beans.autowire(Injection.class,
+						AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false);
+				return (current.point instanceof DependencyDescriptor dependency) ? dependency.getResolvableType()
+						: ResolvableType.NONE;
+			}
+			catch (IllegalStateException noInjection) {
+				return ResolvableType.NONE;
+			}
+		}
+
 	}
 
 }

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
@@ -27,8 +26,8 @@ class KvConfigFailureAnalyzer extends AbstractFailureAnalyzer<KvConfigException>
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, KvConfigException cause) {
-		return new FailureAnalysis("No configuration can be imported from 'kv:'. " + cause.getMessage(), cause.action(),
-				cause);
+		String subject = (cause instanceof ConfigTypeException) ? "" : "No configuration can be imported from 'kv:'. ";
+		return new FailureAnalysis(subject + cause.getMessage(), cause.action(), cause);
 	}
 
 }

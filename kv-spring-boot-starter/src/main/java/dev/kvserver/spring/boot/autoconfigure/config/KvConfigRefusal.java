@@ -1,5 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
+import java.util.Collection;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,11 @@ public record KvConfigRefusal(String key, long revision, @Nullable String proper
 	public KvConfigRefusal {
 		key = printable(key);
 		property = (property != null) ? printable(property) : null;
+	}
+
+	/** Returns the first keys for a message. */
+	static List<String> printable(Collection<ByteString> keys) {
+		return keys.stream().limit(KvConfigException.NAMES_MAX).map((key) -> printable(key.toStringUtf8())).toList();
 	}
 
 	static String printable(String name) {

@@ -14,7 +14,6 @@ import dev.kvserver.client.KvWatchListener;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -172,7 +171,7 @@ public final class KvConfigWatch implements SmartLifecycle {
 			logger.error("Imported configuration cannot be reloaded. The previous one remains in effect", failure);
 			return;
 		}
-		logger.error("The change of the keys " + keys.stream().limit(KvConfigException.NAMES_MAX).toList()
+		logger.error("The change of the keys " + keys
 				+ " cannot be used. Their previous values remain in effect until one of them changes again. "
 				+ "Correct them before the next start, which reads the store", failure);
 	}

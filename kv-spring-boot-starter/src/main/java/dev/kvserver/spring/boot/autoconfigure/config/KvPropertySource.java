@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -19,6 +18,9 @@ import org.springframework.core.env.EnumerablePropertySource;
 final class KvPropertySource extends EnumerablePropertySource<ConfigSource> implements OriginLookup<String> {
 
 	private volatile Map<String, ImportedProperty> properties = Map.of();
+
+	/** Properties that only the thread that validates them sees. */
+	private volatile @Nullable Trial trial;
 
 	private final Activation activation;
 
@@ -50,14 +52,29 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 		return names;
 	}
 
+	/** Shows other properties to the current thread, until {@link #endTrial}. */
+	void beginTrial(Map<String, ImportedProperty> candidate) {
+		this.trial = new Trial(Thread.currentThread(), candidate);
+	}
+
+	void endTrial() {
+		this.trial = null;
+	}
+
+	private Map<String, ImportedProperty> visible() {
+		Trial current = this.trial;
+		return (current != null && current.thread.equals(Thread.currentThread())) ? current.properties
+				: this.properties;
+	}
+
 	@Override
 	public String[] getPropertyNames() {
-		return this.properties.keySet().toArray(String[]::new);
+		return visible().keySet().toArray(String[]::new);
 	}
 
 	@Override
 	public @Nullable Object getProperty(String name) {
-		return value(this.properties.get(name));
+		return value(visible().get(name));
 	}
 
 	private static @Nullable Object value(@Nullable ImportedProperty property) {
@@ -66,8 +83,11 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 
 	@Override
 	public @Nullable Origin getOrigin(String name) {
-		ImportedProperty property = this.properties.get(name);
+		ImportedProperty property = visible().get(name);
 		return (property != null) ? property.value().getOrigin() : null;
+	}
+
+	private record Trial(Thread thread, Map<String, ImportedProperty> properties) {
 	}
 
 }

@@ -25,10 +25,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -241,6 +242,24 @@ class KvConfigRefusalTests {
 		}
 	}
 
+	@Test
+	void forbiddenKeyAndTypedValueAreUndoneWithAChangeThatAListenerRejects(CapturedOutput output) {
+		try (ConfigurableApplicationContext context = run(with(Pool.class))) {
+			KvConfig<Named> named = context.getBean(KvConfigs.class).get(Named.class);
+			context.getBean(KvClient.class)
+				.txn(TxnRequest.newBuilder()
+					.addSuccess(putOf("server/port", "1"))
+					.addSuccess(putOf("name", "new"))
+					.addSuccess(putOf("size", "abc"))
+					.build());
+			await().until(() -> output.getOut().contains("config/orders/size] cannot be used"));
+			assertThat(named.get().name()).isEqualTo("old");
+			assertThat(refusals(context)).filteredOn((refusal) -> refusal.key().endsWith("server/port"))
+				.singleElement()
+				.satisfies((refusal) -> assertThat(refusal.reason()).contains("kv.config.allow"));
+		}
+	}
+
 	private static RequestOp putOf(String name, String value) {
 		return RequestOp.newBuilder()
 			.setRequestPut(PutRequest.newBuilder()
@@ -312,6 +331,10 @@ class KvConfigRefusalTests {
 	@Import(Expressions.class)
 	static class WithExpressions {
 
+	}
+
+	@ConfigurationProperties
+	record Named(@DefaultValue("old") String name) {
 	}
 
 	/** Follows two properties, and fails after it has taken the first one. */
