@@ -28,7 +28,8 @@ public @interface AutoConfigureTestKv {
 	 * dependency {@code kv-server-raft}. There is a {@link KvTestCluster} bean then
 	 * instead of {@link TestKv}. The application has no embedded server, and its clients
 	 * connect to all members. The cluster uses the clock of the system, and
-	 * {@code transport}, {@code clock} and {@code namespace} have no effect.
+	 * {@code transport}, {@code clock} and {@code namespace} have no effect. Each test
+	 * method starts with all members running and connected, regardless of {@code reset}.
 	 * @return the number of servers
 	 */
 	int members() default 1;

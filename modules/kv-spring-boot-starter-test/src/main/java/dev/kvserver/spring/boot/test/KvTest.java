@@ -8,7 +8,6 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.filter.annotation.TypeExcludeFilters;
@@ -20,7 +19,7 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
  * Test slice for the part of an application that uses the server: the
- * {@link dev.kvserver.client.KvClient}, beans with
+ * {@link dev.kvserver.client.KvClient}, imported configuration, beans with
  * {@link dev.kvserver.spring.boot.listener.KvListener @KvListener} methods, converters,
  * and customizers of the client and of the server's options. Other beans of the
  * application are not created, and auto-configuration is limited to that of the server

@@ -247,15 +247,27 @@ public final class KvTestCluster implements AutoCloseable {
 	 * each test method with {@link AutoConfigureTestKv @AutoConfigureTestKv}.
 	 */
 	public void reset() {
-		heal();
-		for (int i = 0; i < this.servers.size(); i++) {
-			if (this.servers.get(i) == null) {
-				restart(i);
-			}
-		}
+		resume();
 		KvServer leader = server(leader());
 		TestKv.revokeLeases(leader);
 		TestKv.await(leader.store().deleteRange(TestKv.all()));
+	}
+
+	/** Starts and connects all members, and keeps the data. */
+	void resume() {
+		boolean changed = !this.isolated.isEmpty();
+		for (int i = 0; i < this.servers.size(); i++) {
+			KvServer server = this.servers.get(i);
+			// A test can also close the server itself.
+			if (server == null || !server.health().up()) {
+				restart(i);
+				changed = true;
+			}
+		}
+		heal();
+		if (changed) {
+			leader();
+		}
 	}
 
 	void putAll(Map<String, String> entries) {

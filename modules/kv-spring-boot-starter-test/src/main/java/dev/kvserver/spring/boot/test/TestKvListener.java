@@ -5,7 +5,6 @@ import dev.kvserver.spring.boot.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.TestContext;
@@ -14,7 +13,8 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
 
 /**
  * Empties the server or the cluster and puts fixtures into it before a test method, and
- * registers the thread that runs the method.
+ * registers the thread that runs the method. Members that a test has stopped or isolated
+ * return when it ends, since a cached context keeps running during other tests.
  */
 final class TestKvListener extends AbstractTestExecutionListener {
 
@@ -52,6 +52,9 @@ final class TestKvListener extends AbstractTestExecutionListener {
 			if (reset == Reset.BEFORE_EACH) {
 				cluster.reset();
 			}
+			else {
+				cluster.resume();
+			}
 			DataFiles.load(context.getTestClass(), context.getTestMethod(), cluster::putAll);
 		}
 		resetConfiguration(context);
@@ -61,6 +64,19 @@ final class TestKvListener extends AbstractTestExecutionListener {
 	public void afterTestMethod(TestContext context) {
 		if (reset(context) != null) {
 			kv(context).ifAvailable(TestKv::end);
+		}
+		resumeMembers(context);
+	}
+
+	@Override
+	public void afterTestClass(TestContext context) {
+		resumeMembers(context);
+	}
+
+	private static void resumeMembers(TestContext context) {
+		KvTestCluster cluster = (reset(context) != null && context.hasApplicationContext()) ? cluster(context) : null;
+		if (cluster != null) {
+			cluster.resume();
 		}
 	}
 

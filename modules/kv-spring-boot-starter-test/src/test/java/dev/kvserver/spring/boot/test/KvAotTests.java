@@ -2,14 +2,17 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.aot.TestContextAotGenerator;
 
@@ -30,7 +33,11 @@ class KvAotTests {
 	@Test
 	void sliceIsProcessedAheadOfTime() {
 		InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
-		new TestContextAotGenerator(files).processAheadOfTime(Stream.of(WithSlice.class));
+		TestContextAotGenerator generator = new TestContextAotGenerator(files);
+		generator.processAheadOfTime(Stream.of(WithSlice.class));
+		assertThat(
+				RuntimeHintsPredicates.reflection().onConstructorInvocation(Limits.class.getDeclaredConstructors()[0]))
+			.accepts(generator.getRuntimeHints());
 		assertThat(files.getGeneratedFiles(Kind.SOURCE).keySet())
 			.anyMatch((file) -> file.endsWith("/KvClientAutoConfiguration__TestContext001_BeanDefinitions.java"))
 			.anyMatch((file) -> file.endsWith("/KvListenerAutoConfiguration__TestContext001_BeanDefinitions.java"));
@@ -48,9 +55,18 @@ class KvAotTests {
 
 	}
 
+	@ConfigurationProperties("limits")
+	record Limits(int max) {
+	}
+
 	@SpringBootConfiguration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
 	static class Application {
+
+		@Bean
+		String limit(KvConfig<Limits> limits) {
+			return limits.get().toString();
+		}
 
 	}
 
