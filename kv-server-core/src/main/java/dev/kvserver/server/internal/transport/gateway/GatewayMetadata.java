@@ -5,12 +5,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
+import dev.kvserver.server.internal.transport.http.TraceHeaders;
 import io.grpc.Metadata;
 
 /**
  * Converts the headers of the HTTP request to metadata of the call: {@code Authorization}
- * with the same name, permanent HTTP headers with a prefix, and those that start with
- * {@code Grpc-Metadata-} without it.
+ * and the headers of a trace with the same name, permanent HTTP headers with a prefix,
+ * and those that start with {@code Grpc-Metadata-} without it.
  */
 final class GatewayMetadata {
 
@@ -32,7 +33,7 @@ final class GatewayMetadata {
 		headers.forEach((header, values) -> {
 			String name = header.toLowerCase(Locale.ROOT);
 			for (String value : values) {
-				if (name.equals("authorization")) {
+				if (name.equals("authorization") || TraceHeaders.NAMES.contains(name)) {
 					put(metadata, name, value);
 				}
 				if (PERMANENT.contains(name)) {

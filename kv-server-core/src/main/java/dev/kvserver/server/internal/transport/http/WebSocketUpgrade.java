@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to switch to WebSocket (RFC 6455). Its errors and the headers that it passes
  * on are those of the proxy in front of etcd's gateway (etcd-contract section 4.2,
- * WebSocket).
+ * WebSocket). It also passes on the headers of a trace.
  */
 final class WebSocketUpgrade {
 
@@ -115,6 +115,11 @@ final class WebSocketUpgrade {
 		for (String name : List.of("origin", "referer")) {
 			if (this.request.headers().contains(name)) {
 				headers.put(name, List.of(this.request.headers().get(name)));
+			}
+		}
+		for (String name : TraceHeaders.NAMES) {
+			if (this.request.headers().contains(name)) {
+				headers.put(name, List.of(String.join(",", this.request.headers().getAll(name))));
 			}
 		}
 		String authorization = authorization();
