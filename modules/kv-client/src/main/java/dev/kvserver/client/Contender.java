@@ -43,7 +43,7 @@ final class Contender {
 
 	private final Backoff backoff;
 
-	private final CompletableFuture<KvHold> outcome = new CompletableFuture<>();
+	private final CompletableFuture<KvHold> outcome;
 
 	/** Guarded by this. */
 	private boolean started;
@@ -66,7 +66,8 @@ final class Contender {
 	 * needed
 	 */
 	Contender(KvClient client, Sessions sessions, Target target, Consumer<Contender> onEnd) {
-		this.client = client;
+		this.outcome = client.beginWait(target.name(), target.isElection());
+		this.client = client.within(this.outcome);
 		this.sessions = sessions;
 		this.target = target;
 		this.prefix = QueueKeys.prefix(Keys.of(target.key()));
@@ -88,8 +89,9 @@ final class Contender {
 	 * @param key the prefix of the keys of all contenders, without the slash
 	 * @param value the value of the own key
 	 * @param waits whether to wait for older keys
+	 * @param isElection whether it is a leadership, and not a lock
 	 */
-	record Target(String name, String key, ByteString value, boolean waits) {
+	record Target(String name, String key, ByteString value, boolean waits, boolean isElection) {
 
 	}
 
@@ -181,7 +183,7 @@ final class Contender {
 			this.onEnd.accept(this);
 			return;
 		}
-		Responses.onDone(this.sessions.take(), (session, refusal) -> {
+		Responses.onDone(this.sessions.take(this.client), (session, refusal) -> {
 			if (session == null) {
 				retry(refusal, this::attempt);
 			}
@@ -236,7 +238,8 @@ final class Contender {
 
 	private void entered(Session session, ByteString key, TxnResponse entered) {
 		long token = entered.getHeader().getRevision();
-		Hold position = new Hold(this.client, this.sessions, session, this.target.name(), key, token, this::ended);
+		Hold position = new Hold(this.client.background(), this.sessions, session, this.target.name(), key, token,
+				this::ended);
 		if (entered.getSucceeded()) {
 			grant(position);
 		}

@@ -13,10 +13,13 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.stub.MetadataUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,27 @@ final class GrpcCalls {
 		this.timeout = timeout;
 		this.tokens = (user != null) ? new Tokens(() -> login(user, password)) : null;
 		this.renewals = new GrpcRenewals(channel, timeout, RENEWAL_PATIENCE, this.tokens);
+	}
+
+	private GrpcCalls(GrpcCalls calls, Channel channel) {
+		this.channel = channel;
+		this.timeout = calls.timeout;
+		this.tokens = calls.tokens;
+		this.renewals = calls.renewals;
+	}
+
+	/** Adds the headers of a trace, except to logins and renewals, which are shared. */
+	GrpcCalls traced(Metadata headers) {
+		ClientInterceptor attach = MetadataUtils.newAttachHeadersInterceptor(headers);
+		return new GrpcCalls(this, ClientInterceptors.intercept(this.channel, new ClientInterceptor() {
+
+			@Override
+			public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
+					Channel next) {
+				return attach.interceptCall(method, options.withOption(GrpcKvStore.TRACED, true), next);
+			}
+
+		}));
 	}
 
 	private CompletableFuture<String> login(String user, String password) {

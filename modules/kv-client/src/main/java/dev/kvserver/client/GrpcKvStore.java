@@ -24,8 +24,10 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,12 @@ import org.jspecify.annotations.Nullable;
  * with gRPC's own exception for other errors.
  */
 public final class GrpcKvStore implements KvStore, AutoCloseable {
+
+	/**
+	 * An option of calls, for interceptors of the channel. It is {@code true} if the call
+	 * has a span from the {@link KvTracer} of a client, and needs no other.
+	 */
+	public static final CallOptions.Key<Boolean> TRACED = CallOptions.Key.createWithDefault("kv-traced", false);
 
 	private final ManagedChannel channel;
 
@@ -54,6 +62,18 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 		this.calls = new GrpcCalls(this.channel, this.timeout, builder.user(), builder.password());
 		this.reconnection = new Reconnection(this.channel, builder.firstBackoff(), builder.longestBackoff());
 		this.reconnection.start();
+	}
+
+	private GrpcKvStore(GrpcKvStore store, GrpcCalls calls) {
+		this.channel = store.channel;
+		this.timeout = store.timeout;
+		this.calls = calls;
+		this.reconnection = store.reconnection;
+	}
+
+	/** A view of this store that sends the headers of a trace with its calls. */
+	KvStore traced(Metadata headers) {
+		return new GrpcKvStore(this, this.calls.traced(headers));
 	}
 
 	/**

@@ -38,8 +38,8 @@ public final class KvCache implements KvWatch {
 	private final KvWatch watch;
 
 	private KvCache(KvClient client, String prefix, KvWatchListener listener) {
-		this.listener = listener;
-		this.watch = client.watch(KvWatchRequest.prefix(prefix).initialValues(), new Updater());
+		this.listener = client.traced(listener);
+		this.watch = client.background().watch(KvWatchRequest.prefix(prefix).initialValues(), new Updater());
 	}
 
 	/**
@@ -50,7 +50,7 @@ public final class KvCache implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvCache open(KvClient client, String prefix) {
-		return open(client, prefix, (changes) -> {
+		return open(client.background(), prefix, (changes) -> {
 		});
 	}
 

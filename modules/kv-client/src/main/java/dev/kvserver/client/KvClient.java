@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,26 +50,47 @@ public final class KvClient implements AutoCloseable {
 
 	private final List<Runnable> onClose;
 
-	private final Set<ResumingWatch> watches = ConcurrentHashMap.newKeySet();
+	private final Set<ResumingWatch> watches;
 
-	private final Set<SupervisedLease> leases = ConcurrentHashMap.newKeySet();
+	private final Set<SupervisedLease> leases;
 
 	/** Run when the client is closed, before its leases are revoked. */
-	private final Set<Supplier<CompletableFuture<?>>> closeActions = ConcurrentHashMap.newKeySet();
+	private final Set<Supplier<CompletableFuture<?>>> closeActions;
 
-	private volatile boolean closed;
+	private final AtomicBoolean closed;
 
-	KvClient(Parts parts, List<Runnable> onClose) {
+	/** {@code null} without a tracer. */
+	private final @Nullable ClientTracing tracing;
+
+	KvClient(Parts parts, @Nullable ClientTracing tracing, List<Runnable> onClose) {
 		this.parts = parts;
-		this.store = parts.store();
+		this.store = (tracing != null) ? new TracedKvStore(tracing) : parts.store();
 		this.responses = parts.responses();
 		this.onClose = onClose;
+		this.watches = ConcurrentHashMap.newKeySet();
+		this.leases = ConcurrentHashMap.newKeySet();
+		this.closeActions = ConcurrentHashMap.newKeySet();
+		this.closed = new AtomicBoolean();
+		this.tracing = tracing;
+	}
+
+	/** Creates a view of a client that only differs in its spans. */
+	private KvClient(KvClient client, ClientTracing tracing) {
+		this.parts = client.parts;
+		this.store = new TracedKvStore(tracing);
+		this.responses = client.responses;
+		this.onClose = client.onClose;
+		this.watches = client.watches;
+		this.leases = client.leases;
+		this.closeActions = client.closeActions;
+		this.closed = client.closed;
+		this.tracing = tracing;
 	}
 
 	/**
 	 * The parts of a client.
 	 *
-	 * @param store the store, within the namespace
+	 * @param store the store for background work, within the namespace
 	 * @param responses applies the request timeout
 	 * @param timer the timer
 	 * @param listeners the executor of listeners
@@ -96,6 +118,24 @@ public final class KvClient implements AutoCloseable {
 	 */
 	public KvStore store() {
 		return this.store;
+	}
+
+	/**
+	 * This client for background work, such as polling and health checks, which should
+	 * not start traces. Its requests and locks only have spans if the calling thread is
+	 * in a trace, and its listeners have none. Closing it closes this client.
+	 * @return a view of this client; this client itself if it has no tracer
+	 */
+	public KvClient background() {
+		return (this.tracing != null) ? new KvClient(this, this.tracing.background()) : this;
+	}
+
+	/**
+	 * The tracer, for locks and listeners that are built on this client.
+	 * @return the tracer, or {@code null} if there is none
+	 */
+	public @Nullable KvTracer tracer() {
+		return (this.tracing != null) ? this.tracing.tracer() : null;
 	}
 
 	/**
@@ -340,10 +380,10 @@ public final class KvClient implements AutoCloseable {
 	 */
 	public KvWatch watch(KvWatchRequest request, KvWatchListener listener) {
 		checkOpen();
-		ResumingWatch watch = new ResumingWatch(this.parts, request, listener, this.watches::remove);
+		ResumingWatch watch = new ResumingWatch(this.parts, request, traced(listener), this.watches::remove);
 		this.watches.add(watch);
 		watch.open();
-		if (this.closed) {
+		if (isClosed()) {
 			watch.close();
 		}
 		return watch;
@@ -380,10 +420,29 @@ public final class KvClient implements AutoCloseable {
 		SupervisedLease lease = new SupervisedLease(this.parts, listener, granted, sent, this.leases::remove);
 		this.leases.add(lease);
 		lease.start();
-		if (this.closed) {
+		if (isClosed()) {
 			lease.close();
 		}
 		return lease;
+	}
+
+	/** Gives the calls of a listener spans, unless this client is for background work. */
+	KvWatchListener traced(KvWatchListener listener) {
+		return (this.tracing != null && this.tracing.startsTraces())
+				? new TracedListener(this.tracing.tracer(), listener) : listener;
+	}
+
+	/** Begins to wait for a lock or a leadership. The future ends the span, if any. */
+	CompletableFuture<KvHold> beginWait(String name, boolean leadership) {
+		TracedFuture<KvHold> traced = (this.tracing != null)
+				? this.tracing.start((tracer) -> tracer.lock(name, leadership)) : null;
+		return (traced != null) ? traced : new CompletableFuture<>();
+	}
+
+	/** This client for the requests that lead to an outcome, and belong to its span. */
+	KvClient within(CompletableFuture<?> outcome) {
+		return (this.tracing != null && outcome instanceof TracedFuture<?> traced)
+				? new KvClient(this, this.tracing.within(traced.span())) : background();
 	}
 
 	Parts parts() {
@@ -391,7 +450,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	boolean isClosed() {
-		return this.closed;
+		return this.closed.get();
 	}
 
 	/** Actions to run when the client is closed, before its leases are revoked. */
@@ -400,7 +459,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	private void checkOpen() {
-		if (this.closed) {
+		if (isClosed()) {
 			throw new IllegalStateException("The client is closed");
 		}
 	}
@@ -414,10 +473,9 @@ public final class KvClient implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		if (this.closed) {
+		if (this.closed.getAndSet(true)) {
 			return;
 		}
-		this.closed = true;
 		// Each has its own timeout, since the work of a leader may take longer than a
 		// request.
 		awaitAll(this.closeActions.stream().map(Supplier::get), Long.MAX_VALUE);

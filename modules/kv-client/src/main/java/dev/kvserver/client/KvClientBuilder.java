@@ -28,6 +28,8 @@ public final class KvClientBuilder {
 
 	private @Nullable KvTimer timer;
 
+	private @Nullable KvTracer tracer;
+
 	private final List<Runnable> onClose = new ArrayList<>();
 
 	KvClientBuilder(KvStore store) {
@@ -96,6 +98,17 @@ public final class KvClientBuilder {
 	}
 
 	/**
+	 * Creates spans for requests, for waiting for locks, and for the calls of watch
+	 * listeners. If the store is a {@link GrpcKvStore}, traces continue on its servers.
+	 * @param value the tracer; by default, there is none
+	 * @return this builder
+	 */
+	public KvClientBuilder tracer(KvTracer value) {
+		this.tracer = value;
+		return this;
+	}
+
+	/**
 	 * Adds an action to run when the client has been closed, such as closing the store.
 	 * The actions run in the order in which they were added.
 	 * @param action the action
@@ -128,10 +141,13 @@ public final class KvClientBuilder {
 		actions.add(0, listeners::close);
 		actions.addAll(this.onClose);
 		Responses responses = new Responses(this.requestTimeout, this.store instanceof GrpcKvStore);
-		KvStore visible = this.namespace.isEmpty() ? this.store : new NamespacedKvStore(this.store, this.namespace);
+		ClientTracing tracing = (this.tracer != null)
+				? new ClientTracing(this.tracer, this.store, this.namespace, true, null) : null;
+		KvStore background = (tracing != null) ? new TracedKvStore(tracing.background())
+				: NamespacedKvStore.of(this.store, this.namespace);
 		return new KvClient(
-				new KvClient.Parts(visible, responses, time, listeners, this.firstBackoff, this.longestBackoff),
-				actions);
+				new KvClient.Parts(background, responses, time, listeners, this.firstBackoff, this.longestBackoff),
+				tracing, actions);
 	}
 
 	private static ExecutorService listenerThreads() {

@@ -66,7 +66,7 @@ public final class KvElection implements AutoCloseable {
 
 	private KvElection(KvClient client, Contender.Target target, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
-		this.client = client;
+		this.client = client.background();
 		this.target = target;
 		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
@@ -74,7 +74,7 @@ public final class KvElection implements AutoCloseable {
 		this.sessions = new Sessions(client, timeToLive, 0);
 		this.backoff = new Backoff(client.parts().firstBackoff(), timeToLive, client.parts().timer().nanoTime());
 		this.events = new SerialExecutor(client.parts().listeners());
-		this.candidates = KvCache.open(client, target.key() + "/", new Observer());
+		this.candidates = KvCache.open(this.client, target.key() + "/", new Observer());
 	}
 
 	/**
@@ -107,15 +107,16 @@ public final class KvElection implements AutoCloseable {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
-		Contender.Target target = new Contender.Target(name, name, ByteString.copyFromUtf8(identity), true);
+		Contender.Target target = new Contender.Target(name, name, ByteString.copyFromUtf8(identity), true, true);
 		KvElection election = new KvElection(client, target, timeToLive, handOverTimeout, listener);
-		election.start();
+		election.start(client);
 		return election;
 	}
 
-	private void start() {
+	/** Only the first campaign is a call of the application, which may start a trace. */
+	private void start(KvClient caller) {
 		this.client.closeActions().add(this.onClientClose);
-		campaign();
+		campaign(caller);
 	}
 
 	private synchronized void observeAgain() {
@@ -125,11 +126,16 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	private void campaign() {
-		Contender next = new Contender(this.client, this.sessions, this.target, this::ended);
+		campaign(this.client);
+	}
+
+	private void campaign(KvClient caller) {
+		Contender next;
 		synchronized (this) {
 			if (this.closed) {
 				return;
 			}
+			next = new Contender(caller, this.sessions, this.target, this::ended);
 			this.contender = next;
 		}
 		Responses.onDone(next.outcome(), (won, failure) -> decided((Hold) won, failure));

@@ -202,7 +202,7 @@ public final class KvLocks implements AutoCloseable {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
-		Contender.Target target = new Contender.Target(name, this.prefix + name, ByteString.EMPTY, waits);
+		Contender.Target target = new Contender.Target(name, this.prefix + name, ByteString.EMPTY, waits, false);
 		Contender contender = new Contender(this.client, this.sessions, target, this::leave);
 		observe(contender);
 		boolean first;

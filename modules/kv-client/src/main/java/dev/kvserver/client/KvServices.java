@@ -63,7 +63,7 @@ public final class KvServices {
 	 * died; rounded up to seconds, above 0
 	 */
 	public KvServices(KvClient client, Duration timeToLive) {
-		this.client = client;
+		this.client = client.background();
 		this.timeToLive = timeToLive;
 		this.responses = new Responses(client.requestTimeout(), false);
 	}

@@ -42,6 +42,11 @@ final class NamespacedKvStore implements KvStore {
 		this.namespace = new Namespace(ByteString.copyFromUtf8(prefix));
 	}
 
+	/** Returns the store itself if the prefix is empty. */
+	static KvStore of(KvStore store, String prefix) {
+		return prefix.isEmpty() ? store : new NamespacedKvStore(store, prefix);
+	}
+
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
 		return call(() -> this.store.range(this.namespace.in(request)).thenApply(this.namespace::out));

@@ -41,8 +41,18 @@ final class Responses {
 		}
 		CompletableFuture<T> limited = future.copy()
 			.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
-		return limited.exceptionallyCompose((failure) -> (failure instanceof TimeoutException) ? expiredLater()
-				: CompletableFuture.failedFuture(CallFailures.unwrap(failure)));
+		CompletableFuture<T> outcome = limited.exceptionallyCompose((failure) -> (failure instanceof TimeoutException)
+				? expiredLater() : CompletableFuture.failedFuture(CallFailures.unwrap(failure)));
+		if (!(future instanceof TracedFuture)) {
+			return outcome;
+		}
+		// The timeout has to end the span.
+		onDone(outcome, (response, failure) -> {
+			if (failure != null && !future.isDone()) {
+				future.completeExceptionally(failure);
+			}
+		});
+		return future;
 	}
 
 	/** Dependent stages must not block the JDK's only thread for timeouts. */

@@ -43,8 +43,11 @@ final class Sessions {
 		this.idleMax = idleMax;
 	}
 
-	/** Returns a lease without a key. Fails if the client is closed. */
-	CompletableFuture<Session> take() {
+	/**
+	 * Returns a lease without a key. A new one is requested by the given client; that
+	 * fails if it is closed.
+	 */
+	CompletableFuture<Session> take(KvClient requester) {
 		for (Session known = poll(); known != null; known = poll()) {
 			if (known.isAlive()) {
 				return CompletableFuture.completedFuture(known);
@@ -52,7 +55,7 @@ final class Sessions {
 		}
 		Session session = new Session();
 		try {
-			return this.client.leaseAsync(this.timeToLive, session)
+			return requester.leaseAsync(this.timeToLive, session)
 				.thenApply(session::begin)
 				.thenApply(this::retireLater);
 		}
