@@ -82,6 +82,11 @@
 			<optional>true</optional>
 		</dependency>
 		<dependency>
+			<groupId>io.projectreactor</groupId>
+			<artifactId>reactor-core</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-core</artifactId>
 			<optional>true</optional>
@@ -123,7 +128,7 @@
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-micrometer-tracing</artifactId>
+			<artifactId>spring-boot-micrometer-tracing-brave</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -137,8 +142,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-pkitesting</artifactId>
+			<groupId>io.micrometer</groupId>
+			<artifactId>micrometer-tracing-bridge-brave</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -147,8 +152,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>io.projectreactor</groupId>
-			<artifactId>reactor-core</artifactId>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-pkitesting</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -55,6 +55,11 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
+			<groupId>io.micrometer</groupId>
+			<artifactId>micrometer-tracing-bridge-brave</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-pkitesting</artifactId>
 			<scope>test</scope>
@@ -108,7 +113,7 @@
 		</dependency>
 		<dependency>
 			<groupId>org.springframework.boot</groupId>
-			<artifactId>spring-boot-micrometer-tracing</artifactId>
+			<artifactId>spring-boot-micrometer-tracing-brave</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

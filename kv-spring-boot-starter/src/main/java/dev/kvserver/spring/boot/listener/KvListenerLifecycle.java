@@ -66,7 +66,10 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		KvValueConverter converter = this.converters.getObject();
 		synchronized (this) {
 			if (isRunning()) {
-				this.watches.add(client.watch(listener.request(), listener.listener(this.stopped, converter)));
+				// Each call of the method has a span, so the listener of the watch needs
+				// none.
+				this.watches.add(client.background()
+					.watch(listener.request(), listener.listener(this.stopped, converter, client.tracer())));
 			}
 		}
 	}

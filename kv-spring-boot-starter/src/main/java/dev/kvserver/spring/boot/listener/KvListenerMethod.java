@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.KvTracer;
 import dev.kvserver.client.KvWatchListener;
 import dev.kvserver.client.KvWatchRequest;
 import org.apache.commons.logging.Log;
@@ -33,6 +34,8 @@ final class KvListenerMethod {
 
 	private final String name;
 
+	private final String spanName;
+
 	/**
 	 * Validates the method.
 	 * @param bean the bean
@@ -47,6 +50,7 @@ final class KvListenerMethod {
 		this.method = method;
 		this.request = request;
 		this.name = "@KvListener method '" + method.toGenericString() + "' of bean '" + beanName + "'";
+		this.spanName = beanName + "." + method.getName();
 		KvListenerParameters found = KvListenerParameters.of(method, bean.getClass());
 		if (found == null) {
 			throw new IllegalStateException(
@@ -80,17 +84,18 @@ final class KvListenerMethod {
 	 * @param stopped when it is done, the method is not called again, not even for events
 	 * that were received together, and a subscription to its result is cancelled
 	 * @param converter converts values
+	 * @param tracer creates a span for each call of the method, {@code null} for none
 	 * @return the listener
 	 * @throws IllegalStateException if the converter does not support the type of the
 	 * value
 	 */
-	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter) {
+	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
 		Type type = this.parameters.value();
 		if (type != null && !converter.supports(type)) {
 			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
 					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
 		}
-		return new WatchListener(stopped, converter);
+		return new WatchListener(stopped, converter, tracer);
 	}
 
 	/** Calls the method. The result is done when its work is. */
@@ -107,7 +112,7 @@ final class KvListenerMethod {
 		catch (InvocationTargetException ex) {
 			end.completeExceptionally(ex.getTargetException());
 		}
-		catch (ReflectiveOperationException | RuntimeException ex) {
+		catch (ReflectiveOperationException | RuntimeException | Error ex) {
 			end.completeExceptionally(ex);
 		}
 		return end;
@@ -127,9 +132,12 @@ final class KvListenerMethod {
 
 		private final KvValueConverter converter;
 
-		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter) {
+		private final @Nullable KvTracer tracer;
+
+		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
 			this.stopped = stopped;
 			this.converter = converter;
+			this.tracer = tracer;
 		}
 
 		@Override
@@ -155,6 +163,10 @@ final class KvListenerMethod {
 						+ ", since the value cannot be converted: " + ex.getClass().getName());
 				// The message may contain the value.
 				logger.debug("Failed to convert the value", ex);
+				KvTracer.Span span = startSpan(List.of(event));
+				if (span != null) {
+					span.end(null, new IllegalArgumentException("The value cannot be converted"));
+				}
 				return;
 			}
 			invoke(List.of(event), arguments);
@@ -165,13 +177,21 @@ final class KvListenerMethod {
 		 * wait on the server.
 		 */
 		private void invoke(List<KvEvent> events, @Nullable Object... arguments) {
-			CompletableFuture<Void> end = call(arguments);
+			KvTracer.Span span = startSpan(events);
+			CompletableFuture<Void> end = (span != null) ? span.run(() -> call(arguments)) : call(arguments);
 			Throwable failure = CompletableFuture.anyOf(end, this.stopped).handle((any, ex) -> ex).join();
 			end.cancel(false);
 			if (failure != null) {
 				// The future wraps each failure.
 				logger.error(KvListenerMethod.this.name + " has failed with " + describe(events), failure.getCause());
 			}
+			if (span != null) {
+				span.end(null, failure);
+			}
+		}
+
+		private KvTracer.@Nullable Span startSpan(List<KvEvent> events) {
+			return (this.tracer != null) ? this.tracer.listener(KvListenerMethod.this.spanName, events) : null;
 		}
 
 		@Override

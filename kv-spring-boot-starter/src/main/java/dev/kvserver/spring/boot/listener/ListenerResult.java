@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.FlowAdapters;
 import org.reactivestreams.Publisher;
+import reactor.core.CorePublisher;
+import reactor.core.publisher.Flux;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
@@ -16,6 +18,9 @@ import org.springframework.util.ClassUtils;
 final class ListenerResult {
 
 	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
+			ListenerResult.class.getClassLoader());
+
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
 			ListenerResult.class.getClassLoader());
 
 	private ListenerResult() {
@@ -67,10 +72,24 @@ final class ListenerResult {
 		/** Converts the types that Spring knows to the publisher of the JDK. */
 		static Object adapt(Object result) {
 			if (result instanceof Publisher<?> publisher) {
-				return FlowAdapters.toFlowPublisher(publisher);
+				return toFlow(publisher);
 			}
 			ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(null, result);
-			return (adapter != null) ? FlowAdapters.toFlowPublisher(adapter.toPublisher(result)) : result;
+			return (adapter != null) ? toFlow(adapter.toPublisher(result)) : result;
+		}
+
+		private static Flow.Publisher<?> toFlow(Publisher<?> publisher) {
+			return FlowAdapters.toFlowPublisher(REACTOR ? ReactorContext.capture(publisher) : publisher);
+		}
+
+	}
+
+	/** Only loaded if Reactor is on the class path. */
+	private static final class ReactorContext {
+
+		/** Passes the listener's observation to operators that run on other threads. */
+		static Publisher<?> capture(Publisher<?> publisher) {
+			return (publisher instanceof CorePublisher) ? Flux.from(publisher).contextCapture() : publisher;
 		}
 
 	}

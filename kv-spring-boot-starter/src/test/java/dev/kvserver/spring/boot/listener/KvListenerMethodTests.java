@@ -51,7 +51,7 @@ class KvListenerMethodTests {
 		Listener bean = new Listener();
 		return new KvListenerMethod(bean, "bean", Listener.class.getDeclaredMethod(method, parameter),
 				KvWatchRequest.prefix(""))
-			.listener(this.stopped, new NoValues());
+			.listener(this.stopped, new NoValues(), null);
 	}
 
 	private static KvEvent event(String key) {

@@ -5,6 +5,7 @@ import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.KvTracer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -49,7 +50,7 @@ public final class KvClientAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvClient kvClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<KvStore> stores,
 			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
-			ObjectProvider<SslBundles> bundles, Environment environment) {
+			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer, Environment environment) {
 		PropertiesClient source = new PropertiesClient(properties, details, bundles.getIfAvailable());
 		KvStore store = stores.getObject();
 		KvClientBuilder builder;
@@ -71,6 +72,7 @@ public final class KvClientAutoConfiguration {
 		if (Threading.VIRTUAL.isActive(environment)) {
 			builder.executor(new VirtualThreadTaskExecutor("kv-client-listener-"));
 		}
+		tracer.ifAvailable(builder::tracer);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		return builder.build();
 	}

@@ -18,6 +18,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvTracer;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -35,6 +36,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * ShedLock's provider of locks, which are the same as those of {@code KvLocks}. A lock
@@ -70,13 +72,22 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	private volatile boolean closed;
 
 	ShedLockProvider(KvClient client, String prefix) {
-		this.client = client;
+		this.client = client.background();
 		this.prefix = prefix;
 	}
 
-	/** Does not write anything if the lock is taken. */
 	@Override
 	public Optional<SimpleLock> lock(LockConfiguration configuration) {
+		KvTracer tracer = this.client.tracer();
+		if (tracer == null) {
+			return acquire(configuration);
+		}
+		return Optional.ofNullable(tracer.lock(configuration.getName(), false)
+			.<@Nullable SimpleLock>runAndEnd(() -> acquire(configuration).orElse(null)));
+	}
+
+	/** Does not write anything if the lock is taken. */
+	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
 		ByteString name = ByteString.copyFromUtf8(this.prefix + LockNames.escape(configuration.getName()));
 		ByteString queue = QueueKeys.prefix(name);
 		if (isTaken(queue)) {

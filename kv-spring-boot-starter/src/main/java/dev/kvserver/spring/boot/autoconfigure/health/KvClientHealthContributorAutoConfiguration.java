@@ -32,7 +32,7 @@ public final class KvClientHealthContributorAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = { "kvClientHealthIndicator", "kvClientHealthContributor" })
 	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details) {
-		return details.getEndpoints().isEmpty() ? null : new KvRemoteHealthIndicator(client.store());
+		return details.getEndpoints().isEmpty() ? null : new KvRemoteHealthIndicator(client.background().store());
 	}
 
 }

@@ -1,18 +1,15 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
+import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
 /**
- * Default convention: observations are named {@code kv.server.calls} and have the low
- * cardinality keys {@code rpc.system}, {@code rpc.service}, {@code rpc.method} and
- * {@code rpc.grpc.status_code}.
+ * Default convention: observations are named {@code kv.server.calls}, and have the keys
+ * of {@link KvObservationDocumentation#SERVER_CALL}.
  */
 public class DefaultKvServerObservationConvention implements KvServerObservationConvention {
-
-	private static final KeyValue SYSTEM = KeyValue.of("rpc.system", "grpc");
 
 	@Override
 	public String getName() {
@@ -28,9 +25,10 @@ public class DefaultKvServerObservationConvention implements KvServerObservation
 	public KeyValues getLowCardinalityKeyValues(KvServerObservationContext context) {
 		MethodDescriptor<?, ?> method = context.getCall().getMethodDescriptor();
 		Status status = context.getStatus();
-		return KeyValues.of(SYSTEM, KeyValue.of("rpc.service", String.valueOf(method.getServiceName())),
-				KeyValue.of("rpc.method", String.valueOf(method.getBareMethodName())),
-				KeyValue.of("rpc.grpc.status_code", (status != null) ? status.getCode().name() : "none"));
+		return KeyValues.of(LowCardinalityKey.SYSTEM.withValue("grpc"),
+				LowCardinalityKey.SERVICE.withValue(String.valueOf(method.getServiceName())),
+				LowCardinalityKey.METHOD.withValue(String.valueOf(method.getBareMethodName())),
+				LowCardinalityKey.STATUS.withValue((status != null) ? status.getCode().name() : "none"));
 	}
 
 }

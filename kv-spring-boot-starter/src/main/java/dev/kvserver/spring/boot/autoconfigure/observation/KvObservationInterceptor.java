@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
+import java.util.Collections;
 import java.util.Set;
 
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -27,6 +28,12 @@ final class KvObservationInterceptor implements KvServerInterceptor {
 			KVGrpc.getCompactMethod().getFullMethodName(), LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
 			LeaseGrpc.getLeaseRevokeMethod().getFullMethodName());
 
+	/** Methods that clients call periodically. They do not start traces. */
+	private static final Set<String> BACKGROUND = Set.of("grpc.health.v1.Health/Check", "grpc.health.v1.Health/List",
+			"grpc.health.v1.Health/Watch", LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+
+	private static final Set<String> PARENT_HEADERS = Set.of("traceparent", "b3", "x-b3-traceid");
+
 	private final ObservationRegistry registry;
 
 	private final @Nullable KvServerObservationConvention convention;
@@ -40,12 +47,12 @@ final class KvObservationInterceptor implements KvServerInterceptor {
 	@SuppressWarnings("try")
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		if (this.registry.isNoop()) {
+		if (this.registry.isNoop() || isBackground(call, headers)) {
 			return next.startCall(call, headers);
 		}
 		KvServerObservationContext context = new KvServerObservationContext(call, headers);
-		Observation observation = Observation.createNotStarted(this.convention, DEFAULT, () -> context, this.registry)
-			.start();
+		Observation observation = KvObservationDocumentation.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
+				this.registry);
 		boolean logged = LOGGED.contains(call.getMethodDescriptor().getFullMethodName());
 		ObservedCall<Q, A> observed = new ObservedCall<>(call, observation, context,
 				logged ? this.registry : ObservationRegistry.NOOP);
@@ -56,6 +63,11 @@ final class KvObservationInterceptor implements KvServerInterceptor {
 			observed.stop(Status.UNKNOWN.withCause(ex));
 			throw ex;
 		}
+	}
+
+	private static boolean isBackground(ServerCall<?, ?> call, Metadata headers) {
+		return BACKGROUND.contains(call.getMethodDescriptor().getFullMethodName())
+				&& Collections.disjoint(headers.keys(), PARENT_HEADERS);
 	}
 
 }

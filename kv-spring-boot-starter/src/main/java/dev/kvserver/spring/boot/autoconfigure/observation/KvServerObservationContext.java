@@ -1,10 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
+import java.util.Set;
+
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.micrometer.observation.transport.Kind;
-import io.micrometer.observation.transport.Propagator;
 import io.micrometer.observation.transport.ReceiverContext;
 import org.jspecify.annotations.Nullable;
 
@@ -14,18 +15,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvServerObservationContext extends ReceiverContext<Metadata> {
 
-	private static final Propagator.Getter<Metadata> GETTER = (carrier, key) -> carrier
-		.get(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER));
+	private static final Set<String> LISTS = Set.of("baggage", "tracestate");
 
 	private final ServerCall<?, ?> call;
 
 	private volatile @Nullable Status status;
 
 	KvServerObservationContext(ServerCall<?, ?> call, Metadata headers) {
-		super(GETTER, Kind.SERVER);
+		super(KvServerObservationContext::header, Kind.SERVER);
 		this.call = call;
 		setCarrier(headers);
 		setRemoteServiceName("etcd client");
+	}
+
+	/** Lists, such as {@code baggage}, can be spread over several headers. */
+	private static @Nullable String header(Metadata headers, String name) {
+		Metadata.Key<String> key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+		Iterable<String> values = LISTS.contains(key.name()) ? headers.getAll(key) : null;
+		return (values != null) ? String.join(",", values) : headers.get(key);
 	}
 
 	/**

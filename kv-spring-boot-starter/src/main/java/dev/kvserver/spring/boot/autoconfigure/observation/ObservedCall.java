@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -65,9 +66,12 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 	void stop(Status status) {
 		if (this.stopped.compareAndSet(false, true)) {
 			this.context.setStatus(status);
-			Throwable cause = status.getCause();
-			if (cause != null) {
-				this.observation.error(cause);
+			if (status.getCause() != null) {
+				this.observation.error(status.getCause());
+			}
+			else if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+				// Not if it was cancelled: that is how clients end a watch.
+				this.observation.error(status.asRuntimeException());
 			}
 			this.observation.stop();
 		}
@@ -80,9 +84,10 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 		synchronized (this.lock) {
 			if (!this.responded) {
-				this.wait = Observation.createNotStarted("kv.server.log.wait", this.waits)
+				this.wait = KvObservationDocumentation.LOG_WAIT.observation(this.waits)
 					.parentObservation(this.observation)
-					.lowCardinalityKeyValue("rpc.method", String.valueOf(getMethodDescriptor().getBareMethodName()))
+					.lowCardinalityKeyValue(LowCardinalityKey.METHOD
+						.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))
 					.start();
 			}
 		}
@@ -124,8 +129,15 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
 			@Override
 			public void onHalfClose() {
-				observed(super::onHalfClose);
-				beginWait();
+				observed(() -> {
+					super.onHalfClose();
+					beginWait();
+				});
+			}
+
+			@Override
+			public void onReady() {
+				observed(super::onReady);
 			}
 
 			/** Stops the observation if gRPC has closed the call, not the handler. */

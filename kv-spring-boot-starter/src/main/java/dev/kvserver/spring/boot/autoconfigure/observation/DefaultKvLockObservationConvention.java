@@ -1,0 +1,34 @@
+package dev.kvserver.spring.boot.autoconfigure.observation;
+
+import java.util.Locale;
+
+import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import io.micrometer.common.KeyValues;
+
+/**
+ * Default convention: observations are named {@code kv.lock.acquire}, and have the keys
+ * of {@link KvObservationDocumentation#LOCK}.
+ */
+public class DefaultKvLockObservationConvention implements KvLockObservationConvention {
+
+	@Override
+	public String getName() {
+		return "kv.lock.acquire";
+	}
+
+	@Override
+	public String getContextualName(KvLockObservationContext context) {
+		return "acquire " + type(context);
+	}
+
+	@Override
+	public KeyValues getLowCardinalityKeyValues(KvLockObservationContext context) {
+		return KeyValues.of(LowCardinalityKey.LOCK_TYPE.withValue(type(context)),
+				LowCardinalityKey.LOCK_OUTCOME.withValue(context.getOutcome().name().toLowerCase(Locale.ROOT)));
+	}
+
+	private static String type(KvLockObservationContext context) {
+		return context.isLeadership() ? "leadership" : "lock";
+	}
+
+}
