@@ -1,5 +1,6 @@
 package dev.kvserver.server.report;
 
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -9,7 +10,9 @@ import java.util.List;
  * @param type the type of the metric
  * @param help the description
  * @param samples the values; empty if there are none yet
+ * @param since when the server was opened or last reopened. The counters of the server
+ * have then started at 0
  */
-public record MetricFamily(String name, MetricType type, String help, List<Sample> samples) {
+public record MetricFamily(String name, MetricType type, String help, List<Sample> samples, Instant since) {
 
 }

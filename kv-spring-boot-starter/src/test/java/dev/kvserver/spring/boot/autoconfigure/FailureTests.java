@@ -8,13 +8,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -47,7 +45,7 @@ class FailureTests {
 	@Test
 	void applicationIsBrokenIfTheServerStaysDown() {
 		this.contextRunner.withPropertyValues("kv.server.on-failure=stay").run((context) -> {
-			fail(context.getBean(KvServer.class));
+			this.clock.fail(context.getBean(KvServer.class));
 			await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
 			HealthIndicator indicator = context.getBean("kvHealthContributor", HealthIndicator.class);
 			Health health = requireNonNull(indicator.health());
@@ -64,34 +62,12 @@ class FailureTests {
 					"kv.server.lifecycle.recovery-timeout=1ms")
 			.run((context) -> {
 				KvServer server = context.getBean(KvServer.class);
-				fail(server);
+				this.clock.fail(server);
 				await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN)));
-				this.clock.failing = false;
+				this.clock.recover();
 				await().until(() -> this.states.seen.equals(List.of(LivenessState.BROKEN, LivenessState.CORRECT)));
 				context.getBean(KvStore.class).put("a", ByteString.EMPTY, Duration.ofSeconds(30));
 			});
-	}
-
-	private void fail(KvServer server) {
-		this.clock.failing = true;
-		// Wakes up the thread, which then reads the clock.
-		assertThat(server.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())).isNotNull();
-		await().until(() -> !server.health().up());
-	}
-
-	/** A clock that fails in the thread of the leases. */
-	private static final class FailingClock implements Clock {
-
-		private volatile boolean failing;
-
-		@Override
-		public long nanoTime() {
-			if (this.failing && Thread.currentThread().getName().equals("kv-lease")) {
-				throw new OutOfMemoryError("on purpose");
-			}
-			return System.nanoTime();
-		}
-
 	}
 
 	/** Records the liveness states of the application. */

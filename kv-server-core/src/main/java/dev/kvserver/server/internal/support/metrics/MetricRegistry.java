@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.support.metrics;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class MetricRegistry {
 
 	private final ConcurrentSkipListMap<String, Source> families = new ConcurrentSkipListMap<>();
+
+	private final Instant since = Instant.now();
 
 	/**
 	 * Adds a metric family.
@@ -67,7 +70,7 @@ public final class MetricRegistry {
 	 */
 	public List<MetricFamily> gather() {
 		List<MetricFamily> gathered = new ArrayList<>();
-		this.families.forEach((name, source) -> gathered.add(source.gather(name)));
+		this.families.forEach((name, source) -> gathered.add(source.gather(name, this.since)));
 		return gathered;
 	}
 
@@ -78,15 +81,15 @@ public final class MetricRegistry {
 	 */
 	public @Nullable MetricFamily gather(String name) {
 		Source source = this.families.get(name);
-		return (source != null) ? source.gather(name) : null;
+		return (source != null) ? source.gather(name, this.since) : null;
 	}
 
 	private record Source(MetricType type, String help, Consumer<SampleSink> numbers) {
 
-		MetricFamily gather(String name) {
+		MetricFamily gather(String name, Instant since) {
 			SampleSink sink = new SampleSink();
 			this.numbers.accept(sink);
-			return new MetricFamily(name, this.type, this.help, sink.samples());
+			return new MetricFamily(name, this.type, this.help, sink.samples(), since);
 		}
 
 	}

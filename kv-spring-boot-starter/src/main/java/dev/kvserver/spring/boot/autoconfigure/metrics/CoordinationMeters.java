@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure.metrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -12,7 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-
+import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
@@ -21,33 +22,35 @@ import org.springframework.context.event.EventListener;
  * Meters for locks and leadership. The names of locks are not tags, since there can be
  * any number of them.
  */
-final class CoordinationMeters implements KvLockListener {
+final class CoordinationMeters implements MeterBinder, KvLockListener {
 
 	private final ObjectProvider<KvLeadership> leadership;
 
-	private final Timer waits;
+	private final List<Bound> bound = new CopyOnWriteArrayList<>();
 
-	private final Counter losses;
-
-	private final MultiGauge leads;
-
-	CoordinationMeters(MeterRegistry registry, ObjectProvider<KvLeadership> leadership) {
+	CoordinationMeters(ObjectProvider<KvLeadership> leadership) {
 		this.leadership = leadership;
-		this.waits = Timer.builder("kv.lock.wait").description("Time until a lock was acquired").register(registry);
-		this.losses = Counter.builder("kv.lock.lost")
-			.description("Locks that were lost before they were released")
-			.register(registry);
-		this.leads = MultiGauge.builder("kv.leadership").description("Whether this instance leads").register(registry);
+	}
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		this.bound.add(new Bound(
+				Timer.builder("kv.lock.wait").description("Time until a lock was acquired").register(registry),
+				Counter.builder("kv.lock.lost")
+					.description("Locks that were lost before they were released")
+					.register(registry),
+				MultiGauge.builder("kv.leadership").description("Whether this instance leads").register(registry)));
+		updateRoles();
 	}
 
 	@Override
 	public void onAcquired(String name, Duration waited) {
-		this.waits.record(waited);
+		this.bound.forEach((meters) -> meters.waits().record(waited));
 	}
 
 	@Override
 	public void onLost(String name) {
-		this.losses.increment();
+		this.bound.forEach((meters) -> meters.losses().increment());
 	}
 
 	/** Updates the gauges, since roles can be added at any time. */
@@ -59,8 +62,12 @@ final class CoordinationMeters implements KvLockListener {
 				rows.add(MultiGauge.Row.of(Tags.of("role", role), known,
 						(all) -> (all.leadership(role) != null) ? 1 : 0));
 			}
-			this.leads.register(rows);
+			this.bound.forEach((meters) -> meters.leads().register(rows));
 		});
+	}
+
+	/** The meters in one registry. */
+	private record Bound(Timer waits, Counter losses, MultiGauge leads) {
 	}
 
 }

@@ -1,110 +1,57 @@
 package dev.kvserver.spring.boot.autoconfigure.metrics;
 
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.Sample;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
-import io.grpc.Status;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
  * Publishes the server's metrics as Micrometer meters. They are read from the metrics of
- * {@code /metrics} on the client port, so that both have the same values.
+ * {@code /metrics} on the client port, so requests are not counted a second time.
+ * <p>
+ * Series appear at any time, for example with a new member or an alarm. Registries do not
+ * announce when they publish, so a thread looks for new series.
  */
-final class KvMeterBinder implements MeterBinder {
+final class KvMeterBinder implements MeterBinder, AutoCloseable {
+
+	private static final long POLL_SECONDS = 1;
 
 	private final KvServer server;
+
+	/** Registries only have weak references, and publish once more after the close. */
+	private final List<FamilyMeters> bound = new CopyOnWriteArrayList<>();
+
+	private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor((task) -> {
+		Thread thread = new Thread(task, "kv-meters");
+		thread.setDaemon(true);
+		return thread;
+	});
 
 	KvMeterBinder(KvServer server) {
 		this.server = server;
 	}
 
 	@Override
+	@SuppressWarnings("FutureReturnValueIgnored") // A poll logs its failures.
 	public void bindTo(MeterRegistry registry) {
-		for (KvMeter meter : KvMeter.values()) {
-			switch (meter.kind()) {
-				case GAUGE -> Gauge.builder(meter.meterName(), this, (binder) -> binder.total(meter.family(), ""))
-					.baseUnit(meter.unit())
-					.description(meter.description())
-					.register(registry);
-				case COUNTER ->
-					FunctionCounter.builder(meter.meterName(), this, (binder) -> binder.total(meter.family(), ""))
-						.baseUnit(meter.unit())
-						.description(meter.description())
-						.register(registry);
-				case TIMER -> FunctionTimer
-					.builder(meter.meterName(), this, (binder) -> (long) binder.total(meter.family(), "_count"),
-							(binder) -> binder.total(meter.family(), "_sum"), TimeUnit.SECONDS)
-					.description(meter.description())
-					.register(registry);
-			}
-		}
-		EtcdServices.DESCRIPTORS.forEach((service) -> bindCalls(registry, service));
-		for (Status.Code code : Status.Code.values()) {
-			String name = EtcdServices.metricName(code);
-			FunctionCounter
-				.builder("kv.grpc.calls.handled", this,
-						(binder) -> binder.labelled("grpc_server_handled_total", List.of("grpc_code", name)))
-				.tag("status", code.name())
-				.description("Completed gRPC calls by status.")
-				.register(registry);
-		}
+		List<FamilyMeters> families = Arrays.stream(KvMeter.values())
+			.map((meter) -> new FamilyMeters(meter, () -> this.server.metric(meter.family()), registry))
+			.toList();
+		this.bound.addAll(families);
+		Runnable poll = () -> families.forEach(FamilyMeters::poll);
+		poll.run();
+		this.poller.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
 	}
 
-	private void bindCalls(MeterRegistry registry, ServiceDescriptor service) {
-		for (MethodDescriptor<?, ?> method : service.getMethods()) {
-			List<String> labels = List.of("grpc_method", String.valueOf(method.getBareMethodName()), "grpc_service",
-					service.getName());
-			FunctionCounter
-				.builder("kv.grpc.calls.started", this,
-						(binder) -> binder.labelled("grpc_server_started_total", labels))
-				.tag("service", service.getName())
-				.tag("method", String.valueOf(method.getBareMethodName()))
-				.description("Started gRPC calls, including those of the JSON gateway.")
-				.register(registry);
-		}
-	}
-
-	/** Returns the sum over all labels, or NaN after the server was closed. */
-	private double total(String family, String suffix) {
-		return sum(family, suffix, List.of());
-	}
-
-	private double labelled(String family, List<String> labels) {
-		return sum(family, "", labels);
-	}
-
-	private double sum(String name, String suffix, List<String> labels) {
-		MetricFamily family = this.server.metric(name);
-		if (family == null) {
-			return Double.NaN;
-		}
-		double sum = 0;
-		for (Sample sample : family.samples()) {
-			if (sample.suffix().equals(suffix) && hasLabels(sample, labels)) {
-				sum += sample.value();
-			}
-		}
-		return sum;
-	}
-
-	/** Both lists consist of alternating names and values. */
-	private static boolean hasLabels(Sample sample, List<String> labels) {
-		for (int i = 0; i < labels.size(); i += 2) {
-			int at = sample.labels().indexOf(labels.get(i));
-			if (at < 0 || !sample.labels().get(at + 1).equals(labels.get(i + 1))) {
-				return false;
-			}
-		}
-		return true;
+	@Override
+	public void close() {
+		this.poller.shutdown();
 	}
 
 }

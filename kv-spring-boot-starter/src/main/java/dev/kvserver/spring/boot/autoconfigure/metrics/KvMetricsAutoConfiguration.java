@@ -2,11 +2,8 @@ package dev.kvserver.spring.boot.autoconfigure.metrics;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.client.KvChannelCustomizer;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientInterceptor;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -20,6 +17,9 @@ import org.springframework.core.annotation.Order;
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the meters {@code kv.*}, and
  * {@code grpc.client.*} for calls to external servers.
+ * <p>
+ * All beans are binders, and none depends on the registry. The registry depends on the
+ * application's filters and customizers, whose classes may need locks or a client.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class,
 		afterName = { "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
@@ -37,16 +37,15 @@ public final class KvMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	CoordinationMeters kvCoordinationMeters(MeterRegistry registry, ObjectProvider<KvLeadership> leadership) {
-		return new CoordinationMeters(registry, leadership);
+	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership) {
+		return new CoordinationMeters(leadership);
 	}
 
 	@Bean
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	@ConditionalOnMissingBean(name = "kvClientMetrics")
-	KvChannelCustomizer kvClientMetrics(MeterRegistry registry) {
-		return (channel) -> channel
-			.customizer((builder) -> builder.intercept(new MetricCollectingClientInterceptor(registry)));
+	ClientMeters kvClientMetrics() {
+		return new ClientMeters();
 	}
 
 }

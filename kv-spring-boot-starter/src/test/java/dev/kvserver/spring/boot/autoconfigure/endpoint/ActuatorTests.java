@@ -57,7 +57,7 @@ class ActuatorTests {
 			List.of("kv_watch_events_total", "etcd_debugging_mvcc_events_total"),
 			List.of("kv_grpc_received_bytes_total", "etcd_network_client_grpc_received_bytes_total"),
 			List.of("kv_grpc_sent_bytes_total", "etcd_network_client_grpc_sent_bytes_total"),
-			List.of("kv_grpc_calls_started_total{method=\"Put\",service=\"etcdserverpb.KV\"}",
+			List.of("kv_grpc_calls_started_total{method=\"Put\",service=\"etcdserverpb.KV\",type=\"unary\"}",
 					"grpc_server_started_total{grpc_method=\"Put\",grpc_service=\"etcdserverpb.KV\","
 							+ "grpc_type=\"unary\"}"));
 

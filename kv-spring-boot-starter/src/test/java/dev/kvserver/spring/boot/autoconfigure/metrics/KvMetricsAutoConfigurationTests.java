@@ -1,18 +1,26 @@
 package dev.kvserver.spring.boot.autoconfigure.metrics;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.Clock;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.report.Sample;
+import dev.kvserver.spring.boot.autoconfigure.FailingClock;
+import dev.kvserver.spring.boot.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
@@ -21,12 +29,15 @@ import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import io.grpc.Status;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -36,39 +47,115 @@ import org.springframework.context.event.EventListener;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 @ExtendWith(OutputCaptureExtension.class)
 class KvMetricsAutoConfigurationTests {
 
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvMetricsAutoConfiguration.class));
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvMetricsAutoConfiguration.class,
+				MetricsAutoConfiguration.class));
 
 	@Test
 	void everyMeterHasAMetricOfItsType() {
-		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
+		this.contextRunner.withPropertyValues("kv.server.http.metrics=extensive").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
 			for (KvMeter meter : KvMeter.values()) {
 				MetricFamily family = requireNonNull(server.metric(meter.family()), meter.family());
-				assertThat(family.type().name()).as(meter.family())
-					.isIn((meter.kind() == KvMeter.Kind.TIMER) ? List.of("HISTOGRAM", "SUMMARY")
-							: List.of("GAUGE", "COUNTER"));
+				assertThat(family.type()).as(meter.family()).isIn(switch (meter.kind()) {
+					case GAUGE, STATE -> List.of(MetricType.GAUGE);
+					case COUNTER -> List.of(MetricType.COUNTER);
+					case TOTAL -> List.of(MetricType.GAUGE, MetricType.COUNTER);
+					case TIMER -> List.of(MetricType.HISTOGRAM);
+				});
 			}
 		});
+	}
+
+	@Test
+	void eachSeriesOfAUsedServerHasAMeterWithItsValue() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+			.withBean(SimpleMeterRegistry.class)
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "kv.server.http.metrics=extensive")
+			.run((context) -> {
+				MeterRegistry registry = context.getBean(MeterRegistry.class);
+				KvServer server = context.getBean(KvServer.class);
+				try (GrpcClient client = new GrpcClient(server.port())) {
+					client.put("a", "1");
+					assertThat(client.get("a")).isEqualTo("1");
+					assertThatException().isThrownBy(() -> client.put("", ""));
+				}
+				server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
+				await().untilAsserted(() -> Arrays.stream(KvMeter.values())
+					.filter((meter) -> !meter.family().startsWith("process_"))
+					.forEach((meter) -> assertThat(values(registry, meter)).as(meter.meterName())
+						.containsExactlyInAnyOrderElementsOf(values(server, meter))));
+				assertThat(registry.get("kv.alarms").tag("type", "NOSPACE").gauge().value()).isOne();
+				assertThat(registry.get("kv.grpc.calls.handled")
+					.tags("service", "etcdserverpb.KV", "method", "Put", "status", "INVALID_ARGUMENT")
+					.functionCounter()
+					.count()).isOne();
+			});
+	}
+
+	private static List<Double> values(MeterRegistry registry, KvMeter meter) {
+		List<Double> values = new ArrayList<>();
+		for (String name : List.of(meter.meterName(), meter.meterName() + ".buckets")) {
+			// The first measurement of a timer is its count.
+			registry.find(name).meters().forEach((each) -> values.add(each.measure().iterator().next().getValue()));
+		}
+		return values;
+	}
+
+	private static List<Double> values(KvServer server, KvMeter meter) {
+		return requireNonNull(server.metric(meter.family())).samples()
+			.stream()
+			.filter((sample) -> !sample.suffix().equals("_sum"))
+			.filter((sample) -> meter != KvMeter.CALLS_HANDLED || sample.value() > 0 || sample.labels().contains("OK"))
+			.map(Sample::value)
+			.toList();
+	}
+
+	@Test
+	void metersContinueWhenTheServerIsReopened(@TempDir Path directory) {
+		FailingClock clock = new FailingClock();
+		this.contextRunner.withBean(SimpleMeterRegistry.class)
+			.withBean(Clock.class, () -> clock)
+			.withPropertyValues("kv.server.store.data-dir=" + directory)
+			.run((context) -> {
+				MeterRegistry registry = context.getBean(MeterRegistry.class);
+				KvServer server = context.getBean(KvServer.class);
+				FunctionCounter syncs = registry.get("kv.log.syncs.buckets").tag("le", "+Inf").functionCounter();
+				server.store().put("a", ByteString.EMPTY, TIMEOUT);
+				server.store().put("a", ByteString.EMPTY, TIMEOUT);
+				double before = syncs.count();
+				Instant opened = server.metrics().get(0).since();
+				clock.fail(server);
+				clock.recover();
+				await().until(() -> server.metrics().stream().anyMatch((family) -> !family.since().equals(opened)));
+				assertThat(syncs.count()).isGreaterThanOrEqualTo(before);
+				await().ignoreExceptions()
+					.until(() -> server.store().put("a", ByteString.EMPTY, TIMEOUT) > 0 && syncs.count() > before);
+				await().until(() -> registry.get("kv.leader").gauge().value() == 1);
+				assertThat(registry.get("kv.leader.changes").functionCounter().count()).isGreaterThanOrEqualTo(2);
+			});
 	}
 
 	@Test
 	void metersHaveTheValuesOfTheServerUntilItIsClosed() {
 		this.contextRunner.withBean(SimpleMeterRegistry.class).run((context) -> {
 			MeterRegistry registry = context.getBean(MeterRegistry.class);
-			context.getBean(KvMeterBinder.class).bindTo(registry);
 			KvServer server = context.getBean(KvServer.class);
-			server.store().put("a", ByteString.EMPTY, Duration.ofSeconds(30));
+			server.store().put("a", ByteString.EMPTY, TIMEOUT);
 			assertThat(registry.get("kv.store.puts").functionCounter().count()).isOne();
 			assertThat(registry.get("kv.store.revision").gauge().value()).isEqualTo(2);
 			assertThat(registry.get("kv.leader").gauge().value()).isOne();
-			assertThat(registry.find("kv.grpc.calls.started").tag("method", "Range").functionCounter()).isNotNull();
 			server.close();
 			assertThat(registry.get("kv.store.revision").gauge().value()).isNaN();
+			assertThat(registry.get("kv.leader").gauge().value()).isZero();
+			assertThat(registry.get("kv.store.puts").functionCounter().count()).isOne();
 		});
 	}
 
@@ -103,8 +190,8 @@ class KvMetricsAutoConfigurationTests {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((server) -> new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(KvClientAutoConfiguration.class, KvMetricsAutoConfiguration.class))
+				.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class,
+						KvMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
 				.withBean(SimpleMeterRegistry.class)
 				.withPropertyValues("kv.client.request-timeout=30s",
 						"kv.client.endpoints=127.0.0.1:" + server.getBean(KvServer.class).port())
@@ -120,13 +207,15 @@ class KvMetricsAutoConfigurationTests {
 	}
 
 	@Test
-	void namesOfCodesAreThoseOfGo() {
-		assertThat(Arrays.stream(Status.Code.values()).map(EtcdServices::metricName)).containsExactlyElementsOf(Stream
-			.of("OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied"
-					+ " ResourceExhausted FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable"
-					+ " DataLoss Unauthenticated")
-			.flatMap((names) -> Arrays.stream(names.split(" ")))
-			.toList());
+	void statusesHaveTheirNamesInJava() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
+			.run((context) -> assertThat(
+					requireNonNull(context.getBean(KvServer.class).metric("grpc_server_handled_total")).samples())
+				.flatMap((sample) -> MeterTags.of(sample.labels(), false).stream().toList())
+				.filteredOn((tag) -> tag.getKey().equals("status"))
+				.map(Tag::getValue)
+				.hasSameElementsAs(Arrays.stream(Status.Code.values()).map(Status.Code::name).toList()));
 	}
 
 	@Test
