@@ -68,6 +68,7 @@
 		<jraft.version>1.4.1</jraft.version>
 		<net-devh.version>3.1.0.RELEASE</net-devh.version>
 		<nullaway.version>0.14.3</nullaway.version>
+		<opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
 		<prometheus-scraper.version>0.23.0.Final</prometheus-scraper.version>
 		<rocksdb.version>11.8.1</rocksdb.version>
 		<shedlock.version>7.10.1</shedlock.version>

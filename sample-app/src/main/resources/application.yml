@@ -27,7 +27,8 @@ management:
   endpoints:
     web:
       exposure:
-        include: [health, info, kv]   # /actuator/kv shows the state of the server
+        # /actuator/kv shows the state of the server. /actuator/prometheus has the meters for docs/monitoring/.
+        include: [health, info, kv, prometheus]
   endpoint:
     health:
       show-details: always            # /actuator/health/kv, with the reason if it is down

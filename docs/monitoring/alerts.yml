@@ -1,0 +1,201 @@
+# Prometheus alerts for the meters of Spring Boot's Actuator. See ../monitoring.md.
+# All members of a cluster must have the same label 'job', and each one a label 'instance' of its own.
+groups:
+  - name: kv-server-cluster
+    rules:
+      - alert: KvNoLeader
+        expr: kv_leader == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has no leader, or its server has failed.'
+          description: It refuses writes. /actuator/health has the reason.
+
+      - alert: KvNoMajority
+        expr: |
+          count by (job) (kv_member_id == 1) <= count by (job) (min by (job, peer) (kv_peers_known) == 1) / 2
+          unless on (job) kv_leader == 1
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Too few members of {{ $labels.job }} are running: {{ $value }}.'
+          description: The cluster cannot elect a leader until more than half of its members run.
+
+      - alert: KvClusterSilent
+        expr: count by (job) (last_over_time(kv_leader[1h])) unless on (job) kv_leader
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: No member of {{ $labels.job }} reports meters.
+          description: All members are down, or their meters do not arrive. This alert ends after an hour.
+
+      - alert: KvMemberDown
+        expr: |
+          min by (job, peer) (kv_peers_known) == 1
+          unless on (job, peer) label_replace(kv_member_id == 1, "peer", "$1", "member", "(.+)")
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.peer }} of {{ $labels.job }} is not running.
+          description: Start it, or replace it. Until then, the cluster tolerates one failure less.
+
+      - alert: KvPeerUnreachable
+        expr: |
+          kv_peers_known == 1
+          and on (job, peer) label_replace(kv_member_id == 1, "peer", "$1", "member", "(.+)")
+          unless on (job, instance, peer) label_replace(kv_member_id, "peer", "$1", "member", "(.+)")
+          unless on (job, instance, peer) kv_peers_active > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has no connection to member {{ $labels.peer }}, which is running.'
+          description: Check the network, the peer URL and the certificates. The log has the reason.
+
+      - alert: KvFrequentLeaderChanges
+        expr: max by (job) (increase(kv_leader_changes_total[15m])) >= 4
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader of {{ $labels.job }} has changed {{ $value | printf "%.0f" }} times in 15 minutes.
+          description: Look for slow disks, a slow network, long garbage collections and throttled processors.
+
+      - alert: KvSlowPeer
+        expr: histogram_quantile(0.99, sum by (job, instance, peer, le) (rate(kv_peers_roundtrips_buckets_total[5m]))) > 0.15
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.peer }} responds slowly to {{ $labels.instance }}.
+          description: One message in a hundred takes {{ $value | humanizeDuration }} or longer.
+
+      - alert: KvFailedProposals
+        expr: rate(kv_proposals_failed_total[15m]) > 5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value | humanize }} writes per second fail or time out on {{ $labels.instance }}.'
+          description: The cluster is overloaded, or often has no leader.
+
+  - name: kv-server-calls
+    rules:
+      - alert: KvSomeCallsFail
+        expr: |
+          sum by (job, instance, service, method) (rate(kv_grpc_calls_handled_total{
+            status=~"UNKNOWN|FAILED_PRECONDITION|RESOURCE_EXHAUSTED|INTERNAL|UNAVAILABLE|DATA_LOSS|DEADLINE_EXCEEDED"}[5m]))
+          / sum by (job, instance, service, method) (rate(kv_grpc_calls_handled_total[5m])) > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.method }} fail on {{ $labels.instance }}.'
+          description: The tag 'status' of kv.grpc.calls.handled shows the errors.
+
+      - alert: KvManyCallsFail
+        expr: |
+          sum by (job, instance, service, method) (rate(kv_grpc_calls_handled_total{
+            status=~"UNKNOWN|FAILED_PRECONDITION|RESOURCE_EXHAUSTED|INTERNAL|UNAVAILABLE|DATA_LOSS|DEADLINE_EXCEEDED"}[5m]))
+          / sum by (job, instance, service, method) (rate(kv_grpc_calls_handled_total[5m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the calls of {{ $labels.method }} fail on {{ $labels.instance }}.'
+          description: The tag 'status' of kv.grpc.calls.handled shows the errors.
+
+      - alert: KvSlowRequests
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(kv_requests_buckets_total[5m]))) > 0.15
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Requests of the type {{ $labels.type }} are slow on {{ $labels.instance }}.
+          description: One in a hundred takes {{ $value | humanizeDuration }} or longer.
+
+      - alert: KvSlowApplies
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_applies_buckets_total[5m]))) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} applies requests slowly, and all other writes wait for them.'
+          description: One in a hundred takes {{ $value | humanizeDuration }} or longer. Look for large transactions and deletes.
+
+  - name: kv-server-store
+    rules:
+      - alert: KvAlarm
+        expr: max by (job, member, type) (kv_alarms) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.member }} of {{ $labels.job }} has the alarm {{ $labels.type }}.
+          description: The cluster refuses writes. Remove the cause, and then run 'etcdctl alarm disarm'.
+
+      - alert: KvSlowSyncs
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} is slow.
+          description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
+
+      - alert: KvVerySlowSyncs
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 1
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.instance }} is too slow.
+          description: One sync of the log in a hundred takes {{ $value | humanizeDuration }} or longer.
+
+      - alert: KvSlowCommits
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_store_commits_buckets_total[5m]))) > 0.25
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store of {{ $labels.instance }} accepts writes slowly.
+          description: One batch in a hundred takes {{ $value | humanizeDuration }} or longer.
+
+      - alert: KvQuotaAlmostUsed
+        expr: kv_store_size_bytes / (kv_store_quota_bytes > 0) > 0.95
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.'
+          description: Writes are refused above it. Compact and defragment, or raise kv.server.store.quota.
+
+      - alert: KvFastGrowth
+        expr: predict_linear(kv_store_size_bytes[4h], 4 * 3600) > (kv_store_quota_bytes > 0)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: At its current growth, {{ $labels.instance }} reaches its quota within four hours.
+          description: Look for the client that writes, and check kv.server.compaction.retention.
+
+      - alert: KvFragmentedStore
+        expr: kv_store_size_used_bytes / kv_store_size_bytes < 0.5 and kv_store_size_used_bytes > 100 * 1024 * 1024
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Only {{ $value | humanizePercentage }} of the store of {{ $labels.instance }} is live data.
+          description: The rest counts towards the quota. 'etcdctl defrag' frees it.
+
+      - alert: KvFewFileDescriptors
+        expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) kv_leader
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
+          description: Without them, it cannot accept connections or open the files of its store.

@@ -1,0 +1,214 @@
+package dev.kvserver.sample;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** The alerts and the dashboard, with a Prometheus that scrapes three instances. */
+class PrometheusTests {
+
+	/** A name with an underscore that is not a function or a variable of Grafana. */
+	private static final Pattern METRIC = Pattern.compile("\\b[a-z]+(_[a-z]+)++(?!\\()");
+
+	/** The alerts about members. Others depend on the speed of this machine. */
+	private static final List<String> STATES = List.of("KvNoLeader", "KvNoMajority", "KvClusterSilent", "KvMemberDown",
+			"KvPeerUnreachable", "KvAlarm");
+
+	private final HttpClient http = HttpClient.newHttpClient();
+
+	private final List<ConfigurableApplicationContext> members = new ArrayList<>();
+
+	private final List<Process> processes = new ArrayList<>();
+
+	private String prometheus = "";
+
+	@TempDir
+	@SuppressWarnings("NullAway.Init")
+	private Path directory;
+
+	@AfterEach
+	void stop() throws InterruptedException {
+		for (Process process : this.processes) {
+			process.destroyForcibly().waitFor();
+		}
+		this.members.forEach(ConfigurableApplicationContext::close);
+	}
+
+	@Test
+	void dashboardAndAlertsShowTheCluster() throws Exception {
+		assumeTrue(MonitoringFiles.isInstalled("prometheus"), "Prometheus is not installed");
+		startMembers();
+		startPrometheus();
+		awaitAlerts();
+		eachQueryOfTheDashboardHasValues();
+		await().ignoreExceptions().untilAsserted(() -> alarm(true));
+		awaitAlerts("KvAlarm");
+		eachNameIsExported();
+		await().ignoreExceptions().untilAsserted(() -> alarm(false));
+		// A member that is cut off keeps the alarms that it knows.
+		await().until(() -> !server(2).controls().hasAlarm(AlarmType.NOSPACE));
+		server(2).controls().isolate(true);
+		awaitAlerts("KvNoLeader", "KvPeerUnreachable");
+		// The application still responds to Prometheus.
+		server(2).close();
+		awaitAlerts("KvNoLeader", "KvMemberDown");
+		this.members.get(2).close();
+		this.members.get(1).close();
+		awaitAlerts("KvNoLeader", "KvMemberDown", "KvNoMajority");
+		this.members.get(0).close();
+		awaitAlerts("KvClusterSilent");
+	}
+
+	private void eachQueryOfTheDashboardHasValues() {
+		assertThat(MonitoringFiles.queries()).isNotEmpty();
+		for (String query : MonitoringFiles.queries()) {
+			awaitResults(query.replace("$job", "sample").replace("$__rate_interval", "5m"), 1);
+		}
+	}
+
+	/** A query can have values although one of its names is wrong. */
+	private void eachNameIsExported() throws IOException {
+		Set<String> names = Stream
+			.concat(MonitoringFiles.alerts().values().stream(), MonitoringFiles.queries().stream())
+			.flatMap((query) -> METRIC.matcher(query).results().map(MatchResult::group))
+			.collect(Collectors.toCollection(TreeSet::new));
+		assertThat(names).contains("kv_leader", "kv_log_syncs_buckets_total", "process_files_max_files");
+		for (String name : names) {
+			awaitResults("count by (instance) (" + name + ")", 3);
+		}
+	}
+
+	/** Calls the members until a query has this many numbers. */
+	private void awaitResults(String query, int count) {
+		await(query).until(() -> {
+			long numbers = query(query).stream()
+				.filter((result) -> !result.path("value").path(1).asString().equals("NaN"))
+				.count();
+			if (numbers < count) {
+				callMembers();
+			}
+			return numbers >= count;
+		});
+	}
+
+	/** Waits until the conditions of only these alerts hold. */
+	private void awaitAlerts(String... expected) throws IOException {
+		Map<String, String> alerts = MonitoringFiles.alerts();
+		await().untilAsserted(() -> {
+			List<String> holding = new ArrayList<>();
+			for (String name : STATES) {
+				if (!query(alerts.getOrDefault(name, "")).isEmpty()) {
+					holding.add(name);
+				}
+			}
+			assertThat(holding).containsExactlyInAnyOrder(expected);
+		});
+	}
+
+	/** Makes a put and an invalid call on each member. */
+	private void callMembers() throws Exception {
+		for (int i = 0; i < this.members.size(); i++) {
+			for (String body : List.of("{\"key\":\"YQ==\"}", "{}")) {
+				URI put = URI.create("http://127.0.0.1:" + server(i).port() + "/v3/kv/put");
+				this.http.send(HttpRequest.newBuilder(put).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
+						HttpResponse.BodyHandlers.discarding());
+			}
+		}
+	}
+
+	private void alarm(boolean raised) {
+		server(0).controls().alarm(AlarmType.NOSPACE, raised, Duration.ofSeconds(30));
+	}
+
+	private KvServer server(int member) {
+		return this.members.get(member).getBean(KvServer.class);
+	}
+
+	private List<JsonNode> query(String query) throws Exception {
+		String body = get("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8)).body();
+		JsonNode response = JsonMapper.shared().readTree(body);
+		assertThat(response.path("status").asString()).as(body).isEqualTo("success");
+		return List.copyOf(response.path("data").path("result").values());
+	}
+
+	private HttpResponse<String> get(String path) throws Exception {
+		return this.http.send(HttpRequest.newBuilder(URI.create("http://" + this.prometheus + path)).build(),
+				HttpResponse.BodyHandlers.ofString());
+	}
+
+	private void startMembers() throws IOException {
+		String peers = "a=http://%s,b=http://%s,c=http://%s".formatted(freeAddress(), freeAddress(), freeAddress());
+		for (String name : List.of("a", "b", "c")) {
+			this.members.add(SpringApplication.run(SampleApplication.class, "--server.address=127.0.0.1",
+					"--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0", "--kv.config.enabled=false",
+					"--sample.coordination.enabled=false", "--kv.cluster.name=" + name, "--kv.cluster.members=" + peers,
+					"--kv.server.store.data-dir=" + this.directory.resolve(name)));
+		}
+	}
+
+	private void startPrometheus() throws Exception {
+		String targets = this.members.stream()
+			.map((member) -> "'127.0.0.1:" + member.getEnvironment().getProperty("local.server.port") + "'")
+			.collect(Collectors.joining(", "));
+		Path configuration = Files.writeString(this.directory.resolve("prometheus.yml"), """
+				scrape_configs:
+				  - job_name: sample
+				    scrape_interval: 1s
+				    metrics_path: /actuator/prometheus
+				    static_configs:
+				      - targets: [%s]
+				""".formatted(targets));
+		this.prometheus = freeAddress();
+		this.processes.add(new ProcessBuilder("prometheus", "--config.file=" + configuration,
+				"--storage.tsdb.path=" + this.directory.resolve("prometheus"),
+				"--web.listen-address=" + this.prometheus)
+			.redirectErrorStream(true)
+			.redirectOutput(Path.of("target", "prometheus.log").toFile())
+			.start());
+		await("Prometheus, see target/prometheus.log").ignoreExceptions()
+			.until(() -> get("/-/ready").statusCode() == 200 && query("kv_leader == 1").size() == 3);
+	}
+
+	/** The address is needed before it is bound. Nothing else uses a random host. */
+	private static String freeAddress() throws IOException {
+		ThreadLocalRandom random = ThreadLocalRandom.current();
+		String host = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + "." + random.nextInt(1, 255);
+		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+			return host + ":" + socket.getLocalPort();
+		}
+	}
+
+}
