@@ -27,9 +27,9 @@ public final class KvObservationAutoConfiguration {
 	@Bean(InterceptorChain.OBSERVATION_BEAN)
 	@Conditional(ObservedCallsCondition.class)
 	@ConditionalOnMissingBean
-	KvObservationInterceptor kvObservationInterceptor(ObservationRegistry registry,
+	KvObservationInterceptor kvObservationInterceptor(ObjectProvider<ObservationRegistry> registry,
 			ObjectProvider<KvServerObservationConvention> convention) {
-		return new KvObservationInterceptor(registry, convention.getIfAvailable());
+		return new KvObservationInterceptor(registry, convention);
 	}
 
 }

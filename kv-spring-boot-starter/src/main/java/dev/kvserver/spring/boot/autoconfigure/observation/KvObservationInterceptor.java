@@ -14,11 +14,14 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
 /**
  * Creates an observation for each call, and for each write a second one for the time that
  * it waits for the log. Does nothing if there is no observation handler.
  */
-final class KvObservationInterceptor implements KvServerInterceptor {
+final class KvObservationInterceptor implements KvServerInterceptor, SmartInitializingSingleton {
 
 	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
 
@@ -34,13 +37,28 @@ final class KvObservationInterceptor implements KvServerInterceptor {
 
 	private static final Set<String> PARENT_HEADERS = Set.of("traceparent", "b3", "x-b3-traceid");
 
-	private final ObservationRegistry registry;
+	private final ObjectProvider<ObservationRegistry> registries;
 
-	private final @Nullable KvServerObservationConvention convention;
+	private final ObjectProvider<KvServerObservationConvention> conventions;
 
-	KvObservationInterceptor(ObservationRegistry registry, @Nullable KvServerObservationConvention convention) {
-		this.registry = registry;
-		this.convention = convention;
+	private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+	private volatile @Nullable KvServerObservationConvention convention;
+
+	KvObservationInterceptor(ObjectProvider<ObservationRegistry> registries,
+			ObjectProvider<KvServerObservationConvention> conventions) {
+		this.registries = registries;
+		this.conventions = conventions;
+	}
+
+	/**
+	 * Not earlier: the registry needs the application's meter filters, whose classes may
+	 * need a bean that has this interceptor, such as jetcd's client.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.convention = this.conventions.getIfAvailable();
+		this.registry = this.registries.getObject();
 	}
 
 	@Override

@@ -6,6 +6,7 @@ import java.util.List;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvLocks;
+import io.etcd.jetcd.Client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,22 +23,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The registry needs filters and customizers, whose class needs beans of the starter. */
 class MeterCycleTests {
 
-	private static final String EXTERNAL = "kv.server.mode=external kv.client.endpoints=127.0.0.1:1";
-
-	private static final String UNTRACED = " spring.autoconfigure.exclude="
-			+ "org.springframework.boot.micrometer.tracing.autoconfigure.NoopTracerAutoConfiguration";
-
+	/** With tracing, which the class path enables, and which needs the registry, too. */
 	@ParameterizedTest
-	@ValueSource(strings = { "kv.server.mode=standalone" + UNTRACED, EXTERNAL + UNTRACED })
+	@ValueSource(strings = { "kv.server.mode=standalone", "kv.server.mode=external kv.client.endpoints=127.0.0.1:1" })
 	void classWithAFilterCanInjectAllBeans(String properties) {
 		new ApplicationContextRunner().withUserConfiguration(Application.class)
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0", "spring.grpc.server.port=0",
 					"management.endpoints.web.exposure.include=*")
 			.withPropertyValues(properties.split(" ", -1))
 			.run((context) -> {
-				assertThat(context).hasNotFailed();
+				assertThat(context).hasNotFailed().hasBean("kvTracer");
 				assertThat(context.getBean(Application.class).injected).hasAtLeastOneElementOfType(KvLocks.class)
-					.hasAtLeastOneElementOfType(KvClient.class);
+					.hasAtLeastOneElementOfType(KvClient.class)
+					.hasAtLeastOneElementOfType(Client.class);
 				MeterRegistry registry = context.getBean(MeterRegistry.class);
 				assertThat(registry.find("kv.lock.wait").tags("customized", "yes").timer()).isNotNull();
 				assertThat(registry.find("kv.lock.lost").meter()).isNull();
@@ -54,7 +52,7 @@ class MeterCycleTests {
 		Application(ListableBeanFactory beans) {
 			for (String name : beans.getBeanDefinitionNames()) {
 				Class<?> type = beans.getType(name);
-				if (name.startsWith("kv") && type != null && Modifier.isPublic(type.getModifiers())) {
+				if (name.matches("(kv|jetcd).*") && type != null && Modifier.isPublic(type.getModifiers())) {
 					this.injected.add(beans.getBean(name));
 				}
 			}
