@@ -2,21 +2,31 @@ package dev.kvserver.server.internal.engine;
 
 import java.security.SecureRandom;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.service.rpc.Access;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.AuthService;
 import dev.kvserver.server.internal.service.rpc.Logins;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.DeclarationNotes;
 import dev.kvserver.server.internal.store.auth.Passwords;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.AuthOptions;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The parts of an engine that authenticate users and check their permissions. */
 public final class AuthParts {
+
+	private static final Logger logger = LoggerFactory.getLogger(AuthParts.class);
 
 	private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -67,7 +77,21 @@ public final class AuthParts {
 	public AuthService service(Engine engine) {
 		Logins logins = new Logins(this.store, this.passwords, this::randomLetters, engine.proposer(), engine.barrier(),
 				this.pool.executor());
-		return new AuthService(this.access, logins, engine.proposer(), engine.barrier(), engine.headers());
+		return new AuthService(this.access, logins, (request, completion) -> change(engine, request, completion),
+				engine.barrier(), engine.headers());
+	}
+
+	/** Refuses a change that the members would undo. Only a root learns the reason. */
+	private void change(Engine engine, InternalRaftRequest request, Completion completion) {
+		AuthState state = this.store.state();
+		if (!new DeclarationNotes(state, engine.membership().ids()).protectsFrom(request)) {
+			engine.proposer().propose(request, completion);
+			return;
+		}
+		state.checkAdmin(new AuthInfo(request.getHeader().getUsername(), request.getHeader().getAuthRevision()));
+		logger.warn("A request to change declared users or roles, or to disable authentication, was refused. "
+				+ "Change the configuration of the server instead");
+		completion.failed(EtcdError.INVALID_AUTH_MGMT.exception());
 	}
 
 	private String randomLetters() {

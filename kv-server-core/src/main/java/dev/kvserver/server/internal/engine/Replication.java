@@ -28,6 +28,7 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
@@ -50,6 +51,11 @@ final class Replication {
 	private final Consensus consensus;
 
 	private final ReadBarrier barrier;
+
+	private final DeclaredAuth declared;
+
+	/** None for a single server. */
+	private final @Nullable LoopThread declaredThread;
 
 	private final StartGate gate;
 
@@ -79,7 +85,9 @@ final class Replication {
 			.add(this.opener.open(source, this::handle, resources,
 					(cause) -> resources.failure().report("kv-consensus", cause)));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
-		this.gate = new StartGate(this.consensus.leadership(), this.consensus::readIndex);
+		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
+		this.declaredThread = this.consensus.leadership().isAlone() ? null : resources.make("kv-auth", this.declared);
+		this.gate = new StartGate(this.consensus.leadership(), this.declared::catchUp);
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
 				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
 						this.consensus.proposer(), resources.workers().maintenance()),
@@ -96,7 +104,8 @@ final class Replication {
 	}
 
 	/**
-	 * Starts to apply new entries. This member can become the leader from now on.
+	 * Starts to apply new entries. This member can become the leader from now on. A
+	 * single server has its declared users when this returns.
 	 * @param events receives the changes of keys
 	 * @param quota counts the writes of other members
 	 */
@@ -108,10 +117,17 @@ final class Replication {
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(quota::stored);
 		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
+		if (this.declaredThread != null) {
+			this.declared.onWork(this.declaredThread::wakeUp);
+			this.declaredThread.start();
+		}
 		this.opener.start(this.consensus);
 		// Closed before everything that receives entries and events.
 		this.resources.closer().add(this.consensus);
 		this.dutiesThread.start();
+		if (this.declaredThread == null) {
+			this.declared.complete();
+		}
 		startCorruptionCheck();
 		startCompactor();
 	}

@@ -98,7 +98,8 @@ final class StateLoader {
 
 	private AuthStore loadUsers() {
 		InstantSource time = InstantSource.system();
-		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(), () -> time.instant().getEpochSecond()));
+		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(), () -> time.instant().getEpochSecond()),
+				this.options.auth().requiresAuth());
 		users.load(this.data.storage());
 		return users;
 	}

@@ -66,7 +66,7 @@ public final class LeaderDuties implements Agent {
 	public static void wake(Runnable wakeUp, Consensus consensus, ReplicatedState state) {
 		state.lessor().onChange(wakeUp);
 		state.membership().version().onChange(wakeUp);
-		state.auth().onEnabled(wakeUp);
+		state.auth().onChange(wakeUp);
 		consensus.leadership().onChange(wakeUp);
 		state.membership().onChange(() -> {
 			consensus.membersChanged();

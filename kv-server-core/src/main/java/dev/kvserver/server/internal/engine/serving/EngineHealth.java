@@ -13,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.transport.http.HealthCheck;
 
@@ -75,10 +76,14 @@ final class EngineHealth implements HealthCheck {
 			return CompletableFuture.completedFuture(hang);
 		}
 		CompletableFuture<String> error = new CompletableFuture<>();
+		Reader outcome = Reader.of(() -> error.complete(""),
+				(failure) -> error.complete(Objects.requireNonNullElse(failure.getMessage(), failure.toString())));
+		// A member is not ready before it has stored its declared users.
+		Runnable read = serializable ? outcome::ready : () -> this.engine.gate().await(outcome);
 		this.engine.requests()
 			.as(Credentials.EMBEDDER)
-			.range(serializable ? SERIALIZABLE : LINEARIZABLE, Completion.of((response) -> error.complete(""),
-					(failure) -> error.complete(Objects.requireNonNullElse(failure.getMessage(), failure.toString()))));
+			.range(serializable ? SERIALIZABLE : LINEARIZABLE,
+					Completion.of((response) -> read.run(), outcome::failed));
 		return error;
 	}
 

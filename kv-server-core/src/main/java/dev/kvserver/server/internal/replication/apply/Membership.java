@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.api.EtcdError;
@@ -58,8 +59,7 @@ public final class Membership {
 
 	private final ClusterVersion version;
 
-	private Runnable changed = () -> {
-	};
+	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
 	private Membership(long memberId, Collection<Member> first, ClusterVersion version) {
 		this.memberId = memberId;
@@ -153,6 +153,11 @@ public final class Membership {
 		return known().values();
 	}
 
+	/** The ids of {@link #members()}. Any thread. */
+	public List<Long> ids() {
+		return List.copyOf(known().keySet());
+	}
+
 	private SortedMap<Long, Member> known() {
 		SortedMap<Long, Member> known = isFounded() ? this.members : this.first;
 		Set<Long> left = this.abandoned;
@@ -233,11 +238,11 @@ public final class Membership {
 	}
 
 	/**
-	 * Sets the listener for changes. Called before entries are applied.
+	 * Adds a listener for changes. Called before entries are applied.
 	 * @param listener called on the apply thread; must not block
 	 */
 	public void onChange(Runnable listener) {
-		this.changed = listener;
+		this.listeners.add(listener);
 	}
 
 	/**
@@ -335,7 +340,7 @@ public final class Membership {
 		else {
 			return false;
 		}
-		this.changed.run();
+		this.listeners.forEach(Runnable::run);
 		return true;
 	}
 

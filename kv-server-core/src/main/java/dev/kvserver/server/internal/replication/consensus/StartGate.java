@@ -53,7 +53,8 @@ public final class StartGate {
 	/**
 	 * Creates the gate, before the consensus is started.
 	 * @param leadership the current leader
-	 * @param readIndex see {@link Consensus#readIndex}
+	 * @param readIndex see {@link Consensus#readIndex}; may wait for more before the gate
+	 * opens
 	 */
 	public StartGate(Leadership leadership, Consumer<Reader> readIndex) {
 		this.leadership = leadership;

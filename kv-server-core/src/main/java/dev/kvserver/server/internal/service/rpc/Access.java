@@ -4,7 +4,6 @@ import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.apply.RequestPermissions;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -207,9 +206,10 @@ public final class Access {
 	 */
 	public void propose(Proposer proposer, Credentials credentials, InternalRaftRequest.Builder request,
 			Completion completion) {
-		AuthInfo info = identify(credentials);
+		// The application must not fail if auth is enabled before its request is applied.
+		AuthInfo info = credentials.isEmbedder() ? AuthInfo.EMBEDDER : identify(credentials);
 		if (!info.isAnonymous()) {
-			request.setHeader(RequestHeader.newBuilder().setUsername(info.user()).setAuthRevision(info.revision()));
+			request.setHeader(info.header());
 		}
 		proposer.propose(request.build(), completion);
 	}

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays calls until a member of a cluster has the state that they need: after its start,
  * and if another member has just issued their token. The latter corresponds to etcd's
- * {@code isValidSimpleToken}.
+ * {@code isValidSimpleToken}. While declared auth is not enabled, no call passes.
  */
 public final class CatchUpInterceptor implements ServerInterceptor {
 
@@ -67,13 +68,16 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
 		// Health checks and reflection are services of gRPC itself.
-		if (this.gate.isOpen() || method.startsWith("grpc.")) {
+		if (method.startsWith("grpc.")) {
+			return next.startCall(call, headers);
+		}
+		if (this.gate.isOpen()) {
 			return withToken(call, headers, next);
 		}
 		Delayed<Q> delayed = new Delayed<>();
 		Runnable begin = beginning(delayed, call, () -> withToken(call, headers, next));
 		Reader waiting = Reader.of(begin, (failure) -> close(call, failure));
-		if (method.equals(STATUS)) {
+		if (method.equals(STATUS) && !this.auth.isMissing()) {
 			this.gate.awaitWithoutTimeout(waiting);
 			AFTER_STATUS_DELAY.execute(() -> {
 				if (this.gate.remove(waiting)) {
@@ -89,6 +93,12 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 
 	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
+		if (this.auth.isMissing()) {
+			// Another member has disabled it, and this one is about to enable it again.
+			close(call, EtcdError.NO_LEADER.exception());
+			return new ServerCall.Listener<>() {
+			};
+		}
 		String token = this.auth.state().enabled() ? AuthInterceptor.token(headers) : null;
 		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {
 			return next.startCall(call, headers);

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.store.auth;
 
+import dev.kvserver.proto.etcdserverpb.RequestHeader;
+
 /**
  * The identity of a caller, and the auth revision at which it was established.
  *
@@ -25,6 +27,11 @@ public record AuthInfo(String user, long revision) {
 	 */
 	public boolean isAnonymous() {
 		return this.revision == 0;
+	}
+
+	/** Returns the header with which the log names this caller. */
+	public RequestHeader header() {
+		return RequestHeader.newBuilder().setUsername(this.user).setAuthRevision(this.revision).build();
 	}
 
 }

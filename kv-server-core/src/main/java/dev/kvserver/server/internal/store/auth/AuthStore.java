@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.store.auth;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -31,6 +32,8 @@ public final class AuthStore {
 
 	private final TokenProvider tokens;
 
+	private final boolean required;
+
 	private volatile AuthState published = AuthState.EMPTY;
 
 	/** The state that will be published with the data that is becoming readable. */
@@ -42,15 +45,24 @@ public final class AuthStore {
 	/** Whether publishing the current batch invalidates all tokens. */
 	private boolean tokensInvalid;
 
-	private volatile Runnable onEnabled = () -> {
-	};
+	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
 	/**
 	 * Creates an empty store with auth disabled.
 	 * @param tokens issues and verifies tokens
 	 */
 	public AuthStore(TokenProvider tokens) {
+		this(tokens, false);
+	}
+
+	/**
+	 * Creates an empty store with auth disabled.
+	 * @param tokens issues and verifies tokens
+	 * @param required whether this member declares auth as enabled
+	 */
+	public AuthStore(TokenProvider tokens, boolean required) {
 		this.tokens = tokens;
+		this.required = required;
 	}
 
 	/**
@@ -65,12 +77,16 @@ public final class AuthStore {
 	}
 
 	/**
-	 * Sets a listener that is called on the apply thread each time enabled auth is
-	 * published.
+	 * Adds a listener that is called on the apply thread each time a change is published.
 	 * @param listener the listener; must not block
 	 */
-	public void onEnabled(Runnable listener) {
-		this.onEnabled = listener;
+	public void onChange(Runnable listener) {
+		this.listeners.add(listener);
+	}
+
+	/** Whether auth is disabled although this member declares it. Any thread. */
+	public boolean isMissing() {
+		return this.required && !this.published.enabled();
 	}
 
 	/** The published state. Any thread. */
@@ -154,12 +170,9 @@ public final class AuthStore {
 	 * the data of the batch.
 	 */
 	public void publish() {
-		AuthState before = this.published;
-		if (before != this.current) {
+		if (this.published != this.current) {
 			this.published = this.current;
-			if (this.current.enabled() && !before.enabled()) {
-				this.onEnabled.run();
-			}
+			this.listeners.forEach(Runnable::run);
 		}
 		if (this.tokensInvalid) {
 			this.tokensInvalid = false;

@@ -46,7 +46,8 @@ public final class Credentials {
 		return this.commonName;
 	}
 
-	boolean isEmbedder() {
+	/** Whether the caller is the application that embeds the server. */
+	public boolean isEmbedder() {
 		return this.embedder;
 	}
 

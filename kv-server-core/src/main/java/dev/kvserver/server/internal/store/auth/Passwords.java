@@ -60,8 +60,11 @@ public final class Passwords {
 	 * @return the hash in Base64, as requests in the log contain it
 	 */
 	public String hash(String password) {
-		byte[] hash = BCrypt.with(VERSION, LongPasswordStrategies.truncate(VERSION)).hash(this.cost, bytes(password));
-		return Base64.getEncoder().encodeToString(hash);
+		return Base64.getEncoder().encodeToString(bcrypt(this.cost, password));
+	}
+
+	static byte[] bcrypt(int cost, String password) {
+		return BCrypt.with(VERSION, LongPasswordStrategies.truncate(VERSION)).hash(cost, bytes(password));
 	}
 
 	/**
@@ -99,11 +102,15 @@ public final class Passwords {
 		if (known != null) {
 			return known;
 		}
-		byte[] given = bytes(password);
-		boolean correct = BCrypt.verifyer(VERSION, LongPasswordStrategies.truncate(VERSION))
-			.verify(Arrays.copyOf(given, Math.min(given.length, BYTES_MAX)), hash.toByteArray()).verified;
-		this.checked.add(hash, given, correct);
+		boolean correct = verify(hash, password);
+		this.checked.add(hash, bytes(password), correct);
 		return correct;
+	}
+
+	static boolean verify(ByteString hash, String password) {
+		byte[] given = bytes(password);
+		return BCrypt.verifyer(VERSION, LongPasswordStrategies.truncate(VERSION))
+			.verify(Arrays.copyOf(given, Math.min(given.length, BYTES_MAX)), hash.toByteArray()).verified;
 	}
 
 	private static byte[] bytes(String password) {

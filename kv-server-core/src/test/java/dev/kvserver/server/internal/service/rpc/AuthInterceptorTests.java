@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.rpc;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
@@ -10,18 +11,23 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -87,6 +93,22 @@ class AuthInterceptorTests {
 		assertThat(read("x", "token", "ponmlkjihgfedcba." + (APPLIED + 1))).isEqualTo("etcdserver: invalid auth token");
 	}
 
+	/** For example, a member of the previous version has let a client disable it. */
+	@Test
+	void noCallPassesWhileDeclaredAuthIsDisabled() throws Exception {
+		assertThat(call(new AuthStore(new SimpleTokens(300), true), KVGrpc.getRangeMethod(), "k"))
+			.isEqualTo("etcdserver: no leader");
+	}
+
+	@Test
+	void aWriteOfTheApplicationIsPermittedIfAuthIsEnabledBeforeItIsApplied() {
+		List<InternalRaftRequest> proposed = new ArrayList<>();
+		new Access(new AuthStore(new SimpleTokens(300))).propose((request, completion) -> proposed.add(request),
+				Credentials.EMBEDDER, InternalRaftRequest.newBuilder(), new FutureCompletion<>(RangeResponse.class));
+		RequestHeader header = proposed.get(0).getHeader();
+		assertThat(this.auth.state().isAdmin(new AuthInfo(header.getUsername(), header.getAuthRevision()))).isTrue();
+	}
+
 	/** Not even root may call it. */
 	@Test
 	void aMethodWithoutARuleIsRejected() throws Exception {
@@ -118,10 +140,14 @@ class AuthInterceptorTests {
 
 	private String call(MethodDescriptor<RangeRequest, RangeResponse> method, String key, String... headers)
 			throws Exception {
-		AuthInterceptor interceptor = new AuthInterceptor(this.auth, (call) -> null);
+		return call(this.auth, method, key, headers);
+	}
+
+	private String call(AuthStore store, MethodDescriptor<RangeRequest, RangeResponse> method, String key,
+			String... headers) throws Exception {
+		AuthInterceptor interceptor = new AuthInterceptor(store, (call) -> null);
 		StartGate gate = new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready);
-		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, this.auth, new ReadBarrier(this.readIndex),
-				() -> APPLIED);
+		CatchUpInterceptor tokens = new CatchUpInterceptor(gate, store, new ReadBarrier(this.readIndex), () -> APPLIED);
 		BindableService service = () -> ServerInterceptors.intercept(service(method), interceptor, tokens);
 		Metadata metadata = new Metadata();
 		for (int i = 0; i < headers.length; i += 2) {

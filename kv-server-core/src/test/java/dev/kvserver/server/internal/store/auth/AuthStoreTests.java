@@ -50,9 +50,9 @@ class AuthStoreTests {
 	}
 
 	@Test
-	void theListenerIsCalledWhenEnabledAuthIsPublished() {
+	void theListenerIsCalledWhenAChangeIsPublished() {
 		AtomicInteger calls = new AtomicInteger();
-		this.store.onEnabled(calls::incrementAndGet);
+		this.store.onChange(calls::incrementAndGet);
 		enable();
 		assertThat(calls).hasValue(0);
 		this.store.publish();
@@ -62,7 +62,7 @@ class AuthStoreTests {
 		this.store.publish();
 		this.store.enable(this.batch);
 		this.store.publish();
-		assertThat(calls).hasValue(2);
+		assertThat(calls).hasValue(3);
 	}
 
 	@Test

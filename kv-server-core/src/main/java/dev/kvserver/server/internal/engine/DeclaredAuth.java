@@ -1,0 +1,195 @@
+package dev.kvserver.server.internal.engine;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.AuthState;
+import dev.kvserver.server.internal.store.auth.DeclarationSteps;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.AuthOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proposes the {@link DeclarationSteps} of this member, one at a time. A single server
+ * does that while it is opened. A member of a cluster does it on a thread of its own:
+ * before its start gate opens, and after each change of users, roles or members.
+ */
+final class DeclaredAuth implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(DeclaredAuth.class);
+
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private final DeclarationSteps steps;
+
+	private final ReplicatedState state;
+
+	private final Consensus consensus;
+
+	/** Not the clock of the options, which a test may never move. */
+	private final Clock clock = Clock.system();
+
+	/** The reads of the start gate that have caught up, and wait for the last step. */
+	private final Queue<Reader> waiting = new ConcurrentLinkedQueue<>();
+
+	/** What was changed and is not logged yet. */
+	private final Set<String> changed = new LinkedHashSet<>();
+
+	private volatile Runnable wakeUp = () -> {
+	};
+
+	/** Whether the state is recent enough to be compared with the declaration. */
+	private volatile boolean caughtUp;
+
+	private long retryAtNanos = this.clock.nanoTime();
+
+	/** Whether the last turn has failed, or has waited for the retry. */
+	private boolean retrying;
+
+	private String loggedObstacle = "";
+
+	DeclaredAuth(AuthOptions options, ReplicatedState state, Consensus consensus) {
+		this.steps = new DeclarationSteps(options, state.membership().memberId());
+		this.state = state;
+		this.consensus = consensus;
+	}
+
+	/** Takes all steps of a single server. Blocks. */
+	void complete() {
+		try {
+			boolean more = true;
+			while (more) {
+				more = step();
+			}
+		}
+		catch (EtcdException | KvTimeoutException ex) {
+			throw new IllegalStateException("The declared users and roles cannot be stored: " + ex.getMessage(), ex);
+		}
+	}
+
+	/** Sets how to wake up the thread of a member. Called before entries are applied. */
+	void onWork(Runnable listener) {
+		this.wakeUp = listener;
+		this.state.auth().onChange(listener);
+		this.state.membership().onChange(listener);
+	}
+
+	/** A linearizable read that also waits for the last step. Any thread. */
+	void catchUp(Reader reader) {
+		this.consensus.readIndex(Reader.of(() -> {
+			if (this.steps.concerns(this.state.auth().state())) {
+				this.caughtUp = true;
+				this.waiting.add(reader);
+				this.wakeUp.run();
+			}
+			else {
+				reader.ready();
+			}
+		}, reader::failed));
+	}
+
+	@Override
+	public int doWork() {
+		this.retrying = this.clock.nanoTime() - this.retryAtNanos < 0;
+		// Later readers may have seen a newer state than the step does.
+		int readers = this.waiting.size();
+		if (!this.caughtUp || this.retrying) {
+			return 0;
+		}
+		try {
+			if (step()) {
+				return 1;
+			}
+		}
+		catch (EtcdException | KvTimeoutException ex) {
+			if (!(ex instanceof EtcdException known && known.error() == EtcdError.STOPPED)) {
+				logger.warn("The declared users and roles are not stored yet: {}", ex.getMessage());
+			}
+			this.retryAtNanos = this.clock.nanoTime() + RETRY_NANOS;
+			release(this.waiting.size(), (reader) -> reader.failed(ex));
+			return 1;
+		}
+		release(readers, Reader::ready);
+		return 0;
+	}
+
+	private void release(int readers, Consumer<Reader> outcome) {
+		for (int i = 0; i < readers; i++) {
+			outcome.accept(this.waiting.remove());
+		}
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.retrying ? Math.max(1, this.retryAtNanos - this.clock.nanoTime()) : Long.MAX_VALUE;
+	}
+
+	/** Returns whether there was a step to take. */
+	private boolean step() {
+		AuthState before = this.state.auth().state();
+		List<Long> members = this.state.membership().ids();
+		DeclarationSteps.Step step = this.steps.next(before, members);
+		if (step == null) {
+			log(this.steps.obstacle(before, members));
+			return false;
+		}
+		// This member may be behind, and others may have taken the step meanwhile.
+		CompletableFuture<Boolean> read = new CompletableFuture<>();
+		this.consensus.readIndex(Reader.of(() -> read.complete(true), read::completeExceptionally));
+		BlockingCall.await(read, TIMEOUT);
+		if (this.state.auth().state() == before) {
+			propose(step, before);
+		}
+		return true;
+	}
+
+	private void propose(DeclarationSteps.Step step, AuthState before) {
+		FutureCompletion<Message> done = new FutureCompletion<>(Message.class);
+		this.consensus.proposer()
+			.propose(step.request().toBuilder().setHeader(AuthInfo.EMBEDDER.header()).build(), done);
+		try {
+			BlockingCall.await(done.future(), TIMEOUT);
+			this.changed.add(step.subject());
+		}
+		catch (EtcdException ex) {
+			// Unless another member was faster.
+			if (this.state.auth().state() == before) {
+				throw ex;
+			}
+		}
+	}
+
+	private void log(String obstacle) {
+		this.changed.remove("");
+		if (!this.changed.isEmpty()) {
+			logger.info("Changed as declared: {}", String.join(", ", this.changed));
+			this.changed.clear();
+		}
+		if (!obstacle.isEmpty() && !obstacle.equals(this.loggedObstacle)) {
+			logger.warn("{}", obstacle);
+		}
+		this.loggedObstacle = obstacle;
+	}
+
+}

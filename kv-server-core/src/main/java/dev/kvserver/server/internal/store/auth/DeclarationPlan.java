@@ -1,0 +1,280 @@
+package dev.kvserver.server.internal.store.auth;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.authpb.Role;
+import dev.kvserver.proto.authpb.User;
+import dev.kvserver.proto.authpb.UserAddOptions;
+import dev.kvserver.proto.etcdserverpb.AuthDisableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleDeleteRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserDeleteRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.kvserver.proto.etcdserverpb.AuthUserRevokeRoleRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.DeclaredRole;
+import dev.kvserver.server.options.DeclaredUser;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Lists the requests that lead from a state to a declaration. Only the first one is used,
+ * and a new plan is made for the state after it. Not thread-safe.
+ * <p>
+ * A user or role is noted before it is added, and its note is removed after it, so that
+ * none is forgotten after a crash. Permissions are granted before others are revoked, so
+ * that keys that are permitted before and after a change stay permitted during it.
+ */
+final class DeclarationPlan {
+
+	private static final String ROOT = AuthState.ROOT;
+
+	private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+	private final AuthState state;
+
+	private final DeclarationNotes notes;
+
+	private final Map<String, DeclaredSecret> passwords;
+
+	private final List<DeclarationSteps.Step> steps = new ArrayList<>();
+
+	/** The last argument has the declared passwords by the name of their user. */
+	DeclarationPlan(AuthState state, DeclarationNotes notes, Map<String, DeclaredSecret> passwords) {
+		this.state = state;
+		this.notes = notes;
+		this.passwords = passwords;
+	}
+
+	DeclarationSteps.@Nullable Step first() {
+		return this.steps.isEmpty() ? null : this.steps.get(0);
+	}
+
+	void putNote(String note, ByteString value) {
+		if (this.state.role(ROOT) == null) {
+			add("", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT)));
+		}
+		add("", DeclarationNotes.put(note, value));
+	}
+
+	void removeNote(String note) {
+		if (this.notes.has(note)) {
+			add("", DeclarationNotes.remove(note));
+		}
+	}
+
+	/** Enables auth, which needs a root. */
+	void enable() {
+		if (!this.notes.has(DeclarationNotes.ENABLED)) {
+			putNote(DeclarationNotes.ENABLED, ByteString.EMPTY);
+		}
+		if (this.state.user(ROOT) == null) {
+			addUser(ROOT, DeclaredUser.NO_PASSWORD);
+		}
+		grantRoles(ROOT, Set.of(ROOT));
+		if (!this.state.enabled()) {
+			add("authentication enabled", request().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
+		}
+	}
+
+	/** Disables auth if a declaration has enabled it. */
+	void disable() {
+		if (this.state.enabled() && this.notes.has(DeclarationNotes.ENABLED)) {
+			add("authentication disabled", request().setAuthDisable(AuthDisableRequest.getDefaultInstance()));
+		}
+		removeNote(DeclarationNotes.ENABLED);
+	}
+
+	/** Removes old users and passwords first, so that they get no new permission. */
+	void reach(AuthDeclaration declaration) {
+		for (String name : this.notes.names(DeclarationNotes.USER)) {
+			if (!declaration.users().containsKey(name)) {
+				deleteUser(name);
+				removeNote(DeclarationNotes.USER + name);
+			}
+		}
+		declaration.users().forEach(this::setUser);
+		declaration.roles().forEach(this::setRole);
+		declaration.users().forEach((name, user) -> grantRoles(name, roles(name, user)));
+		declaration.users().forEach((name, user) -> revokeOtherRoles(name, roles(name, user)));
+		declaration.roles().forEach(this::revokeOtherPermissions);
+		for (String name : this.notes.names(DeclarationNotes.ROLE)) {
+			if (!declaration.roles().containsKey(name)) {
+				deleteRole(name);
+				removeNote(DeclarationNotes.ROLE + name);
+			}
+		}
+		this.notes.ofFormerMembers().forEach(this::removeNote);
+	}
+
+	private void deleteUser(String name) {
+		if (this.state.user(name) != null) {
+			add("user '" + name + "' deleted",
+					request().setAuthUserDelete(AuthUserDeleteRequest.newBuilder().setName(name)));
+		}
+	}
+
+	private void setUser(String name, DeclaredUser user) {
+		User stored = this.state.user(name);
+		claim(DeclarationNotes.USER + name, (stored != null) ? "existing user '" + name + "' taken over" : "");
+		if (stored == null) {
+			addUser(name, user);
+		}
+		else if (stored.getOptions().getNoPassword()) {
+			// Such a user can only get a password by being added again.
+			if (user.canLogIn() && !(name.equals(ROOT) && this.state.enabled())) {
+				deleteUser(name);
+			}
+		}
+		else if (!hasPassword(name, user, stored.getPassword())) {
+			add("password of '" + name + "'",
+					request().setAuthUserChangePassword(AuthUserChangePasswordRequest.newBuilder()
+						.setName(name)
+						.setHashedPassword(encodedHash(name, user))));
+		}
+	}
+
+	private void claim(String note, String subject) {
+		if (!this.notes.has(note)) {
+			add(subject, DeclarationNotes.put(note, ByteString.EMPTY));
+		}
+	}
+
+	/** A root without a password gets an empty hash, since it cannot be added again. */
+	private void addUser(String name, DeclaredUser user) {
+		add("user '" + name + "'",
+				request().setAuthUserAdd(AuthUserAddRequest.newBuilder()
+					.setName(name)
+					.setHashedPassword(encodedHash(name, user))
+					.setOptions(UserAddOptions.newBuilder().setNoPassword(!user.canLogIn() && !name.equals(ROOT)))));
+	}
+
+	private boolean hasPassword(String name, DeclaredUser user, ByteString stored) {
+		return (user.password() != null) ? requireNonNull(this.passwords.get(name)).matches(stored)
+				: stored.equals(hash(name, user));
+	}
+
+	private ByteString hash(String name, DeclaredUser user) {
+		return (user.password() != null) ? requireNonNull(this.passwords.get(name)).hash()
+				: ByteString.copyFromUtf8(Objects.toString(user.passwordHash(), ""));
+	}
+
+	private String encodedHash(String name, DeclaredUser user) {
+		return Base64.getEncoder().encodeToString(hash(name, user).toByteArray());
+	}
+
+	/** Returns all roles of a user, in order. */
+	static Set<String> roles(String name, DeclaredUser user) {
+		Set<String> roles = new TreeSet<>(user.roles());
+		if (name.equals(ROOT)) {
+			roles.add(ROOT);
+		}
+		return roles;
+	}
+
+	private List<String> storedRoles(String name) {
+		User stored = this.state.user(name);
+		return (stored != null) ? stored.getRolesList() : List.of();
+	}
+
+	private void grantRoles(String name, Set<String> roles) {
+		for (String role : roles) {
+			if (!storedRoles(name).contains(role)) {
+				add("user '" + name + "'", request()
+					.setAuthUserGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(role)));
+			}
+		}
+	}
+
+	private void revokeOtherRoles(String name, Set<String> roles) {
+		for (String role : storedRoles(name)) {
+			if (!roles.contains(role)) {
+				add("user '" + name + "'", request()
+					.setAuthUserRevokeRole(AuthUserRevokeRoleRequest.newBuilder().setName(name).setRole(role)));
+			}
+		}
+	}
+
+	private void setRole(String name, DeclaredRole role) {
+		boolean exists = this.state.role(name) != null;
+		claim(DeclarationNotes.ROLE + name, exists ? "existing role '" + name + "' taken over" : "");
+		if (!exists) {
+			add("role '" + name + "'", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(name)));
+		}
+		for (Permission permission : permissions(role)) {
+			if (!storedPermissions(name).contains(permission)) {
+				add("role '" + name + "'", request().setAuthRoleGrantPermission(
+						AuthRoleGrantPermissionRequest.newBuilder().setName(name).setPerm(permission)));
+			}
+		}
+	}
+
+	private void revokeOtherPermissions(String name, DeclaredRole role) {
+		List<Permission> permissions = permissions(role);
+		for (Permission stored : storedPermissions(name)) {
+			if (!permissions.contains(stored)) {
+				add("role '" + name + "'",
+						request().setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
+							.setRole(name)
+							.setKey(stored.getKey())
+							.setRangeEnd(stored.getRangeEnd())));
+			}
+		}
+	}
+
+	private List<Permission> storedPermissions(String name) {
+		Role stored = this.state.role(name);
+		return (stored != null) ? stored.getKeyPermissionList() : List.of();
+	}
+
+	private static List<Permission> permissions(DeclaredRole role) {
+		Map<String, Permission.Type> types = new TreeMap<>();
+		role.read().forEach((prefix) -> types.put(prefix, Permission.Type.READ));
+		role.write()
+			.forEach(
+					(prefix) -> types.merge(prefix, Permission.Type.WRITE, (read, write) -> Permission.Type.READWRITE));
+		return types.entrySet().stream().map((each) -> on(each.getKey()).setPermType(each.getValue()).build()).toList();
+	}
+
+	private static Permission.Builder on(String prefix) {
+		if (prefix.isEmpty()) {
+			return Permission.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
+		}
+		// No byte of UTF-8 is 0xff.
+		byte[] end = Names.bytes(prefix);
+		end[end.length - 1]++;
+		return Permission.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFrom(end));
+	}
+
+	private void deleteRole(String name) {
+		if (this.state.role(name) != null) {
+			add("role '" + name + "' deleted",
+					request().setAuthRoleDelete(AuthRoleDeleteRequest.newBuilder().setRole(name)));
+		}
+	}
+
+	private static InternalRaftRequest.Builder request() {
+		return InternalRaftRequest.newBuilder();
+	}
+
+	private void add(String subject, InternalRaftRequest.Builder request) {
+		this.steps.add(new DeclarationSteps.Step(subject, request.build()));
+	}
+
+}

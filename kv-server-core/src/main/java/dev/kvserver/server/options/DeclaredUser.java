@@ -1,0 +1,73 @@
+package dev.kvserver.server.options;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user of an {@link AuthDeclaration}. Without a password and a hash, it cannot log in,
+ * and is only identified by other means, such as a certificate. Neither of them appears
+ * in {@link #toString()} or in an exception.
+ *
+ * @param password the password, 1 to 72 bytes in UTF-8; {@code null} for none
+ * @param passwordHash the bcrypt hash of the password, in place of the password;
+ * {@code null} for none
+ * @param roles the names of the roles; {@code root} permits everything
+ */
+public record DeclaredUser(@Nullable String password, @Nullable String passwordHash, Set<String> roles) {
+
+	/** A user without a password and without roles. */
+	public static final DeclaredUser NO_PASSWORD = new DeclaredUser(null, null, Set.of());
+
+	private static final int PASSWORD_BYTES_MAX = 72;
+
+	private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$[./A-Za-z0-9]{53}");
+
+	/**
+	 * Checks the values.
+	 */
+	public DeclaredUser {
+		if (password != null) {
+			Checks.require(passwordHash == null, "password", "set beside its hash", "only one of them");
+			Checks.require(!password.isBlank(), "password", "empty", "a password, or none at all for certificates");
+			Checks.require(password.getBytes(StandardCharsets.UTF_8).length <= PASSWORD_BYTES_MAX, "password",
+					"too long", "at most 72 bytes");
+			Checks.require(!BCRYPT.matcher(password).find(), "password", "a bcrypt hash",
+					"the password itself; set a hash as the password hash");
+		}
+		Checks.require(passwordHash == null || BCRYPT.matcher(passwordHash).matches(), "password hash", "invalid",
+				"the 60 characters of a bcrypt hash, which start with $2a$, $2b$ or $2y$");
+		roles = Collections.unmodifiableSet(new TreeSet<>(roles));
+	}
+
+	/** Returns a copy with another {@link #password()}. */
+	public DeclaredUser withPassword(String value) {
+		return new DeclaredUser(value, this.passwordHash, this.roles);
+	}
+
+	/** Returns a copy with another {@link #passwordHash()}. */
+	public DeclaredUser withPasswordHash(String value) {
+		return new DeclaredUser(this.password, value, this.roles);
+	}
+
+	/** Returns a copy with other {@link #roles()}. */
+	public DeclaredUser withRoles(Collection<String> value) {
+		return new DeclaredUser(this.password, this.passwordHash, Set.copyOf(value));
+	}
+
+	/** Whether the user has a password or a hash, and so can log in. */
+	public boolean canLogIn() {
+		return this.password != null || this.passwordHash != null;
+	}
+
+	@Override
+	public String toString() {
+		return "DeclaredUser[password=" + (canLogIn() ? "******" : "none") + ", roles=" + this.roles + "]";
+	}
+
+}
