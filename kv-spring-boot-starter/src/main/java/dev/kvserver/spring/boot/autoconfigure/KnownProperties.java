@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.beans.PropertyDescriptor;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,11 +10,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
@@ -39,6 +45,9 @@ final class KnownProperties {
 	/** Properties with map values, below which any name is valid. */
 	private final Set<ConfigurationPropertyName> maps = new HashSet<>();
 
+	/** Maps of objects, such as users, with the names of the properties of an object. */
+	private final Map<ConfigurationPropertyName, List<String>> objectMaps = new HashMap<>();
+
 	KnownProperties() {
 		CONDITION_PROPERTIES.forEach(this::add);
 		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
@@ -57,13 +66,26 @@ final class KnownProperties {
 			if (property.getWriteMethod() != null) {
 				add(name);
 				if (property.getPropertyType() == Map.class) {
-					this.maps.add(ConfigurationPropertyName.of(name));
+					addMap(ConfigurationPropertyName.of(name),
+							ResolvableType.forMethodParameter(property.getWriteMethod(), 0).getGeneric(1).toClass());
 				}
 			}
 			else if (!property.getName().equals("class")) {
 				addAll(name, property.getPropertyType());
 			}
 		}
+	}
+
+	private void addMap(ConfigurationPropertyName name, Class<?> valueType) {
+		if (BeanUtils.isSimpleValueType(valueType)) {
+			this.maps.add(name);
+			return;
+		}
+		this.objectMaps.put(name,
+				Stream.of(BeanUtils.getPropertyDescriptors(valueType))
+					.filter((property) -> property.getWriteMethod() != null)
+					.map((property) -> DataObjectPropertyName.toDashedForm(property.getName()))
+					.toList());
 	}
 
 	private void add(String name) {
@@ -81,12 +103,43 @@ final class KnownProperties {
 	}
 
 	boolean contains(ConfigurationPropertyName name) {
-		return this.names.containsKey(name) || this.maps.stream().anyMatch((map) -> map.isAncestorOf(name));
+		return this.names.containsKey(name) || this.maps.stream().anyMatch((map) -> map.isAncestorOf(name))
+				|| ofObject(name).anyMatch(name::equals);
 	}
 
-	/** Whether an environment variable corresponds to one of the properties. */
-	boolean containsVariable(String name) {
-		return this.names.containsValue(plain(name))
+	/**
+	 * Returns the object of a map that a name is in, such as
+	 * {@code kv.server.auth.users.app}, or {@code null}.
+	 */
+	@Nullable ConfigurationPropertyName object(ConfigurationPropertyName name) {
+		return this.objectMaps.keySet()
+			.stream()
+			.filter((map) -> map.isAncestorOf(name))
+			.map((map) -> name.chop(map.getNumberOfElements() + 1))
+			.findFirst()
+			.orElse(null);
+	}
+
+	/** Returns the properties of the {@link #object} that a name is in. */
+	private Stream<ConfigurationPropertyName> ofObject(ConfigurationPropertyName name) {
+		ConfigurationPropertyName object = object(name);
+		return (object != null)
+				? this.objectMaps.getOrDefault(object.getParent(), List.of()).stream().map(object::append)
+				: Stream.empty();
+	}
+
+	/**
+	 * Whether an environment variable corresponds to one of the properties.
+	 * @param objects the objects in other sources. Only their names can have several
+	 * words
+	 */
+	boolean containsVariable(String name, Collection<ConfigurationPropertyName> objects) {
+		boolean ofObject = Stream
+			.concat(objects.stream().filter((object) -> !object.isLastElementIndexed()),
+					Stream.of(ConfigurationPropertyName.adapt(name, '_')))
+			.flatMap(this::ofObject)
+			.anyMatch((property) -> plain(property.toString()).equals(plain(name)));
+		return ofObject || this.names.containsValue(plain(name))
 				|| this.maps.stream().anyMatch((map) -> plain(name).startsWith(plain(map.toString())));
 	}
 
@@ -99,6 +152,25 @@ final class KnownProperties {
 
 	private static String withServer(String name) {
 		return plain("kv.server" + name.substring(2));
+	}
+
+	/** Returns the property with the most similar name, also within an object. */
+	String nearest(ConfigurationPropertyName name) {
+		ConfigurationPropertyName object = object(name);
+		if (object == null) {
+			return nearest(name.toString()).toString();
+		}
+		String last = name.getLastElement(Form.UNIFORM);
+		String property = ofObject(name).map((each) -> each.getLastElement(Form.DASHED))
+			.min(Comparator.comparingInt((each) -> distance(last, plain(each))))
+			.orElseThrow();
+		// A name with dots has to be in brackets.
+		int first = object.getNumberOfElements() - 1;
+		List<String> key = IntStream.range(first, Math.max(first + 1, name.getNumberOfElements() - 1))
+			.mapToObj((index) -> name.getElement(index, Form.ORIGINAL))
+			.toList();
+		String dotted = String.join(".", key);
+		return object.getParent() + (dotted.contains(".") ? "[" + dotted + "]." : "." + dotted + ".") + property;
 	}
 
 	/** Returns the property with the most similar name. */
@@ -130,8 +202,8 @@ final class KnownProperties {
 	}
 
 	/** Removes the separators, which can be written in several ways. */
-	private static String plain(String name) {
-		return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
+	static String plain(String name) {
+		return name.replaceAll("[^\\p{L}0-9]", "").toLowerCase(Locale.ROOT);
 	}
 
 }

@@ -45,14 +45,14 @@ final class PeerSecurity {
 	 * @param bundles the application's SSL bundles, if it has any
 	 * @param data the data directory, {@code null} for in-memory data
 	 * @param ofClients the TLS options of the client port, {@code null} for none
-	 * @throws PeerSecurityException if the secret or the certificates are not safe
+	 * @throws SecurityPropertyException if the secret or the certificates are not safe
 	 */
 	PeerSecurity(KvClusterProperties properties, @Nullable SslBundles bundles, @Nullable Path data,
 			@Nullable TlsOptions ofClients) {
 		TlsOptions certificates = PropertiesTls.ofPeers(properties.getTls(), bundles, data);
 		ClusterSecret secret = secret(properties);
 		if (secret != null && certificates != null) {
-			throw new PeerSecurityException("Both 'kv.cluster.secret' and 'kv.cluster.tls' are set.",
+			throw new SecurityPropertyException("Both 'kv.cluster.secret' and 'kv.cluster.tls' are set.",
 					"Remove one of them: members use either the secret or their certificates.");
 		}
 		if (certificates != null && ofClients != null) {
@@ -67,7 +67,7 @@ final class PeerSecurity {
 		String previous = properties.getPreviousSecret();
 		if (current == null) {
 			if (previous != null) {
-				throw new PeerSecurityException("'kv.cluster.previous-secret' is set without 'kv.cluster.secret'.",
+				throw new SecurityPropertyException("'kv.cluster.previous-secret' is set without 'kv.cluster.secret'.",
 						"Set 'kv.cluster.secret' to the new secret. " + GENERATE);
 			}
 			return null;
@@ -79,14 +79,14 @@ final class PeerSecurity {
 	private static ClusterSecret read(String property, String value, Function<String, ClusterSecret> conversion) {
 		// Spring Boot binds a placeholder without a value as it is.
 		if (value.contains("${")) {
-			throw new PeerSecurityException("'" + property + "' contains a placeholder that has no value.",
+			throw new SecurityPropertyException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names.");
 		}
 		try {
 			return conversion.apply(value);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new PeerSecurityException("'" + property + "' is too weak: " + ex.getMessage() + ".", GENERATE);
+			throw new SecurityPropertyException("'" + property + "' is too weak: " + ex.getMessage() + ".", GENERATE);
 		}
 	}
 
@@ -98,7 +98,7 @@ final class PeerSecurity {
 		for (X509Certificate ofMembers : authorities(members)) {
 			if (authorities(clients).stream()
 				.anyMatch((ofClients) -> includes(ofMembers, ofClients) || includes(ofClients, ofMembers))) {
-				throw new PeerSecurityException(
+				throw new SecurityPropertyException(
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
 								+ ofMembers.getSubjectX500Principal()
 								+ "', so the certificate of any client would be that of a member.",
@@ -146,7 +146,7 @@ final class PeerSecurity {
 	/**
 	 * Creates the options of the port.
 	 * @param listen the addresses, may be empty
-	 * @throws PeerSecurityException if strangers on other machines would be accepted
+	 * @throws SecurityPropertyException if strangers on other machines would be accepted
 	 */
 	PortOptions port(List<PortAddress> listen) {
 		List<PortAddress> addresses = isSecret(this.tls) ? listen.stream()
@@ -158,7 +158,7 @@ final class PeerSecurity {
 			return port;
 		}
 		if (!port.unprotectedAddresses().isEmpty()) {
-			throw new PeerSecurityException(exposure(port), remedy());
+			throw new SecurityPropertyException(exposure(port), remedy());
 		}
 		// Whoever responds at the http URL of another member could send requests, too.
 		return (this.tls != null && addresses.stream().allMatch(port::requiresCertificate))

@@ -1,7 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 import org.apache.commons.logging.Log;
@@ -14,6 +18,7 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
@@ -43,12 +48,12 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
 		Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(this.environment);
 		KnownProperties known = new KnownProperties();
+		Collection<ConfigurationPropertyName> objects = check(sources, known);
 		for (ConfigurationPropertySource source : sources) {
 			if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
-				warn(variables, known);
+				warn(variables, known, objects);
 			}
 		}
-		check(sources, known);
 	}
 
 	/** Checks the properties of a binder, before there is a context. */
@@ -66,26 +71,47 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		});
 	}
 
-	private static void check(Iterable<ConfigurationPropertySource> sources, KnownProperties known) {
+	/** Returns the objects of maps, except those of environment variables. */
+	private static Collection<ConfigurationPropertyName> check(Iterable<ConfigurationPropertySource> sources,
+			KnownProperties known) {
+		List<ConfigurationPropertyName> objects = new ArrayList<>();
 		List<UnknownPropertyException.Unknown> unknown = new ArrayList<>();
 		for (ConfigurationPropertySource source : sources) {
 			if (source instanceof IterableConfigurationPropertySource properties
 					&& !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
 				properties.stream()
 					.filter((name) -> isUnknown(name, known))
-					.map((name) -> new UnknownPropertyException.Unknown(name.toString(),
-							known.nearest(name.toString()).toString(),
+					.map((name) -> new UnknownPropertyException.Unknown(name.toString(), known.nearest(name),
 							Origin.from(source.getConfigurationProperty(name))))
 					.forEach(unknown::add);
+				properties.stream().map(known::object).filter(Objects::nonNull).forEach(objects::add);
 			}
 		}
 		if (!unknown.isEmpty()) {
 			throw new UnknownPropertyException(unknown);
 		}
+		requireDistinct(objects);
+		return objects;
+	}
+
+	/** Spring Boot would give both the same properties, such as a password. */
+	private static void requireDistinct(List<ConfigurationPropertyName> objects) {
+		Map<String, String> spellings = new HashMap<>();
+		for (ConfigurationPropertyName object : objects) {
+			String key = object.getLastElement(Form.ORIGINAL);
+			String other = spellings.putIfAbsent(object.getParent() + KnownProperties.plain(key), key);
+			if (other != null && !other.equals(key)) {
+				throw new SecurityPropertyException(
+						"The names '%s' and '%s' in '%s' only differ in case or punctuation.".formatted(other, key,
+								object.getParent()),
+						"Rename one of them, or spell them the same.");
+			}
+		}
 	}
 
 	private static boolean isUnknown(ConfigurationPropertyName name, KnownProperties known) {
-		ConfigurationPropertyName property = name.isLastElementIndexed() ? name.getParent() : name;
+		ConfigurationPropertyName property = (!name.isEmpty() && name.isNumericIndex(name.getNumberOfElements() - 1))
+				? name.getParent() : name;
 		return isOurs(name.toString(), known) && !known.contains(property);
 	}
 
@@ -93,10 +119,11 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		return known.isInGroup(name) || known.lacksServer(name);
 	}
 
-	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known) {
+	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known,
+			Collection<ConfigurationPropertyName> objects) {
 		for (String name : variables.getPropertyNames()) {
 			if (isOurs(name, known) && !OF_KUBERNETES.matcher(name).matches()
-					&& !known.containsVariable(name.replaceFirst("_\\d+_?$", ""))) {
+					&& !known.containsVariable(name.replaceFirst("_\\d+_?$", ""), objects)) {
 				logger.warn("The environment variable " + name
 						+ " does not correspond to a property of the KV server. The nearest is '" + known.nearest(name)
 						+ "'");

@@ -145,7 +145,7 @@ class KubernetesManifestTests {
 
 	@Test
 	void podWithoutTheSecretDoesNotStart() {
-		assertThatExceptionOfType(PeerSecurityException.class).isThrownBy(() -> options(POD, Map.of()))
+		assertThatExceptionOfType(SecurityPropertyException.class).isThrownBy(() -> options(POD, Map.of()))
 			.withMessageContaining("'kv.cluster.secret'");
 	}
 

@@ -117,7 +117,8 @@ class PeerSecurityTests {
 			""")
 	void unsafePropertiesAreRefused(String properties, String message) {
 		with(properties,
-				(context) -> assertThatExceptionOfType(PeerSecurityException.class).isThrownBy(() -> options(context))
+				(context) -> assertThatExceptionOfType(SecurityPropertyException.class)
+					.isThrownBy(() -> options(context))
 					.withMessageContaining(message)
 					.withMessageNotContaining(SECRET));
 	}

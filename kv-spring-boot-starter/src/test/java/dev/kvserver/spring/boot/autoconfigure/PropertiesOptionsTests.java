@@ -55,7 +55,8 @@ class PropertiesOptionsTests {
 			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
 			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
 			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
-			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification");
+			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification",
+			"kv.server.auth.enabled", "kv.server.auth.users", "kv.server.auth.roles");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";

@@ -2,26 +2,44 @@ package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Masks the secrets of the cluster in the endpoints {@code env} and {@code configprops},
- * even if they show values. Other values that contain a secret are masked too, such as
- * the command line, or a variable that the property refers to.
+ * Masks the secrets of the cluster and the passwords of users in the endpoints
+ * {@code env} and {@code configprops}, even if they show values. Other values that
+ * contain a secret are masked too, such as the command line, or a variable that the
+ * property refers to.
  */
 final class SecretSanitizer implements SanitizingFunction {
+
+	/** Everything of a user except its roles, and so also a misspelled password. */
+	private static final Pattern KEYS = Pattern.compile("kvcluster(previous)?secret|kvserverauthusers.+(?<!roles)");
 
 	private final List<String> secrets;
 
 	SecretSanitizer(Environment environment) {
 		Binder binder = Binder.get(environment);
-		this.secrets = Stream.of("kv.cluster.secret", "kv.cluster.previous-secret")
-			.map((name) -> binder.bind(name, String.class).orElseGet(() -> "").strip())
+		Stream<String> ofCluster = Stream.of("kv.cluster.secret", "kv.cluster.previous-secret")
+			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
+		Stream<String> ofUsers = binder
+			.bind("kv.server.auth.users", Bindable.mapOf(String.class, AuthProperties.User.class))
+			.orElseGet(Map::of)
+			.values()
+			.stream()
+			.flatMap((user) -> Stream.of(Objects.toString(user.getPassword(), ""),
+					Objects.toString(user.getPasswordHash(), "")));
+		this.secrets = Stream.concat(ofCluster, ofUsers)
+			.map(String::strip)
 			.filter((secret) -> !secret.isEmpty())
 			.toList();
 	}
@@ -30,8 +48,8 @@ final class SecretSanitizer implements SanitizingFunction {
 	public SanitizableData apply(SanitizableData data) {
 		String key = data.getKey().toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
 		Object value = data.getValue();
-		boolean secret = value != null && (key.matches("kvcluster(previous)?secret")
-				|| this.secrets.stream().anyMatch(value.toString()::contains));
+		boolean secret = value != null
+				&& (KEYS.matcher(key).matches() || this.secrets.stream().anyMatch(value.toString()::contains));
 		return secret ? data.withSanitizedValue() : data;
 	}
 

@@ -60,10 +60,15 @@ class KvEndpointAutoConfigurationTests {
 	}
 
 	@Test
-	void secretsOfTheClusterAreMaskedEvenIfValuesAreShown() {
+	void secretsAndPasswordsAreMaskedEvenIfValuesAreShown() {
 		String secret = "0123456789abcdef".repeat(2);
 		String previous = "fedcba9876543210".repeat(2);
+		String password = "of-the-root";
+		String hash = "$2a$04$" + "a".repeat(53);
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
+			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.bcrypt-cost=4", "other=" + password,
+					"kv.server.auth.users.root.password=${other}", "kv.server.auth.users[a.b].password-hash=" + hash,
+					"kv.server.auth.users[a.b].roles=root")
 			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
 					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
 			.run((context) -> {
@@ -74,7 +79,7 @@ class KvEndpointAutoConfigurationTests {
 						Show.ALWAYS);
 				beans.setApplicationContext(context);
 				List<Object> shown = new ArrayList<>(List.of(context.getBean(KvServer.class).options()));
-				beans.configurationPropertiesWithPrefix("kv.cluster")
+				beans.configurationPropertiesWithPrefix("kv")
 					.getContexts()
 					.values()
 					.forEach((each) -> each.getBeans()
@@ -85,8 +90,9 @@ class KvEndpointAutoConfigurationTests {
 					.forEach((source) -> source.getProperties()
 						.forEach((name, value) -> shown.add(name + "=" + value.getValue())));
 
-				assertThat(shown.toString()).contains("token=blue", "previousSecret=******", "command=******")
-					.doesNotContain(secret, previous);
+				assertThat(shown.toString())
+					.contains("token=blue", "previousSecret=******", "command=******", "roles=[root]")
+					.doesNotContain(secret, previous, password, hash);
 			});
 	}
 

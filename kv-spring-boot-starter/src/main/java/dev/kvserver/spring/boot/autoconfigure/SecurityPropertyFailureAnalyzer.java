@@ -3,11 +3,11 @@ package dev.kvserver.spring.boot.autoconfigure;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Failure analyzer for a port for other members that would not be protected. */
-class PeerSecurityFailureAnalyzer extends AbstractFailureAnalyzer<PeerSecurityException> {
+/** Failure analyzer for invalid properties whose values may be secret. */
+class SecurityPropertyFailureAnalyzer extends AbstractFailureAnalyzer<SecurityPropertyException> {
 
 	@Override
-	protected FailureAnalysis analyze(Throwable rootFailure, PeerSecurityException cause) {
+	protected FailureAnalysis analyze(Throwable rootFailure, SecurityPropertyException cause) {
 		return new FailureAnalysis(cause.problem(), cause.action(), cause);
 	}
 

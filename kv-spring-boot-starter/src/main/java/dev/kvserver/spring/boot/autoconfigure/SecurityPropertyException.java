@@ -1,10 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 /**
- * Thrown if the port for other members would not be protected. Unlike Spring Boot's
- * exception for invalid properties, it does not cause their values to be logged.
+ * Thrown if users are declared wrongly, or the port for other members would not be
+ * protected. Unlike Spring Boot's exception for invalid properties, it does not cause
+ * their values to be logged.
  */
-final class PeerSecurityException extends RuntimeException {
+final class SecurityPropertyException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -13,7 +14,7 @@ final class PeerSecurityException extends RuntimeException {
 	private final String action;
 
 	/** Both texts are complete sentences. */
-	PeerSecurityException(String problem, String action) {
+	SecurityPropertyException(String problem, String action) {
 		super(problem + " " + action);
 		this.problem = problem;
 		this.action = action;
