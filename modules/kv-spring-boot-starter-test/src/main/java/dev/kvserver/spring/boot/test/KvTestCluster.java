@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -57,6 +58,8 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private final Path directory;
 
+	private final AuthOptions auth;
+
 	private final Map<String, List<String>> peerUrls = new TreeMap<>();
 
 	private final List<Integer> clientPorts = new ArrayList<>();
@@ -66,7 +69,8 @@ public final class KvTestCluster implements AutoCloseable {
 	/** The numbers of the members that are disconnected from the others. */
 	private final Set<Integer> isolated = new TreeSet<>();
 
-	private KvTestCluster(Path directory, int members) throws IOException {
+	private KvTestCluster(Path directory, int members, AuthOptions auth) throws IOException {
+		this.auth = auth;
 		this.directory = directory;
 		for (int i = 0; i < members; i++) {
 			this.peerUrls.put(name(i), List.of("http://localhost:" + freePort()));
@@ -81,8 +85,18 @@ public final class KvTestCluster implements AutoCloseable {
 	 * @return the cluster, to be closed by the caller
 	 */
 	public static KvTestCluster start(int members) {
+		return start(members, AuthOptions.DEFAULTS);
+	}
+
+	/**
+	 * Starts a cluster with declared users, and waits for its leader.
+	 * @param members the number of members, above 0
+	 * @param auth the options of all members
+	 * @return the cluster, to be closed by the caller
+	 */
+	public static KvTestCluster start(int members, AuthOptions auth) {
 		try {
-			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members);
+			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth);
 			try {
 				for (int i = 0; i < members; i++) {
 					cluster.restart(i);
@@ -217,6 +231,7 @@ public final class KvTestCluster implements AutoCloseable {
 			.build();
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.name(name(member))
+			.auth(this.auth)
 			.port(port(this.clientPorts.get(member)))
 			.store(StoreOptions.DEFAULTS.withDirectories(this.directory.resolve(name(member)), null))
 			.cluster(new ClusterOptions(urls, "kv-test-cluster", port(peerPort), peers))

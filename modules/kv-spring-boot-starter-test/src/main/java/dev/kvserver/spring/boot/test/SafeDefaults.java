@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -83,6 +85,17 @@ final class SafeDefaults implements ContextCustomizerFactory {
 				new MapPropertySource(ISOLATION, isolation));
 	}
 
+	static boolean declaresUsers(Environment environment) {
+		return Binder.get(environment).bind("kv.server.auth.enabled", Boolean.class).orElseGet(() -> false);
+	}
+
+	/** Clients of a server with declared users log in as the application configures. */
+	static void keepLogin(Environment environment, Map<String, Object> defaults) {
+		if (declaresUsers(environment)) {
+			defaults.remove("kv.client.username");
+		}
+	}
+
 	/**
 	 * Turns off the volume and the cluster that a pod has by default. This has the lowest
 	 * precedence, and remains if the other defaults are removed.
@@ -106,7 +119,13 @@ final class SafeDefaults implements ContextCustomizerFactory {
 
 		@Override
 		public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-			add(context.getEnvironment().getPropertySources());
+			ConfigurableEnvironment environment = context.getEnvironment();
+			add(environment.getPropertySources());
+			if (environment.getPropertySources().get(NAME) instanceof MapPropertySource defaults) {
+				Map<String, Object> properties = new HashMap<>(defaults.getSource());
+				keepLogin(environment, properties);
+				environment.getPropertySources().replace(NAME, new MapPropertySource(NAME, properties));
+			}
 		}
 
 	}

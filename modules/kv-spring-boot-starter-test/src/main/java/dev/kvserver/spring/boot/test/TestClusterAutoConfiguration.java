@@ -1,32 +1,54 @@
 package dev.kvserver.spring.boot.test;
 
+import java.util.Set;
+import java.util.UUID;
+
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.DeclaredUser;
+import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
-
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link KvTestCluster}, only with
  * several {@link AutoConfigureTestKv#members() members}. Clients connect to all of them.
+ * If users are declared, the application logs in as a further user with the permissions
+ * that it has with an embedded server.
  */
 @AutoConfiguration(before = KvClientAutoConfiguration.class)
 @ConditionalOnExpression("${" + TestKvProperties.MEMBERS + ":1} > 1")
 public final class TestClusterAutoConfiguration {
 
+	private static final String USER = "kv-test";
+
+	private static final int BCRYPT_COST_MIN = 4;
+
+	private final String password = UUID.randomUUID().toString();
+
 	@Bean
-	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members) {
-		return KvTestCluster.start(members);
+	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment) {
+		AuthDeclaration declared = Binder.get(environment)
+			.bindOrCreate("kv.server.auth", AuthProperties.class)
+			.declaration();
+		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
+		return KvTestCluster.start(members, AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
+			.withDeclaration((declared != null) ? declared.withUser(USER, application) : null));
 	}
 
 	@Bean
 	@Primary
-	KvConnectionDetails testClusterConnectionDetails(KvTestCluster cluster) {
-		return cluster::endpoints;
+	KvConnectionDetails testClusterConnectionDetails(KvTestCluster cluster, Environment environment) {
+		return new TestConnectionDetails(cluster.endpoints(), SafeDefaults.declaresUsers(environment) ? USER : null,
+				this.password);
 	}
 
 }

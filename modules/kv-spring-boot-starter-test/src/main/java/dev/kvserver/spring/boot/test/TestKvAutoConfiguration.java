@@ -9,12 +9,14 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.autoconfigure.EmbeddedServerCondition;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Primary;
@@ -58,12 +60,16 @@ public final class TestKvAutoConfiguration {
 		return kv.interceptor();
 	}
 
-	/** Without endpoints, clients use the embedded server. */
+	/**
+	 * Without endpoints, clients use the embedded server. That of jetcd logs in there.
+	 */
 	@Bean
 	@Primary
 	@ConditionalOnProperty(name = TestKvProperties.REPLACE, havingValue = "ANY", matchIfMissing = true)
-	KvConnectionDetails testKvConnectionDetails() {
-		return () -> List.of();
+	KvConnectionDetails testKvConnectionDetails(Environment environment) {
+		KvClientProperties client = Binder.get(environment).bindOrCreate("kv.client", KvClientProperties.class);
+		return new TestConnectionDetails(List.of(),
+				SafeDefaults.declaresUsers(environment) ? client.getUsername() : null, client.getPassword());
 	}
 
 	/** Called first, so that the application can replace the executor. */

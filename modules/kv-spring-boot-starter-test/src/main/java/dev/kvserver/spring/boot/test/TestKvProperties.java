@@ -6,7 +6,6 @@ import java.util.UUID;
 
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
-
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
@@ -46,6 +45,7 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 			return;
 		}
 		Map<String, Object> properties = new LinkedHashMap<>(SafeDefaults.PROPERTIES);
+		SafeDefaults.keepLogin(environment, properties);
 		// Must be unique in the JVM, which can have contexts of several tests.
 		properties.put("kv.server.in-process.name", "kv-test-" + UUID.randomUUID());
 		properties.put("kv.server.listen.enabled", transport != Transport.IN_PROCESS);
