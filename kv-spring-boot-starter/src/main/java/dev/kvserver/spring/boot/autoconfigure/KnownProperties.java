@@ -45,8 +45,8 @@ final class KnownProperties {
 	/** Properties with map values, below which any name is valid. */
 	private final Set<ConfigurationPropertyName> maps = new HashSet<>();
 
-	/** Maps of objects, such as users, with the names of the properties of an object. */
-	private final Map<ConfigurationPropertyName, List<String>> objectMaps = new HashMap<>();
+	/** Maps and lists of objects, with the names of the properties of an object. */
+	private final Map<ConfigurationPropertyName, List<String>> containers = new HashMap<>();
 
 	KnownProperties() {
 		CONDITION_PROPERTIES.forEach(this::add);
@@ -65,10 +65,8 @@ final class KnownProperties {
 			String name = prefix + "." + DataObjectPropertyName.toDashedForm(property.getName());
 			if (property.getWriteMethod() != null) {
 				add(name);
-				if (property.getPropertyType() == Map.class) {
-					addMap(ConfigurationPropertyName.of(name),
-							ResolvableType.forMethodParameter(property.getWriteMethod(), 0).getGeneric(1).toClass());
-				}
+				addElements(ConfigurationPropertyName.of(name),
+						ResolvableType.forMethodParameter(property.getWriteMethod(), 0));
 			}
 			else if (!property.getName().equals("class")) {
 				addAll(name, property.getPropertyType());
@@ -76,16 +74,19 @@ final class KnownProperties {
 		}
 	}
 
-	private void addMap(ConfigurationPropertyName name, Class<?> valueType) {
-		if (BeanUtils.isSimpleValueType(valueType)) {
-			this.maps.add(name);
-			return;
+	private void addElements(ConfigurationPropertyName name, ResolvableType type) {
+		boolean map = type.toClass() == Map.class;
+		Class<?> element = (map ? type.getGeneric(1) : type.asCollection().getGeneric(0)).toClass();
+		List<String> properties = Stream.of(BeanUtils.getPropertyDescriptors(element))
+			.filter((property) -> property.getWriteMethod() != null)
+			.map((property) -> DataObjectPropertyName.toDashedForm(property.getName()))
+			.toList();
+		if (!properties.isEmpty()) {
+			this.containers.put(name, properties);
 		}
-		this.objectMaps.put(name,
-				Stream.of(BeanUtils.getPropertyDescriptors(valueType))
-					.filter((property) -> property.getWriteMethod() != null)
-					.map((property) -> DataObjectPropertyName.toDashedForm(property.getName()))
-					.toList());
+		else if (map) {
+			this.maps.add(name);
+		}
 	}
 
 	private void add(String name) {
@@ -108,11 +109,11 @@ final class KnownProperties {
 	}
 
 	/**
-	 * Returns the object of a map that a name is in, such as
+	 * Returns the object of a map or list that a name is in, such as
 	 * {@code kv.server.auth.users.app}, or {@code null}.
 	 */
 	@Nullable ConfigurationPropertyName object(ConfigurationPropertyName name) {
-		return this.objectMaps.keySet()
+		return this.containers.keySet()
 			.stream()
 			.filter((map) -> map.isAncestorOf(name))
 			.map((map) -> name.chop(map.getNumberOfElements() + 1))
@@ -124,7 +125,7 @@ final class KnownProperties {
 	private Stream<ConfigurationPropertyName> ofObject(ConfigurationPropertyName name) {
 		ConfigurationPropertyName object = object(name);
 		return (object != null)
-				? this.objectMaps.getOrDefault(object.getParent(), List.of()).stream().map(object::append)
+				? this.containers.getOrDefault(object.getParent(), List.of()).stream().map(object::append)
 				: Stream.empty();
 	}
 
@@ -170,7 +171,9 @@ final class KnownProperties {
 			.mapToObj((index) -> name.getElement(index, Form.ORIGINAL))
 			.toList();
 		String dotted = String.join(".", key);
-		return object.getParent() + (dotted.contains(".") ? "[" + dotted + "]." : "." + dotted + ".") + property;
+		return object.getParent()
+				+ ((dotted.contains(".") || object.isLastElementIndexed()) ? "[" + dotted + "]." : "." + dotted + ".")
+				+ property;
 	}
 
 	/** Returns the property with the most similar name. */

@@ -71,7 +71,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		});
 	}
 
-	/** Returns the objects of maps, except those of environment variables. */
+	/** Returns the objects of maps and lists, except those of environment variables. */
 	private static Collection<ConfigurationPropertyName> check(Iterable<ConfigurationPropertySource> sources,
 			KnownProperties known) {
 		List<ConfigurationPropertyName> objects = new ArrayList<>();

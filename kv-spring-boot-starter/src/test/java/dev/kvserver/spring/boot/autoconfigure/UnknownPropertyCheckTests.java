@@ -33,13 +33,15 @@ class UnknownPropertyCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "kv.server.listen.addresses[1]", "kv.server.listen.addresses", "kv.server.store.dataDir",
-			"kv.server.store.data_dir", "kv.test.transport", "kv.own", "kvserver.store.data-dri" })
+			"kv.server.store.data_dir", "kv.test.transport", "kv.own", "kvserver.store.data-dri",
+			"kv.server.auth.principals[0].user", "kv.registration.metadata[a.b]" })
 	void otherSpellingsAndOtherPropertiesAreAccepted(String name) {
 		this.runner.withPropertyValues(name + "=x").run((context) -> assertThat(context).hasNotFailed());
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "kv.server.store.datadri", "kv.server.data-dir", "kv.client.user", "kv.server.tls" })
+	@ValueSource(strings = { "kv.server.store.datadri", "kv.server.data-dir", "kv.client.user", "kv.server.tls",
+			"kv.server.auth.principals[0].usr" })
 	void unknownPropertyFailsTheStart(String name) {
 		this.runner.withPropertyValues(name + "=x")
 			.run((context) -> assertThat(context).getFailure()
