@@ -70,8 +70,8 @@ public final class ApplicationServices {
 			return List.of();
 		}
 		Map<String, GrpcServiceSpec> found = discover();
-		Names.check(PROPERTY, this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(), "gRPC service bean",
-				found.keySet());
+		KnownNames.check(PROPERTY, this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(),
+				"gRPC service bean", found.keySet());
 		found.keySet().removeIf((name) -> !this.wanted.contains(ALL) && !this.wanted.contains(name));
 		GrpcServiceConfigurer configurer = this.context.getBeanProvider(GrpcServiceConfigurer.class)
 			.getIfAvailable(this::defaultConfigurer);
@@ -127,7 +127,7 @@ public final class ApplicationServices {
 					service.getMethods().forEach((each) -> known.add(each.getFullMethodName()));
 				}
 			}
-			Names.check(InterceptorProperties.PREFIX + "deny.methods", List.of(method), "method", known);
+			KnownNames.check(InterceptorProperties.PREFIX + "deny.methods", List.of(method), "method", known);
 		}
 	}
 

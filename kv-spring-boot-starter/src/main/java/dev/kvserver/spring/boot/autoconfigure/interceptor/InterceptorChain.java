@@ -65,8 +65,8 @@ public final class InterceptorChain {
 		List<String> known = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST, beans.names())
 			.flatMap(List::stream)
 			.toList();
-		Names.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
-		Names.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
+		KnownNames.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
+		KnownNames.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
 	}
 
 	private static List<Link> builtIn(List<String> names, InterceptorProperties properties,

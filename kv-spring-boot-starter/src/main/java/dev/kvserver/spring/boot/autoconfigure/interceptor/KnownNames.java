@@ -6,9 +6,9 @@ import java.util.List;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Checks the names in a list property. */
-final class Names {
+final class KnownNames {
 
-	private Names() {
+	private KnownNames() {
 	}
 
 	/** Fails with a list of the known names if a name is not among them. */
