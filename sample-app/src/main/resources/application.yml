@@ -75,7 +75,7 @@ kv:
     #   bundle: kv                    # spring.ssl.bundle.pem.kv.keystore.certificate=..., .private-key=...
     #   client-auth: require          # requires client certificates
     auth:
-      token: simple                   # or jwt. Only used after 'etcdctl auth enable'
+      token: simple                   # or jwt. The profile 'secure' declares users
       token-ttl: 5m
     watch:
       progress-notify-interval: 10m   # interval at which idle watches receive the current revision

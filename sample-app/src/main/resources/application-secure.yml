@@ -1,0 +1,27 @@
+# Start with --spring.profiles.active=secure, and the two passwords in the environment.
+kv:
+  server:
+    grpc:
+      keepalive:
+        min-time: 10s                 # clients that ping more often are disconnected
+        interval: 1m                  # the server pings silent clients, and closes dead connections
+    interceptors:
+      order: [audit, rate-limit]      # the others follow
+      audit: true
+      deny:
+        methods: [etcdserverpb.KV/Compact]
+      rate-limit:
+        calls-per-second: 500         # for each user
+        burst: 1000
+    auth:
+      enabled: true
+      users:
+        root:
+          password: ${KV_ROOT_PASSWORD}
+        editor:
+          password: ${KV_EDITOR_PASSWORD}
+          roles: flags
+      roles:
+        flags:
+          read: [flags/]
+          write: [flags/]
