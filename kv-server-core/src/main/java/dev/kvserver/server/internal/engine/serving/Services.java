@@ -14,6 +14,7 @@ import dev.kvserver.server.internal.service.coordination.LockService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.CatchUpInterceptor;
+import dev.kvserver.server.internal.service.rpc.ClosedCalls;
 import dev.kvserver.server.internal.service.rpc.ClusterService;
 import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
@@ -93,6 +94,7 @@ public final class Services {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
 			interceptors.add(auth.first());
 			interceptors.addAll(mayBlock ? engine.workers().extensions().around(added) : added);
+			interceptors.add(new ClosedCalls());
 		}
 		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
 		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));

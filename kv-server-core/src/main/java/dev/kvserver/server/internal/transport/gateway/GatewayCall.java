@@ -272,8 +272,16 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		});
 	}
 
+	/** Calls the listener for the last time. */
+	private void endListener(Consumer<ServerCall.Listener<Q>> event) {
+		notifyListener((started) -> {
+			this.listener = null;
+			event.accept(started);
+		});
+	}
+
 	private void deliver() {
-		if (isCancelled()) {
+		if (isCancelled() || this.ended.isDone()) {
 			// The listener may have been notified, after which it expects no request.
 			return;
 		}
@@ -330,7 +338,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (this.cancelled.compareAndSet(false, true)) {
 			this.ended.complete(null);
 			end(why);
-			notifyListener(ServerCall.Listener::onCancel);
+			endListener(ServerCall.Listener::onCancel);
 			execute(this::countAbandoned);
 			this.context.cancel(null);
 			releaseResponse();
@@ -363,6 +371,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		try {
 			if (!this.cancelled.get()) {
 				end(status);
+				endListener(ServerCall.Listener::onComplete);
+				execute(() -> this.context.cancel(null));
 			}
 		}
 		finally {
