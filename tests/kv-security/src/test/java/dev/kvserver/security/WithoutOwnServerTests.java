@@ -57,6 +57,22 @@ class WithoutOwnServerTests {
 	}
 
 	@Test
+	void resourceServerWithSeveralDecodersStartsWithAWarning(CapturedOutput output) {
+		Applications.start(TwoDecoders.class).close();
+		assertThat(output).contains(WARNING);
+	}
+
+	@Test
+	void resourceServerWithBothKindsOfTokensStartsWithAWarning(CapturedOutput output) {
+		String opaque = "spring.security.oauth2.resourceserver.opaquetoken.";
+		Applications
+			.start(ResourceServer.class, opaque + "introspection-uri=http://localhost/", opaque + "client-id=a",
+					opaque + "client-secret=b")
+			.close();
+		assertThat(output).contains(WARNING);
+	}
+
+	@Test
 	void openPortCausesAWarning(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Basic.class,
 				"kv.server.interceptors.exclude=security")) {
@@ -84,6 +100,16 @@ class WithoutOwnServerTests {
 			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
 				.httpBasic(Customizer.withDefaults())
 				.build();
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class TwoDecoders extends ResourceServer {
+
+		@Bean
+		JwtDecoder otherIssuer() {
+			return decoder();
 		}
 
 	}

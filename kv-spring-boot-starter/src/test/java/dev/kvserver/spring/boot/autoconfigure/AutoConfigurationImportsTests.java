@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -57,6 +56,8 @@ class AutoConfigurationImportsTests {
 			missing.addAll(Arrays.asList(annotation.afterName()));
 		}
 		missing.removeIf((name) -> ClassUtils.isPresent(name, LOADER));
+		// Only the module kv-security has this library, and tests the order.
+		missing.removeIf((name) -> name.endsWith(".OAuth2ResourceServerAutoConfiguration"));
 		assertThat(missing).isEmpty();
 	}
 

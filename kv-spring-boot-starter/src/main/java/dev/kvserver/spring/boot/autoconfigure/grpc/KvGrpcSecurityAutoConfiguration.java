@@ -16,6 +16,7 @@ import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerOAu
 import org.springframework.boot.grpc.server.autoconfigure.security.GrpcServerSecurityAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
@@ -32,6 +33,8 @@ import org.springframework.security.config.annotation.authentication.configurati
  * follows.
  */
 @AutoConfiguration(after = { KvServerAutoConfiguration.class, GrpcServerSecurityAutoConfiguration.class },
+		afterName = "org.springframework.boot.security.oauth2.server.resource.autoconfigure."
+				+ "OAuth2ResourceServerAutoConfiguration",
 		before = GrpcServerOAuth2ResourceServerAutoConfiguration.class)
 @ConditionalOnClass(ObjectPostProcessor.class)
 @EnableGlobalAuthentication
@@ -42,6 +45,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 	/** Also without an embedded server, so that one application works in all modes. */
 	@Bean
 	@Lazy
+	@Conditional(GrpcSecurityCondition.class)
 	@ConditionalOnMissingBean
 	GrpcSecurity kvGrpcSecurity(ApplicationContext context, ObjectPostProcessor<Object> postProcessor,
 			AuthenticationConfiguration authentication) {
