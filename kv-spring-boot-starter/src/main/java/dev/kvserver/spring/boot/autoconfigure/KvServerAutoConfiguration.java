@@ -1,9 +1,12 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.List;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.ApplicationServices;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -82,7 +85,11 @@ public final class KvServerAutoConfiguration {
 	@Lazy
 	@ConditionalOnMissingBean
 	InterceptorChain kvInterceptorChain(KvServerProperties properties, ApplicationContext context) {
-		return new InterceptorChain(properties.getInterceptors(), properties.getAuth().getPrincipals(), context);
+		if (properties.getGrpc().getServices().isEmpty()) {
+			ApplicationServices.checkDenied(properties.getInterceptors(), List.of());
+		}
+		return new InterceptorChain(properties.getInterceptors(), properties.getAuth().getPrincipals(),
+				Standby.application(context));
 	}
 
 	/** Nothing depends on it, so it would not be created in lazy applications. */

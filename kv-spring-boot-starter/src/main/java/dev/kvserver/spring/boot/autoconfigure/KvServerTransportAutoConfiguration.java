@@ -53,8 +53,8 @@ public final class KvServerTransportAutoConfiguration {
 	@ConditionalOnMissingBean(name = START_STOP)
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
 			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain) {
-		ApplicationServices services = new ApplicationServices(context, properties.getGrpc().getServices(),
-				properties.getInterceptors());
+		ApplicationServices services = new ApplicationServices(Standby.application(context),
+				properties.getGrpc().getServices(), properties.getInterceptors());
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
 				chain.authenticator(), true);
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),

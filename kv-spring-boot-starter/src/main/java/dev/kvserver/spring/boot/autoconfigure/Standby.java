@@ -10,6 +10,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -28,6 +29,8 @@ public final class Standby {
 	public static final String URL_PROPERTY = "kv.auto.joined";
 
 	private static final Log logger = LogFactory.getLog(Standby.class);
+
+	private static final String CONTEXT_ID = "kv-standby";
 
 	private static final int INTERVAL_MILLIS = 500;
 
@@ -60,6 +63,12 @@ public final class Standby {
 		this.application = application;
 		this.url = url;
 		this.thread.scheduleWithFixedDelay(this::check, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+	}
+
+	/** Returns the context with the interceptors and services for a context's server. */
+	static ApplicationContext application(ApplicationContext context) {
+		ApplicationContext parent = context.getParent();
+		return (parent != null && CONTEXT_ID.equals(context.getId())) ? parent : context;
 	}
 
 	private void check() {
@@ -95,7 +104,7 @@ public final class Standby {
 			.addFirst(new MapPropertySource("kvStandby", Map.of("kv.server.mode", "standalone")));
 		ConfigurationPropertySources.attach(environment);
 		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-		context.setId("kv-standby");
+		context.setId(CONTEXT_ID);
 		context.setEnvironment(environment);
 		context.setParent(this.application);
 		context.register(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class);

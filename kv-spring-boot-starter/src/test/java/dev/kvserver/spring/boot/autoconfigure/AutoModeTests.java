@@ -17,10 +17,14 @@ import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -29,9 +33,12 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Several instances of one application on one machine. */
 class AutoModeTests {
@@ -68,6 +75,25 @@ class AutoModeTests {
 				});
 			}
 			assertThat(LAST_WRITES).hasValue(2);
+		}
+	}
+
+	@Test
+	@SuppressWarnings("try") // the first context is closed before the second one
+	void replacingServerHasTheInterceptorsOfTheApplication() throws IOException {
+		int port = freePort();
+		String[] properties = { "kv.server.mode=auto", "kv.server.listen.addresses=127.0.0.1:" + port };
+		try (ConfigurableApplicationContext first = start("127.0.0.1:" + port);
+				ConfigurableApplicationContext second = new SpringApplicationBuilder(Guarded.class)
+					.web(WebApplicationType.NONE)
+					.properties(properties)
+					.run()) {
+			first.close();
+			await().untilAsserted(() -> {
+				try (GrpcClient client = new GrpcClient(port)) {
+					assertThatException().isThrownBy(() -> client.put("a", "1")).withMessage("UNAUTHENTICATED");
+				}
+			});
 		}
 	}
 
@@ -154,6 +180,23 @@ class AutoModeTests {
 		@Bean(destroyMethod = "close")
 		Writer writer(KvStore store) {
 			return new Writer(store);
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	static class Guarded {
+
+		@Bean
+		@GlobalServerInterceptor
+		ServerInterceptor guard() {
+			return Guarded::refuse;
+		}
+
+		private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			throw Status.UNAUTHENTICATED.asRuntimeException();
 		}
 
 	}

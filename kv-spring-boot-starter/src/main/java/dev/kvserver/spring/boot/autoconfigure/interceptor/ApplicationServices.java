@@ -43,7 +43,7 @@ public final class ApplicationServices {
 
 	private final List<String> wanted;
 
-	private final List<String> denied;
+	private final InterceptorProperties properties;
 
 	/**
 	 * Creates the instance, but no service.
@@ -54,10 +54,7 @@ public final class ApplicationServices {
 	public ApplicationServices(ApplicationContext context, List<String> wanted, InterceptorProperties properties) {
 		this.context = context;
 		this.wanted = wanted;
-		this.denied = properties.getDeny().getMethods();
-		if (wanted.isEmpty()) {
-			checkDenied(List.of());
-		}
+		this.properties = properties;
 	}
 
 	/**
@@ -80,7 +77,7 @@ public final class ApplicationServices {
 			.stream()
 			.map((spec) -> ServerInterceptors.interceptForward(configurer.configure(spec, null), interceptors))
 			.toList();
-		checkDenied(services);
+		checkDenied(this.properties, services);
 		return services;
 	}
 
@@ -114,9 +111,13 @@ public final class ApplicationServices {
 				ServerReflectionGrpc.getServiceDescriptor());
 	}
 
-	/** A misspelled method would stay open. */
-	private void checkDenied(List<ServerServiceDefinition> added) {
-		for (String method : this.denied) {
+	/**
+	 * Fails unless all denied methods exist, since a misspelled one would stay open.
+	 * @param properties contain the denied methods
+	 * @param added the services apart from etcd's
+	 */
+	public static void checkDenied(InterceptorProperties properties, List<ServerServiceDefinition> added) {
+		for (String method : properties.getDeny().getMethods()) {
 			List<ServiceDescriptor> services = Stream
 				.concat(ownServices(), added.stream().map(ServerServiceDefinition::getServiceDescriptor))
 				.toList();

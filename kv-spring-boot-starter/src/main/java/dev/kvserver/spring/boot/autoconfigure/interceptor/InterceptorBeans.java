@@ -1,16 +1,24 @@
 package dev.kvserver.spring.boot.autoconfigure.interceptor;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ServerInterceptor;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 import org.springframework.util.ClassUtils;
 
-/** Finds the application's interceptors, without creating those that are not used. */
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Finds the application's interceptors, also in parent contexts, without creating those
+ * that are not used.
+ */
 final class InterceptorBeans {
 
 	private static final String SPRINGS_OBSERVATION = "io.micrometer.core.instrument.binder.grpc."
@@ -22,7 +30,9 @@ final class InterceptorBeans {
 
 	InterceptorBeans(ApplicationContext context) {
 		this.context = context;
-		this.all = List.of(context.getBeanNamesForType(ServerInterceptor.class));
+		this.all = Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(context, ServerInterceptor.class))
+			.filter((name) -> !ScopedProxyUtils.isScopedTarget(name))
+			.toList();
 	}
 
 	/** The names of the beans that can be part of the chain. */
@@ -33,14 +43,32 @@ final class InterceptorBeans {
 			.toList();
 	}
 
-	/** Whether Spring gRPC applies a bean to all services. */
+	/** Whether Spring gRPC applies a bean to all services. It ignores parent contexts. */
 	boolean isGlobal(String name) {
-		return this.context.findAnnotationOnBean(name, GlobalServerInterceptor.class) != null;
+		return this.context.containsLocalBean(name) && isAnnotated(name);
+	}
+
+	private boolean isAnnotated(String name) {
+		return owner(name).findAnnotationOnBean(definition(name), GlobalServerInterceptor.class) != null;
+	}
+
+	private ApplicationContext owner(String name) {
+		ApplicationContext owner = this.context;
+		while (!owner.containsLocalBean(name)) {
+			owner = requireNonNull(owner.getParent());
+		}
+		return owner;
+	}
+
+	/** The annotations of a scoped proxy are those of its target. */
+	private String definition(String name) {
+		String target = ScopedProxyUtils.getTargetBeanName(name);
+		return owner(name).containsLocalBean(target) ? target : name;
 	}
 
 	/** Whether a bean is part of the chain without being named. */
 	boolean isIncluded(String name) {
-		return isGlobal(name) || this.context.isTypeMatch(name, KvServerInterceptor.class);
+		return isAnnotated(name) || this.context.isTypeMatch(name, KvServerInterceptor.class);
 	}
 
 	/** Whether Spring gRPC observes the calls of the services that it configures. */
@@ -60,7 +88,8 @@ final class InterceptorBeans {
 
 	/** Creates a bean, and returns its {@code @Order}. */
 	int order(String name) {
-		return ((DefaultListableBeanFactory) this.context.getAutowireCapableBeanFactory()).getOrder(name, get(name));
+		return ((DefaultListableBeanFactory) owner(name).getAutowireCapableBeanFactory()).getOrder(definition(name),
+				get(name));
 	}
 
 }

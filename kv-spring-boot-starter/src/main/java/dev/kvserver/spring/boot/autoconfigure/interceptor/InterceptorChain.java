@@ -25,6 +25,11 @@ public final class InterceptorChain {
 	/** The name of the bean that is the built-in interceptor {@code observation}. */
 	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
 
+	/** The names of the built-in interceptors. */
+	public static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
+		.flatMap(List::stream)
+		.toList();
+
 	private final List<Link> links;
 
 	private final boolean springObserves;
@@ -62,9 +67,7 @@ public final class InterceptorChain {
 	}
 
 	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
-		List<String> known = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST, beans.names())
-			.flatMap(List::stream)
-			.toList();
+		List<String> known = Stream.concat(BUILT_IN_NAMES.stream(), beans.names().stream()).toList();
 		KnownNames.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
 		KnownNames.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
 	}

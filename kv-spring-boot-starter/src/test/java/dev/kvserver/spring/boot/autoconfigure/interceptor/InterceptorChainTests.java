@@ -8,6 +8,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.spring.boot.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.grpc.KvGrpcBridgeAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationAutoConfiguration;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -28,6 +29,8 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.annotation.Order;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 
@@ -77,6 +80,33 @@ class InterceptorChainTests {
 				}
 				assertThat(context.getBean(Beans.class).called).containsExactly("last", "plain", "first");
 			});
+	}
+
+	@Test
+	void beansOfAParentContextAreIncluded() {
+		new ApplicationContextRunner().withUserConfiguration(Beans.class)
+			.run((parent) -> this.contextRunner.withParent(parent).run((context) -> {
+				InterceptorChain chain = context.getBean(InterceptorChain.class);
+				assertThat(chain.names()).containsExactly("first", "own", "last");
+				// Spring gRPC does not look for them there.
+				assertThat(chain.withoutGlobalOnes()).contains(parent.getBean("first", ServerInterceptor.class));
+			}));
+	}
+
+	@Test
+	void scopedBeanIsIncludedOnceAndThroughItsProxy() {
+		this.contextRunner.withUserConfiguration(ScopedBean.class)
+			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("scoped"));
+	}
+
+	@Test
+	void deniedMethodsAreCheckedWithoutAClientPort() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvGrpcBridgeAutoConfiguration.class))
+			.withPropertyValues("kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true",
+					PREFIX + "deny.methods=Compact")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("There is no method 'Compact'"));
 	}
 
 	@Test
@@ -171,6 +201,18 @@ class InterceptorChainTests {
 		@Bean
 		ServerInterceptor plain() {
 			return new Named("plain", this.called)::interceptCall;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ScopedBean {
+
+		@Bean
+		@Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+		@GlobalServerInterceptor
+		ServerInterceptor scoped() {
+			return new Named("scoped", new CopyOnWriteArrayList<>());
 		}
 
 	}
