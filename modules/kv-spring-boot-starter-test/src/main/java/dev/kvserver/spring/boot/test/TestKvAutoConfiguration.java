@@ -12,6 +12,7 @@ import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -58,6 +59,12 @@ public final class TestKvAutoConfiguration {
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	KvServerInterceptor testKvFaults(TestKv kv) {
 		return kv.interceptor();
+	}
+
+	@Bean
+	@ConditionalOnProperty(name = EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, havingValue = "false")
+	static SliceBeanNames testKvSliceBeanNames(ListableBeanFactory beans) {
+		return new SliceBeanNames(beans);
 	}
 
 	/**
