@@ -39,7 +39,9 @@ import static java.util.Objects.requireNonNull;
  * <p>
  * A user or role is noted before it is added, and its note is removed after it, so that
  * none is forgotten after a crash. Permissions are granted before others are revoked, so
- * that keys that are permitted before and after a change stay permitted during it.
+ * that keys that are permitted before and after a change stay permitted during it. But no
+ * user may get a permission that it has neither before nor after. So a role only grows
+ * when the users that lose it have left, and only gets new users when it has shrunk.
  */
 final class DeclarationPlan {
 
@@ -110,10 +112,23 @@ final class DeclarationPlan {
 			}
 		}
 		declaration.users().forEach(this::setUser);
-		declaration.roles().forEach(this::setRole);
-		declaration.users().forEach((name, user) -> grantRoles(name, roles(name, user)));
+		declaration.roles().forEach((name, role) -> {
+			addRole(name);
+			if (!losesUsers(name, declaration)) {
+				grantPermissions(name, role);
+			}
+		});
+		declaration.users().forEach((name, user) -> {
+			Set<String> roles = roles(name, user);
+			roles.removeIf((role) -> losesPermissions(role, declaration));
+			grantRoles(name, roles);
+		});
+		declaration.roles().forEach((name, role) -> {
+			if (storedPermissions(name).containsAll(permissions(role))) {
+				revokeOtherPermissions(name, role);
+			}
+		});
 		declaration.users().forEach((name, user) -> revokeOtherRoles(name, roles(name, user)));
-		declaration.roles().forEach(this::revokeOtherPermissions);
 		for (String name : this.notes.names(DeclarationNotes.ROLE)) {
 			if (!declaration.roles().containsKey(name)) {
 				deleteRole(name);
@@ -121,6 +136,18 @@ final class DeclarationPlan {
 			}
 		}
 		this.notes.ofFormerMembers().forEach(this::removeNote);
+	}
+
+	private boolean losesUsers(String role, AuthDeclaration declaration) {
+		return declaration.users()
+			.entrySet()
+			.stream()
+			.anyMatch((user) -> storedRoles(user.getKey()).contains(role) && !user.getValue().roles().contains(role));
+	}
+
+	private boolean losesPermissions(String name, AuthDeclaration declaration) {
+		DeclaredRole role = declaration.roles().get(name);
+		return role != null && !permissions(role).containsAll(storedPermissions(name));
 	}
 
 	private void deleteUser(String name) {
@@ -211,12 +238,15 @@ final class DeclarationPlan {
 		}
 	}
 
-	private void setRole(String name, DeclaredRole role) {
+	private void addRole(String name) {
 		boolean exists = this.state.role(name) != null;
 		claim(DeclarationNotes.ROLE + name, exists ? "existing role '" + name + "' taken over" : "");
 		if (!exists) {
 			add("role '" + name + "'", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(name)));
 		}
+	}
+
+	private void grantPermissions(String name, DeclaredRole role) {
 		for (Permission permission : permissions(role)) {
 			if (!storedPermissions(name).contains(permission)) {
 				add("role '" + name + "'", request().setAuthRoleGrantPermission(
