@@ -20,6 +20,9 @@ public final class CallMetrics {
 	 */
 	private static final int VERSIONS_MAX = 64;
 
+	/** Longer versions count as others, since each scrape repeats them. */
+	private static final int VERSION_BYTES_MAX = 64;
+
 	private static final byte[] UNKNOWN = "unknown".getBytes(StandardCharsets.US_ASCII);
 
 	private static final byte[] OTHER = "other".getBytes(StandardCharsets.US_ASCII);
@@ -99,7 +102,7 @@ public final class CallMetrics {
 				return each;
 			}
 		}
-		return (known.length >= VERSIONS_MAX) ? known[1] : null;
+		return (known.length >= VERSIONS_MAX || version.length > VERSION_BYTES_MAX) ? known[1] : null;
 	}
 
 	private synchronized ClientVersion add(byte[] version) {

@@ -62,6 +62,13 @@ class CallMetricsTests {
 	}
 
 	@Test
+	void longVersionIsNotALabel() {
+		this.calls.version(new byte[60_000]).called(true);
+		assertThat(family("etcd_server_client_requests_total").samples()).extracting((sample) -> sample.labels().get(1))
+			.containsExactly("other");
+	}
+
+	@Test
 	void versionsThatAreNotTextHaveDifferentLabels() {
 		this.calls.version(new byte[] { -1 }).called(true);
 		this.calls.version(new byte[] { -2 }).called(true);
