@@ -62,6 +62,9 @@ final class DeclaredAuth implements Agent {
 	/** Whether the state is recent enough to be compared with the declaration. */
 	private volatile boolean caughtUp;
 
+	/** Whether steps are taken; see {@link #beforeClients()}. */
+	private volatile boolean active;
+
 	private long retryAtNanos = this.clock.nanoTime();
 
 	/** Whether the last turn has failed, or has waited for the retry. */
@@ -73,6 +76,7 @@ final class DeclaredAuth implements Agent {
 		this.steps = new DeclarationSteps(options, state.membership().memberId());
 		this.state = state;
 		this.consensus = consensus;
+		this.active = options.declaration() != null;
 	}
 
 	/** Takes all steps of a single server. Blocks. */
@@ -85,6 +89,20 @@ final class DeclaredAuth implements Agent {
 		}
 		catch (EtcdException | KvTimeoutException ex) {
 			throw new IllegalStateException("The declared users and roles cannot be stored: " + ex.getMessage(), ex);
+		}
+	}
+
+	/**
+	 * Lets a member without a declaration withdraw its earlier one. It must not do that
+	 * when it is only opened for its data, before its options are complete. Can block.
+	 */
+	synchronized void beforeClients() {
+		if (!this.active) {
+			this.active = true;
+			if (this.consensus.leadership().isAlone()) {
+				complete();
+			}
+			this.wakeUp.run();
 		}
 	}
 
@@ -147,6 +165,9 @@ final class DeclaredAuth implements Agent {
 
 	/** Returns whether there was a step to take. */
 	private boolean step() {
+		if (!this.active) {
+			return false;
+		}
 		AuthState before = this.state.auth().state();
 		List<Long> members = this.state.membership().ids();
 		DeclarationSteps.Step step = this.steps.next(before, members);

@@ -222,6 +222,11 @@ public final class Engine implements AutoCloseable {
 		return this.replication.leaderInterceptor();
 	}
 
+	/** Called before services for clients are created. Can block on the disk. */
+	public void beforeClients() {
+		this.replication.beforeClients();
+	}
+
 	/** Sets the client URLs, which are written to the log for the other members. */
 	public void advertise(List<String> clientUrls) {
 		this.replication.advertise(clientUrls);

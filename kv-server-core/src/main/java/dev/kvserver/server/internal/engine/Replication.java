@@ -151,6 +151,10 @@ final class Replication {
 		}
 	}
 
+	void beforeClients() {
+		this.declared.beforeClients();
+	}
+
 	void advertise(List<String> clientUrls) {
 		this.duties.advertise(clientUrls);
 		this.dutiesThread.wakeUp();

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.Map;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
@@ -13,7 +15,7 @@ import org.springframework.boot.ssl.SslBundles;
 /**
  * The embedded server, opened before the application context exists, to import
  * configuration from its data directory. The context uses this server unless its final
- * options differ, for example because of customizers. Thread-safe.
+ * options differ, for example because of customizers or declared users. Thread-safe.
  */
 public final class EarlyServer implements AutoCloseable {
 
@@ -41,6 +43,10 @@ public final class EarlyServer implements AutoCloseable {
 		// server instead of a member of a cluster.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		// The files of profiles are read later, and can declare other users.
+		properties.getAuth().setEnabled(null);
+		properties.getAuth().setUsers(Map.of());
+		properties.getAuth().setRoles(Map.of());
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		String name = binder.bind("spring.application.name", String.class).orElse("");
 		KvServerOptions options = PropertiesOptions

@@ -55,6 +55,7 @@ public final class Services {
 
 	/** The client URLs are read when they are needed, since they can change. */
 	public Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		engine.beforeClients();
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;

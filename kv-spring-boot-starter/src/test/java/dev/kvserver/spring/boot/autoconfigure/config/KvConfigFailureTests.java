@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,7 +16,9 @@ import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
 import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.spring.boot.autoconfigure.EarlyServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerOptionsCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
@@ -23,10 +27,13 @@ import io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
@@ -146,6 +153,34 @@ class KvConfigFailureTests {
 			assertThat(context.getBean(KvServerOptions.class).name()).isEqualTo("customized");
 			context.getBean(KvClient.class).put("config/orders/a", "2");
 			assertThat(context.getBean(ImportingApplication.class).nextChange()).containsExactly("a");
+		}
+	}
+
+	/** Spring Boot reads the file of a profile after the import. */
+	@ParameterizedTest
+	@ValueSource(strings = { "", "kv.server.auth.enabled=false",
+			"kv.server.auth.enabled=true\nkv.server.auth.users.root.password=change-me",
+			"kv.server.auth.enabled=true\nkv.server.auth.users.root.password=${secret}" })
+	void importLeavesTheUsersOfAProfileAlone(String withoutProfile, @TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application.properties"), IMPORT + "\n" + withoutProfile);
+		Files.writeString(directory.resolve("application-prod.properties"), """
+				secret=hunter2
+				kv.server.auth.enabled=true
+				kv.server.auth.users.root.password=${secret}
+				""");
+		String[] properties = { "spring.config.location=file:" + directory + "/", "spring.profiles.active=prod",
+				"kv.server.store.data-dir=" + directory.resolve("data"), "kv.server.auth.bcrypt-cost=4" };
+
+		double revision = authRevision(properties);
+
+		assertThat(revision).isGreaterThan(1);
+		assertThat(authRevision(properties)).isEqualTo(revision);
+	}
+
+	private static double authRevision(String... properties) {
+		try (ConfigurableApplicationContext context = ImportingApplication.run(properties)) {
+			MetricFamily metric = context.getBean(KvServer.class).metric("etcd_debugging_auth_revision");
+			return requireNonNull(metric).samples().get(0).value();
 		}
 	}
 
