@@ -23,13 +23,14 @@ import org.springframework.core.env.Environment;
 final class SecretSanitizer implements SanitizingFunction {
 
 	/** Everything of a user except its roles, and so also a misspelled password. */
-	private static final Pattern KEYS = Pattern.compile("kvcluster(previous)?secret|kvserverauthusers.+(?<!roles)");
+	private static final Pattern KEYS = Pattern
+		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)");
 
 	private final List<String> secrets;
 
 	SecretSanitizer(Environment environment) {
 		Binder binder = Binder.get(environment);
-		Stream<String> ofCluster = Stream.of("kv.cluster.secret", "kv.cluster.previous-secret")
+		Stream<String> named = Stream.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
 		Stream<String> ofUsers = binder
 			.bind("kv.server.auth.users", Bindable.mapOf(String.class, AuthProperties.User.class))
@@ -38,10 +39,7 @@ final class SecretSanitizer implements SanitizingFunction {
 			.stream()
 			.flatMap((user) -> Stream.of(Objects.toString(user.getPassword(), ""),
 					Objects.toString(user.getPasswordHash(), "")));
-		this.secrets = Stream.concat(ofCluster, ofUsers)
-			.map(String::strip)
-			.filter((secret) -> !secret.isEmpty())
-			.toList();
+		this.secrets = Stream.concat(named, ofUsers).map(String::strip).filter((secret) -> !secret.isEmpty()).toList();
 	}
 
 	@Override

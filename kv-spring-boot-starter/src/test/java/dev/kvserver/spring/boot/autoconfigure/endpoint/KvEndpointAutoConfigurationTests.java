@@ -68,7 +68,8 @@ class KvEndpointAutoConfigurationTests {
 		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
 			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.bcrypt-cost=4", "other=" + password,
 					"kv.server.auth.users.root.password=${other}", "kv.server.auth.users[a.b].password-hash=" + hash,
-					"kv.server.auth.users[a.b].roles=root")
+					"kv.server.auth.users[a.b].roles=root", "kv.client.username=a.b",
+					"kv.client.password=of-the-client")
 			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
 					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
 			.run((context) -> {
@@ -92,7 +93,7 @@ class KvEndpointAutoConfigurationTests {
 
 				assertThat(shown.toString())
 					.contains("token=blue", "previousSecret=******", "command=******", "roles=[root]")
-					.doesNotContain(secret, previous, password, hash);
+					.doesNotContain(secret, previous, password, hash, "of-the-client");
 			});
 	}
 
