@@ -1,8 +1,11 @@
 package dev.kvserver.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.HashRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
@@ -36,6 +40,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DeclaredUsersClusterTests {
 
 	private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+	private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
 	private static final List<Integer> ALL = List.of(0, 1, 2);
 
@@ -80,6 +86,25 @@ class DeclaredUsersClusterTests {
 	}
 
 	@Test
+	void membersThatStartAtOnceWaitForTheirChange() {
+		ALL.forEach((member) -> start(member, root("old")));
+		assertThat(ALL).noneMatch(this::isOpen);
+		ALL.forEach(this.cluster::stop);
+		start(0, root("old"));
+		long begin = System.nanoTime();
+		start(1, root("new"));
+		await("a write").ignoreException(CompletionException.class)
+			.until(() -> this.cluster.get(1).store().put(PutRequest.newBuilder().setKey(KEY).build()).join() != null);
+		CompletableFuture<Boolean> accepted = CompletableFuture
+			.supplyAsync(() -> call(1, (channel) -> login(channel, "old")).isPresent());
+
+		start(2, root("new"));
+
+		// A member gives up after five seconds, which a busy machine can take.
+		assertThat(accepted.join() && Duration.ofNanos(System.nanoTime() - begin).toSeconds() < 5).isFalse();
+	}
+
+	@Test
 	void oneMemberEnablesAuthAndOnlyAllDisableIt() {
 		ALL.forEach((member) -> start(member, AuthDeclaration.DISABLED));
 		assertThat(ALL).allMatch(this::isOpen);
@@ -118,7 +143,7 @@ class DeclaredUsersClusterTests {
 
 	/** Whether a member serves a client without a login. */
 	private boolean isOpen(int member) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+		RangeRequest request = RangeRequest.newBuilder().setKey(KEY).build();
 		return call(member, (channel) -> KVGrpc.newBlockingStub(channel).range(request)).isPresent();
 	}
 

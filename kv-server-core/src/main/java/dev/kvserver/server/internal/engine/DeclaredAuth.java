@@ -41,6 +41,9 @@ final class DeclaredAuth implements Agent {
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+	/** How long the start gate waits for members that start with the same change. */
+	private static final long MAJORITY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
 	private final DeclarationSteps steps;
 
 	private final ReplicatedState state;
@@ -69,6 +72,11 @@ final class DeclaredAuth implements Agent {
 
 	/** Whether the last turn has failed, or has waited for the retry. */
 	private boolean retrying;
+
+	/** When the wait for a majority ends, which begins with a step of this member. */
+	private long majorityAtNanos = this.clock.nanoTime();
+
+	private boolean awaitingMajority;
 
 	private String loggedObstacle = "";
 
@@ -148,7 +156,7 @@ final class DeclaredAuth implements Agent {
 			release(this.waiting.size(), (reader) -> reader.failed(ex));
 			return 1;
 		}
-		release(readers, Reader::ready);
+		release(this.awaitingMajority ? 0 : readers, Reader::ready);
 		return 0;
 	}
 
@@ -160,7 +168,9 @@ final class DeclaredAuth implements Agent {
 
 	@Override
 	public long idleNanos() {
-		return this.retrying ? Math.max(1, this.retryAtNanos - this.clock.nanoTime()) : Long.MAX_VALUE;
+		long dueNanos = this.retrying ? this.retryAtNanos : this.majorityAtNanos;
+		return (this.retrying || this.awaitingMajority) ? Math.max(1, dueNanos - this.clock.nanoTime())
+				: Long.MAX_VALUE;
 	}
 
 	/** Returns whether there was a step to take. */
@@ -170,9 +180,14 @@ final class DeclaredAuth implements Agent {
 		}
 		AuthState before = this.state.auth().state();
 		List<Long> members = this.state.membership().ids();
+		// Before the hashes, during which the others may store theirs.
+		boolean early = this.clock.nanoTime() - this.majorityAtNanos < 0;
 		DeclarationSteps.Step step = this.steps.next(before, members);
 		if (step == null) {
-			log(this.steps.obstacle(before, members));
+			this.awaitingMajority = early && this.steps.lacksMajority(before, members);
+			if (!this.awaitingMajority) {
+				log(this.steps.obstacle(before, members));
+			}
 			return false;
 		}
 		// This member may be behind, and others may have taken the step meanwhile.
@@ -186,6 +201,7 @@ final class DeclaredAuth implements Agent {
 	}
 
 	private void propose(DeclarationSteps.Step step, AuthState before) {
+		this.majorityAtNanos = this.clock.nanoTime() + MAJORITY_NANOS;
 		FutureCompletion<Message> done = new FutureCompletion<>(Message.class);
 		this.consensus.proposer()
 			.propose(step.request().toBuilder().setHeader(AuthInfo.EMBEDDER.header()).build(), done);

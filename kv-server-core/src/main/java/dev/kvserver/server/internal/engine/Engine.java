@@ -141,7 +141,7 @@ public final class Engine implements AutoCloseable {
 	/** Rejects proposals after a failure, and notifies the listeners. */
 	public void shutDown() {
 		consensus().stop();
-		gate().close();
+		this.replication.closeGates();
 		failure().notifyDown();
 	}
 
@@ -274,13 +274,14 @@ public final class Engine implements AutoCloseable {
 	}
 
 	public KvStore embedded() {
-		return gate().isOpen() ? this.embedded : new GatedKvStore(this.embedded, gate());
+		StartGate gate = this.replication.embeddedGate();
+		return gate.isOpen() ? this.embedded : new GatedKvStore(this.embedded, gate);
 	}
 
 	@Override
 	public void close() {
 		barrier().close();
-		gate().close();
+		this.replication.closeGates();
 		this.resources.close();
 	}
 

@@ -59,6 +59,9 @@ final class Replication {
 
 	private final StartGate gate;
 
+	/** Does not wait for declared users, which the application does not need. */
+	private final StartGate embeddedGate;
+
 	private final LeaderCalls leaderCalls;
 
 	private final LeaderInterceptor leaderInterceptor;
@@ -88,6 +91,8 @@ final class Replication {
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredThread = this.consensus.leadership().isAlone() ? null : resources.make("kv-auth", this.declared);
 		this.gate = new StartGate(this.consensus.leadership(), this.declared::catchUp);
+		this.embeddedGate = options.auth().requiresAuth()
+				? new StartGate(this.consensus.leadership(), this.consensus::readIndex) : this.gate;
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
 				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
 						this.consensus.proposer(), resources.workers().maintenance()),
@@ -170,6 +175,15 @@ final class Replication {
 
 	StartGate gate() {
 		return this.gate;
+	}
+
+	StartGate embeddedGate() {
+		return this.embeddedGate;
+	}
+
+	void closeGates() {
+		this.gate.close();
+		this.embeddedGate.close();
 	}
 
 	LeaderInterceptor leaderInterceptor() {

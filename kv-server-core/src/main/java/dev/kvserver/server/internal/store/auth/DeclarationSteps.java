@@ -124,6 +124,16 @@ public final class DeclarationSteps {
 		return plan.first();
 	}
 
+	/**
+	 * Whether this member declares users, and most members do not declare the same.
+	 * @param state users and roles
+	 * @param memberIds the ids of the current members
+	 * @return {@code true} if only a change of other members can put them in force
+	 */
+	public boolean lacksMajority(AuthState state, List<Long> memberIds) {
+		return this.declaration.enabled() && !hasMajority(new DeclarationNotes(state, memberIds));
+	}
+
 	private boolean hasMajority(DeclarationNotes notes) {
 		List<ByteString> all = notes.fingerprints();
 		return 2 * all.stream().filter(this.fingerprint::matches).count() > all.size();
