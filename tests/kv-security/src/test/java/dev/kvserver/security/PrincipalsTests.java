@@ -7,9 +7,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -58,6 +61,20 @@ class PrincipalsTests {
 			.isEqualTo("UNAUTHENTICATED etcdserver: invalid auth token");
 		assertThat(way.call(this.context, KVGrpc.getPutMethod(), put("other"), Map.of()))
 			.isEqualTo("INVALID_ARGUMENT etcdserver: user name is empty");
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void mappingWithoutEffectCausesAWarning(CapturedOutput output) {
+		String name = "kv.server.auth.principals[0].name=alice";
+		String user = "kv.server.auth.principals[0].user=writter";
+		Applications.start(Application.class, name, user).close();
+		assertThat(output).contains("has no effect while authentication is disabled");
+		Applications
+			.start(Application.class, name, user, "kv.server.auth.enabled=true",
+					"kv.server.auth.users.root.password=other")
+			.close();
+		assertThat(output).contains("names the users [writter]");
 	}
 
 	@Test

@@ -122,8 +122,10 @@ final class PropertiesUsers {
 
 	private static void requireResolved(String property, @Nullable String value) {
 		if (value != null && PLACEHOLDER.matcher(value).find()) {
+			// Anything but a single name may be a part of a password.
+			String name = value.matches("\\$\\{[\\w.-]+}") ? value : "it";
 			throw new SecurityPropertyException("The property '" + property + "' has an unresolved placeholder.",
-					"Set the environment variable or the property that it refers to.");
+					"Set the environment variable or the property that " + name + " refers to.");
 		}
 	}
 

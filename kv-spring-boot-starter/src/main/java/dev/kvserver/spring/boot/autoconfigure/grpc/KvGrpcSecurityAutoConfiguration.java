@@ -1,7 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.grpc;
 
+import java.util.List;
+
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerProperties;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -72,6 +76,30 @@ public final class KvGrpcSecurityAutoConfiguration {
 				logger.warn("Spring Security does not guard the client port of the KV server: a SecurityFilterChain "
 						+ "only applies to the web server. Define an AuthenticationProcessInterceptor as a "
 						+ "@GlobalServerInterceptor, or declare users with 'kv.server.auth.enabled=true'");
+			}
+		};
+	}
+
+	/** Not failures, since clients can add users and enable authentication. */
+	@Bean
+	@ConditionalOnBean(KvServer.class)
+	@ConditionalOnMissingBean(name = "kvPrincipalsWarning")
+	SmartInitializingSingleton kvPrincipalsWarning(KvServerProperties properties) {
+		AuthProperties auth = properties.getAuth();
+		return () -> {
+			List<String> undeclared = auth.getPrincipals()
+				.stream()
+				.map((mapping) -> String.valueOf(mapping.getUser()))
+				.filter((user) -> !auth.getUsers().containsKey(user))
+				.distinct()
+				.toList();
+			if (!auth.getPrincipals().isEmpty() && !Boolean.TRUE.equals(auth.getEnabled())) {
+				logger.warn("'kv.server.auth.principals' has no effect while authentication is disabled: every caller "
+						+ "can then use all keys. Set 'kv.server.auth.enabled=true'");
+			}
+			else if (!undeclared.isEmpty()) {
+				logger.warn("'kv.server.auth.principals' names the users " + undeclared + ", which are not declared in "
+						+ "'kv.server.auth.users'. They have no permissions unless a client has added them");
 			}
 		};
 	}

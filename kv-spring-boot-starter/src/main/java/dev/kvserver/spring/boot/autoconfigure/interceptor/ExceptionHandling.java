@@ -2,8 +2,9 @@ package dev.kvserver.spring.boot.autoconfigure.interceptor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -22,6 +23,8 @@ import org.springframework.grpc.server.exception.CompositeGrpcExceptionHandler;
 import org.springframework.grpc.server.exception.GrpcExceptionHandler;
 import org.springframework.grpc.server.exception.GrpcExceptionHandlerInterceptor;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Turns exceptions of the application into statuses, with its
  * {@link GrpcExceptionHandler} beans and {@code @GrpcAdvice}. etcd's services report
@@ -34,7 +37,8 @@ final class ExceptionHandling implements ServerInterceptor {
 	/** Clients decide how often a call fails. */
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-	private final AtomicLong loggedAt = new AtomicLong(System.nanoTime() - LOG_INTERVAL_NANOS);
+	/** When each type of exception was last logged for a method. */
+	private final Map<String, Long> loggedAt = new ConcurrentHashMap<>();
 
 	private final ServerInterceptor handlers;
 
@@ -78,9 +82,11 @@ final class ExceptionHandling implements ServerInterceptor {
 	}
 
 	private Status unhandled(String method, Status status) {
-		long last = this.loggedAt.get();
+		String kind = method + requireNonNull(status.getCause()).getClass().getName();
+		Long last = this.loggedAt.get(kind);
 		long now = System.nanoTime();
-		if (now - last >= LOG_INTERVAL_NANOS && this.loggedAt.compareAndSet(last, now)) {
+		if (last == null || now - last >= LOG_INTERVAL_NANOS) {
+			this.loggedAt.put(kind, now);
 			logger.error("A call of " + method + " failed with an exception that has no handler", status.getCause());
 		}
 		return status.withDescription("unexpected error, see the log of the server");

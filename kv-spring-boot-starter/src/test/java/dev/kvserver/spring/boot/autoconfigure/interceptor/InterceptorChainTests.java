@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure.interceptor;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerInterceptor;
@@ -135,7 +136,9 @@ class InterceptorChainTests {
 	void exceptionWithoutAHandlerIsLogged(CapturedOutput output) {
 		this.contextRunner.withBean(Failing.class).run((context) -> {
 			assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
-			assertThat(output).contains("IllegalStateException: only for the log");
+			assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
+			assertThat(output).contains("IllegalStateException: only for the log",
+					"IllegalArgumentException: the next");
 		});
 	}
 
@@ -174,6 +177,7 @@ class InterceptorChainTests {
 	}
 
 	@Configuration(proxyBeanMethods = false)
+	@SuppressWarnings("UnnecessaryMethodReference") // hides the type KvServerInterceptor
 	static class Beans {
 
 		private final List<String> called = new CopyOnWriteArrayList<>();
@@ -230,10 +234,13 @@ class InterceptorChainTests {
 
 	static final class Failing implements KvServerInterceptor {
 
+		private final AtomicBoolean failed = new AtomicBoolean();
+
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
-			throw new IllegalStateException("only for the log");
+			throw this.failed.getAndSet(true) ? new IllegalArgumentException("the next")
+					: new IllegalStateException("only for the log");
 		}
 
 	}
