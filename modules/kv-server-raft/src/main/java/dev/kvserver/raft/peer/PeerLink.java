@@ -58,6 +58,9 @@ final class PeerLink implements PeerConnection.Listener {
 	/** The last known number of its process; empty if unknown. */
 	private volatile String process = "";
 
+	/** The URL of the last attempt to connect. Guarded by this. */
+	private @Nullable URI attempted;
+
 	/** Whether it was logged that the member cannot be reached, and still cannot be. */
 	private volatile boolean reported;
 
@@ -148,7 +151,8 @@ final class PeerLink implements PeerConnection.Listener {
 			.flatMap(this.peer.credentials()::urls)
 			.flatMap(PeerLink::usable)
 			.toList();
-		return usable.isEmpty() ? null : usable.get(this.ended % usable.size());
+		this.attempted = usable.isEmpty() ? null : usable.get(this.ended % usable.size());
+		return this.attempted;
 	}
 
 	/**
@@ -203,13 +207,13 @@ final class PeerLink implements PeerConnection.Listener {
 	 * Logs the first attempt that fails. That is normal for a member that has not been
 	 * seen yet. An application can start its log later than this member.
 	 */
-	private void reportUnreachable(String reason) {
+	private synchronized void reportUnreachable(String reason) {
 		Level level = this.process.isEmpty() ? Level.INFO : Level.WARN;
 		if (!this.reported && logger.isEnabledForLevel(level)) {
 			this.reported = true;
 			logger.atLevel(level)
 				.log("Member {} at {} cannot be reached: {}", Long.toHexString(this.peer.memberId()),
-						String.join(", ", this.peer.urls().get()), reason);
+						(this.attempted != null) ? this.attempted : "no known address", reason);
 		}
 	}
 
