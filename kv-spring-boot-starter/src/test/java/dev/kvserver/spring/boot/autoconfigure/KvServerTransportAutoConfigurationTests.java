@@ -129,8 +129,8 @@ class KvServerTransportAutoConfigurationTests {
 			assertThat(output.getOut().lines().filter((line) -> line.contains("KV"))).singleElement()
 				.asString()
 				.contains(" INFO ")
-				.endsWith(
-						"KV server started on 127.0.0.1:" + port + " (grpc+http, insecure), store memory, member 'm1'");
+				.endsWith("KV server started on 127.0.0.1:" + port
+						+ " (grpc+http, insecure), store memory, member 'm1', interceptors []");
 		});
 	}
 
