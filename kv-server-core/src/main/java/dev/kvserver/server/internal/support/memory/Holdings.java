@@ -97,7 +97,8 @@ public final class Holdings {
 			}
 			warn("The limit of " + this.connectionsMax + " connections is reached", chosen.get(0));
 			for (Candidate each : chosen.subList(0, Math.min(chosen.size(), 1 + this.connectionsMax / 64))) {
-				requireNonNull(this.connections.remove(each.holding())).loop.order(each.holding()::evict);
+				order(requireNonNull(this.connections.remove(each.holding())).loop, each.holding().bytes(false),
+						this.all, each.holding()::evict);
 			}
 		}
 		Holding holding = new Holding(loop, null, ++this.lastNumber, holder);
@@ -150,19 +151,34 @@ public final class Holdings {
 		}
 	}
 
-	private static void shed(Connection connection, long bytes, Share share) {
+	private void shed(Connection connection, long bytes, Share share) {
 		long target = connection.holding.bytes(share.ofStrangers) - connection.ordered.addAndGet(bytes);
-		share.ordered.addAndGet(bytes);
-		connection.loop.order(() -> {
+		order(connection.loop, bytes, share, () -> {
 			try {
 				// Calls may have ended meanwhile.
 				long left = connection.holding.bytes(share.ofStrangers) - target;
 				connection.holding.shed(Math.min(bytes, left), share.ofStrangers);
 			}
 			finally {
-				connection.loop.report();
 				connection.ordered.addAndGet(-bytes);
-				share.ordered.addAndGet(-bytes);
+			}
+		});
+	}
+
+	/**
+	 * Memory that a busy loop is about to release is no reason to evict others. That of
+	 * strangers is part of both sums.
+	 */
+	private void order(Loop loop, long bytes, Share share, Runnable eviction) {
+		List<Share> shares = share.ofStrangers ? List.of(share, this.all) : List.of(share);
+		shares.forEach((each) -> each.ordered.addAndGet(bytes));
+		loop.order(() -> {
+			try {
+				eviction.run();
+			}
+			finally {
+				loop.report();
+				shares.forEach((each) -> each.ordered.addAndGet(-bytes));
 			}
 		});
 	}

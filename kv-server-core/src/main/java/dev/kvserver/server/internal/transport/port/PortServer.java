@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 import dev.kvserver.server.failure.PortException;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortAddress;
@@ -195,7 +196,13 @@ final class PortServer {
 		}
 
 		private void toTls(ChannelHandlerContext context, PortTls settings) {
-			Connections.holding(context.channel()).keep(TLS_BYTES + HANDSHAKE_BYTES);
+			Holding holding = Connections.holding(context.channel());
+			// Thousands of handshakes can begin before the event loop runs its tasks.
+			holding.evictIfNeeded();
+			if (context.isRemoved()) {
+				return;
+			}
+			holding.keep(TLS_BYTES + HANDSHAKE_BYTES);
 			TlsContext.Inside inside = this.grpc ? TlsContext.Inside.GRPC : TlsContext.Inside.HTTP;
 			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Inside.GRPC_AND_HTTP : inside,
 					this::secured);

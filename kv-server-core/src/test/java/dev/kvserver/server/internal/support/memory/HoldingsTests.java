@@ -116,6 +116,20 @@ class HoldingsTests {
 	}
 
 	@Test
+	void noUserIsEvictedForStrangersOfABusyEventLoop() {
+		this.loginRequired = true;
+		Holdings.Loop busy = this.holdings.newLoop(new ArrayDeque<Runnable>()::add, () -> true);
+		connect("user", "host", 5_000).logIn();
+		for (int i = 0; i < 100; i++) {
+			requireNonNull(busy.connect("host", () -> this.evicted.add("stranger"))).keep(LIMIT / 50);
+		}
+		Holding late = requireNonNull(this.loop.connect("host", () -> this.evicted.add("late user")));
+		late.logIn();
+		keep(late, LIMIT / 2);
+		assertThat(this.evicted).isEmpty();
+	}
+
+	@Test
 	void closingAConnectionReleasesEverything() {
 		Holding connection = connect("connection", "host", 5_000);
 		Holding stream = stream(connection, "stream", 30_000);
