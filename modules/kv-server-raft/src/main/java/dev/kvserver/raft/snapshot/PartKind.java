@@ -22,7 +22,8 @@ enum PartKind {
 
 	private static final PartKind[] KINDS = values();
 
-	static final int BYTES_MAX = 1 << 20;
+	/** An array of 1 MB would take two regions of a small heap. */
+	static final int BYTES_MAX = 256 << 10;
 
 	private final byte number;
 
