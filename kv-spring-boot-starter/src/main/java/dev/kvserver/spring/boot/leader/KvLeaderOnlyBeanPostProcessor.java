@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -39,6 +38,8 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	private transient @Nullable ObjectProvider<KvLeadership> leadership;
 
+	private transient volatile @Nullable KvLeadership found;
+
 	private transient Runnable onDestroy = () -> {
 	};
 
@@ -63,7 +64,17 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 		ObjectProvider<KvLeadership> known = beanFactory.getBeanProvider(KvLeadership.class);
 		this.leadership = known;
 		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, KvLeaderOnly.class, true),
-				new LeaderOnlyInterceptor((method) -> known.getObject().role(role(method))));
+				new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method))));
+	}
+
+	/** A job can still be called while its context closes, and has no beans any more. */
+	private KvLeadership leadership(ObjectProvider<KvLeadership> provider) {
+		KvLeadership known = this.found;
+		if (known == null) {
+			known = provider.getObject();
+			this.found = known;
+		}
+		return known;
 	}
 
 	/**

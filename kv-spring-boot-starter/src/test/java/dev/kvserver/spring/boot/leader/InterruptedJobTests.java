@@ -4,6 +4,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 import dev.kvserver.client.KvClient;
@@ -13,7 +14,6 @@ import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoCon
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -24,7 +24,9 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 /** What is logged when a job of the leader ends with an exception. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -82,6 +84,18 @@ class InterruptedJobTests {
 		this.runner.withBean(Background.class, () -> new Background(this.started))
 			.run((context) -> this.started.acquire());
 		assertOneLine(output);
+	}
+
+	/** A scheduler does not wait for a call that it has begun. */
+	@Test
+	void callAfterTheEndOfTheApplicationDoesNothing() {
+		AtomicReference<Schedule> bean = new AtomicReference<>();
+		schedule(() -> {
+		}).run((context) -> {
+			this.started.acquire();
+			bean.set(context.getBean(Schedule.class));
+		});
+		assertThatNoException().isThrownBy(requireNonNull(bean.get())::work);
 	}
 
 	/** The job starts again when its failure was handled and this instance leads. */
