@@ -1,5 +1,8 @@
 package dev.kvserver.server.internal.transport.port;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +13,7 @@ import dev.kvserver.server.tls.TlsException;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -67,7 +71,6 @@ final class PortTls implements AutoCloseable {
 		this.handshakes.allowCoreThreadTimeOut(true);
 	}
 
-	/** How long a handshake may take. */
 	/**
 	 * Reloads keys and certificates for new connections. Blocks.
 	 * @throws TlsException if they cannot be used; the previous ones are kept
@@ -91,12 +94,32 @@ final class PortTls implements AutoCloseable {
 	void addAfter(ChannelHandlerContext before, TlsContext.Inside inside, TlsStage.Secured next) {
 		TlsContext current = this.context;
 		before.channel().config().setAllocator(BUFFERS);
-		SslHandler handler = current.netty(inside).newHandler(before.alloc(), this.handshakes);
+		Executor tasks = untilClosed(before.channel(), this.handshakes);
+		SslHandler handler = current.netty(inside).newHandler(before.alloc(), tasks);
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
-		TlsStage stage = new TlsStage(handler, current, this.rejected, next, this.handshakes, this.handshakeNanos);
+		TlsStage stage = new TlsStage(handler, current, this.rejected, next, tasks, this.handshakeNanos);
 		before.pipeline().addAfter(before.name(), null, stage);
 		before.pipeline().addAfter(before.name(), null, new TlsClose(handler));
 		before.pipeline().addAfter(before.name(), null, handler);
+	}
+
+	/**
+	 * Returns an executor that drops the waiting tasks of a connection when it is closed.
+	 * They reference its whole state, which is no longer counted then.
+	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // only the listener matters
+	static Executor untilClosed(Channel channel, Executor threads) {
+		Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+		channel.closeFuture().addListener((closed) -> waiting.clear());
+		return (task) -> {
+			waiting.add(task);
+			threads.execute(() -> {
+				Runnable next = waiting.poll();
+				if (next != null) {
+					next.run();
+				}
+			});
+		};
 	}
 
 	/** Ends the threads. No handshake can complete after that. */
