@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
@@ -31,13 +32,6 @@ final class Applications {
 			.run();
 	}
 
-	/** One of them has the name of etcd's administrator. */
-	static UserDetailsService users() {
-		return new InMemoryUserDetailsManager(User.withUsername("alice").password("{noop}secret").build(),
-				User.withUsername("bob").password("{noop}secret").roles("OPERATOR").build(),
-				User.withUsername("root").password("{noop}secret").build());
-	}
-
 	static Map<String, String> as(String user) {
 		return Map.of("authorization",
 				"Basic " + Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8)));
@@ -45,6 +39,18 @@ final class Applications {
 
 	static PutRequest put(String key) {
 		return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+	}
+
+	/** One of them has the name of etcd's administrator. */
+	static class Users {
+
+		@Bean
+		UserDetailsService users() {
+			return new InMemoryUserDetailsManager(User.withUsername("alice").password("{noop}secret").build(),
+					User.withUsername("bob").password("{noop}secret").roles("OPERATOR").build(),
+					User.withUsername("root").password("{noop}secret").build());
+		}
+
 	}
 
 }

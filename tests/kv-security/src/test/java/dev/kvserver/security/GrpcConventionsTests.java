@@ -47,6 +47,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.advice.GrpcAdvice;
 import org.springframework.grpc.server.advice.GrpcExceptionHandler;
@@ -55,7 +56,6 @@ import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.grpc.server.service.GrpcService;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.core.context.SecurityContextHolder;
-import org.springframework.security.core.userdetails.UserDetailsService;
 
 import static dev.kvserver.security.Applications.as;
 import static dev.kvserver.security.Applications.put;
@@ -194,12 +194,8 @@ class GrpcConventionsTests {
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
 	static class Application {
-
-		@Bean
-		UserDetailsService users() {
-			return Applications.users();
-		}
 
 		@Bean
 		@GlobalServerInterceptor

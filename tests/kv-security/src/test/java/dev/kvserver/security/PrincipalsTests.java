@@ -16,11 +16,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.config.Customizer;
-import org.springframework.security.core.userdetails.UserDetailsService;
 
 import static dev.kvserver.security.Applications.as;
 import static dev.kvserver.security.Applications.put;
@@ -88,12 +88,8 @@ class PrincipalsTests {
 	/** Lets anonymous callers pass, such as those that log in to etcd. */
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
 	static class Application {
-
-		@Bean
-		UserDetailsService users() {
-			return Applications.users();
-		}
 
 		@Bean
 		@GlobalServerInterceptor

@@ -103,7 +103,7 @@ public final class ClientPort implements AutoCloseable {
 		List<ServerServiceDefinition> services = added.services();
 		ExtensionThreads threads = this.engine.workers().extensions();
 		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
-		List<ServerInterceptor> interceptors = threads.before(List.of());
+		List<ServerInterceptor> interceptors = List.of(threads.entry());
 		describe(services);
 		this.routes.complete(handlers.routes(), handlers.trees());
 		this.port.complete(KvPort.intercept(services, interceptors));

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -32,9 +33,7 @@ public final class FailureInterceptor implements ServerInterceptor {
 
 	/** Closes a call with the error of a stopped server. */
 	public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call) {
-		call.close(EtcdError.STOPPED.status(), new Metadata());
-		return new ServerCall.Listener<>() {
-		};
+		return Statuses.refuse(call, EtcdError.STOPPED.status());
 	}
 
 }

@@ -73,9 +73,7 @@ public final class CallRefusal implements KvServerInterceptor {
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
 		if (this.refusedMethod.test(method)) {
-			call.close(EtcdError.PERMISSION_DENIED.status(), new Metadata());
-			return new ServerCall.Listener<>() {
-			};
+			return Statuses.refuse(call, EtcdError.PERMISSION_DENIED.status());
 		}
 		ServerCall.Listener<Q> listener = next.startCall(call, headers);
 		return this.checkedMethods.contains(method) ? new RequestCheck<>(call, listener) : listener;

@@ -95,9 +95,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 			ServerCallHandler<Q, A> next) {
 		if (this.auth.isMissing()) {
 			// Another member has disabled it, and this one is about to enable it again.
-			close(call, EtcdError.NO_LEADER.exception());
-			return new ServerCall.Listener<>() {
-			};
+			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		String token = this.auth.state().enabled() ? AuthInterceptor.token(headers) : null;
 		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {

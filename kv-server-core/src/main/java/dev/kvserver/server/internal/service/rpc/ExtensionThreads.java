@@ -61,20 +61,20 @@ public final class ExtensionThreads implements AutoCloseable {
 	 * @return a new list
 	 */
 	public List<ServerInterceptor> around(List<? extends ServerInterceptor> interceptors) {
-		List<ServerInterceptor> all = before(interceptors);
+		List<ServerInterceptor> all = new ArrayList<>();
+		all.add(entry());
+		all.addAll(interceptors);
 		all.add(ExtensionThreads::leave);
 		return all;
 	}
 
 	/**
-	 * The same for a service of the application. It does not respond on threads of the
-	 * server, and its responses must be sent while it is still running.
+	 * Moves the calls of a service of the application to these threads. It does not
+	 * respond on threads of the server, and its responses must be sent while it is still
+	 * running.
 	 */
-	public List<ServerInterceptor> before(List<? extends ServerInterceptor> interceptors) {
-		List<ServerInterceptor> all = new ArrayList<>();
-		all.add(this::enter);
-		all.addAll(interceptors);
-		return all;
+	public ServerInterceptor entry() {
+		return this::enter;
 	}
 
 	private <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

@@ -78,23 +78,17 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 		}
 		boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
 		if (this.membership.isLearner() && !unary && !method.getFullMethodName().equals(SNAPSHOT)) {
-			return refuse(call, EtcdError.NOT_SUPPORTED_FOR_LEARNER.status());
+			return Statuses.refuse(call, EtcdError.NOT_SUPPORTED_FOR_LEARNER.status());
 		}
 		boolean wantsLeader = "true".equals(headers.get(HAS_LEADER));
 		if (wantsLeader && !this.leadership.hasLeader()) {
-			return refuse(call, EtcdError.NO_LEADER.status());
+			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		if (unary) {
 			return this.membership.isLearner() ? new LearnerCall<>(call, next.startCall(call, headers))
 					: next.startCall(call, headers);
 		}
 		return wantsLeader ? new Stream<>(call).start(next, headers) : next.startCall(call, headers);
-	}
-
-	private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
-		call.close(status, new Metadata());
-		return new ServerCall.Listener<>() {
-		};
 	}
 
 	@Override

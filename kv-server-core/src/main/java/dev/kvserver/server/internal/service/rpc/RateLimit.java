@@ -63,9 +63,7 @@ public final class RateLimit implements KvServerInterceptor {
 		if (method.equals(RENEWAL) || method.startsWith(HEALTH) || admit(caller(call, headers))) {
 			return next.startCall(call, headers);
 		}
-		call.close(REFUSED, new Metadata());
-		return new ServerCall.Listener<>() {
-		};
+		return Statuses.refuse(call, REFUSED);
 	}
 
 	/** Only the keys of users are strings, so a name is never taken for an address. */

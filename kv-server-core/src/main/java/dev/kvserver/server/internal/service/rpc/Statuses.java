@@ -6,6 +6,8 @@ import java.util.Map;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,13 @@ public final class Statuses {
 		String message = failure.getMessage();
 		Status status = (failure instanceof OutOfMemoryError) ? Status.RESOURCE_EXHAUSTED : Status.UNKNOWN;
 		return new Refusal(status.withDescription((message != null) ? message : failure.toString()));
+	}
+
+	/** Ends a call at its start, and returns a listener that ignores its events. */
+	public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
+		call.close(status, new Metadata());
+		return new ServerCall.Listener<>() {
+		};
 	}
 
 	/** Has no stack trace, since it only passes the status to gRPC. */

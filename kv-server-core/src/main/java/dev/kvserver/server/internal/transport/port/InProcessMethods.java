@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -65,11 +64,7 @@ final class InProcessMethods extends HandlerRegistry {
 			.setRequestMarshaller(BYTES)
 			.setResponseMarshaller(BYTES)
 			.build();
-		return ServerMethodDefinition.create(descriptor, (call, headers) -> {
-			call.close(status, new Metadata());
-			return new ServerCall.Listener<>() {
-			};
-		});
+		return ServerMethodDefinition.create(descriptor, (call, headers) -> Statuses.refuse(call, status));
 	}
 
 }
