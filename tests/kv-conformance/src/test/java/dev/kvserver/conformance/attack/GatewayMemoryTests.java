@@ -139,12 +139,7 @@ class GatewayMemoryTests {
 		for (int i = 0; i < 4; i++) {
 			responses.add(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
 		}
-		// Together, the bodies exceed the limit for open requests, so some may be
-		// evicted.
-		assertThat(responses.stream()
-			.map((response) -> response.thenApply(HttpResponse::statusCode).exceptionally((evicted) -> 0).join())
-			.filter((status) -> status > 0)
-			.toList()).isNotEmpty().allMatch((status) -> status > 399);
+		assertThat(responses).allSatisfy((response) -> assertThat(response.join().statusCode()).isGreaterThan(399));
 		try (Connection other = new Connection(this.server.port())) {
 			assertThat(SmallHeapTests.count(other)).isNotNegative();
 		}

@@ -1,8 +1,5 @@
 package dev.kvserver.server.internal.transport.http;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpBody;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -22,15 +19,16 @@ final class RequestBody {
 	/** How much of a body is read and discarded if the route does not need it. */
 	static final int MAX_UNWANTED_BYTES = 256 * 1024;
 
-	/** A body is collected, copied for its handler, and parsed. */
-	private static final int COPIES = 3;
+	/** A body and the request that is parsed from it are kept until the response. */
+	private static final int COPIES = 2;
 
 	private final HttpRoute route;
 
 	/** The length in the head of the request, 0 if it has none. */
 	private final long declaredBytes;
 
-	private final ByteString.Output collected = ByteString.newOutput();
+	/** The parts as they have arrived, since a growing buffer would be partly empty. */
+	private ByteString collected = ByteString.EMPTY;
 
 	private final Holding holding;
 
@@ -107,7 +105,7 @@ final class RequestBody {
 
 	/** What was collected; empty if the handler reads the body itself. */
 	ByteString collected() {
-		return this.collected.toByteString();
+		return this.collected;
 	}
 
 	/** The body as the handler reads it, given the result of {@link #collected()}. */
@@ -125,12 +123,7 @@ final class RequestBody {
 		long bytes = (long) COPIES * part.readableBytes();
 		this.holding.keep(bytes);
 		this.takenBytes += bytes;
-		try {
-			part.getBytes(part.readerIndex(), this.collected, part.readableBytes());
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
-		}
+		this.collected = this.collected.concat(ByteString.copyFrom(part.nioBuffer()));
 	}
 
 }
