@@ -58,10 +58,6 @@ class RaftMemberTests {
 		List<CompletableFuture<Message>> answers = new ArrayList<>();
 		for (int i = 0; i < 10_000; i++) {
 			answers.add(this.cluster.propose(this.cluster.member(i % 3)));
-			// On a busy machine, a longer queue would exceed the timeout of requests.
-			if (i >= 1_000) {
-				answers.get(i - 1_000).join();
-			}
 		}
 		answers.forEach(CompletableFuture::join);
 		this.cluster.awaitSameState();
