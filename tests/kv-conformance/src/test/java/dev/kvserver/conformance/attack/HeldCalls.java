@@ -24,6 +24,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -132,6 +133,8 @@ final class HeldCalls {
 		String reflection = "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";
 		return Stream.of(ended("unread range", Http2Attacks.RANGE, (variant) -> message(variant, range)),
 				ended("unread stream of a range", "/etcdserverpb.KV/RangeStream", (variant) -> message(variant, range)),
+				ended("unread transaction", Http2Attacks.TXN, (variant) -> message(variant,
+						TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestRange(range)).build())),
 				ended("unread error", Http2Attacks.RANGE,
 						(variant) -> message(variant, RangeRequest.getDefaultInstance())),
 				ended("unread snapshot", "/etcdserverpb.Maintenance/Snapshot",
