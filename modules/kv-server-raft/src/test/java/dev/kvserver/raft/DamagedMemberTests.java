@@ -1,11 +1,18 @@
 package dev.kvserver.raft;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -100,19 +107,41 @@ class DamagedMemberTests {
 			.forEach(CompletableFuture::join);
 	}
 
-	/** Changes one byte of a value every 100 KB, in all files below a directory. */
+	/**
+	 * Changes one byte of a value every 100 KB, in all files below a directory. A
+	 * compaction can replace files meanwhile, so the new ones are changed, too.
+	 */
 	private static void changeValues(Path directory) throws IOException {
-		String part = "v".repeat(100);
-		try (Stream<Path> files = Files.walk(directory)) {
-			for (Path path : files.filter((file) -> file.toString().matches(".*\\.(sst|log)")).toList()) {
-				String content = Files.readString(path, StandardCharsets.ISO_8859_1);
-				try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-					for (int at = content.indexOf(part); at >= 0; at = content.indexOf(part, at + 100_000)) {
-						file.seek(at);
-						file.write('w');
-					}
+		Set<Path> changed = new HashSet<>();
+		for (int before = -1; before < changed.size();) {
+			before = changed.size();
+			for (Path file : dataFiles(directory.toFile())) {
+				if (changed.add(file)) {
+					changeValuesIn(file);
 				}
 			}
+		}
+	}
+
+	/** Unlike {@code Files.walk}, this does not fail if a file is deleted. */
+	private static List<Path> dataFiles(File file) {
+		File[] children = file.listFiles();
+		if (children != null) {
+			return Stream.of(children).flatMap((child) -> dataFiles(child).stream()).toList();
+		}
+		return file.getName().matches(".*\\.(sst|log)") ? List.of(file.toPath()) : List.of();
+	}
+
+	private static void changeValuesIn(Path path) throws IOException {
+		String part = "v".repeat(100);
+		try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+			String content = Files.readString(path, StandardCharsets.ISO_8859_1);
+			for (int at = content.indexOf(part); at >= 0; at = content.indexOf(part, at + 100_000)) {
+				file.write(ByteBuffer.wrap(new byte[] { 'w' }), at);
+			}
+		}
+		catch (NoSuchFileException ignored) {
+			// Its values are in a new file.
 		}
 	}
 
