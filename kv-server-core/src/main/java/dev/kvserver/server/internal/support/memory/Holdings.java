@@ -88,6 +88,14 @@ public final class Holdings {
 		return this.all.bytes.get();
 	}
 
+	/**
+	 * Returns the maximum number of connections.
+	 * @return the number, above 0
+	 */
+	public int connectionsMax() {
+		return this.connectionsMax;
+	}
+
 	/** At the limit, connections without a login make room for new ones. */
 	private synchronized @Nullable Holding add(Loop loop, Object address, Holding.Holder holder) {
 		if (this.connections.size() >= this.connectionsMax) {

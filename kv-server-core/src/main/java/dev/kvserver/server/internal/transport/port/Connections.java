@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.SSLSession;
 
@@ -57,7 +56,7 @@ final class Connections {
 
 	private final int messageBytesMax;
 
-	private final AtomicInteger open = new AtomicInteger();
+	private final OpenSockets sockets;
 
 	private final ChannelGroup all;
 
@@ -68,12 +67,18 @@ final class Connections {
 	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, Holdings holdings,
 			EventExecutor executor) {
 		this.holdings = holdings;
+		this.sockets = new OpenSockets(holdings.connectionsMax());
 		this.httpOptions = new HttpOptions(options.limits().maxMetadataBytes(), options.httpIdleTimeout(),
 				options.httpAccess(), limits.memory().budget());
 		this.limits = limits;
 		this.methods = methods;
 		this.messageBytesMax = options.maxMessageBytes();
 		this.all = new DefaultChannelGroup(executor, true);
+	}
+
+	/** The handler for the listening sockets. */
+	OpenSockets sockets() {
+		return this.sockets;
 	}
 
 	/**
@@ -83,8 +88,6 @@ final class Connections {
 	 */
 	boolean admit(Channel channel) {
 		this.all.add(channel);
-		this.open.incrementAndGet();
-		channel.closeFuture().addListener((closed) -> this.open.decrementAndGet());
 		Object host = (channel.remoteAddress() instanceof InetSocketAddress remote) ? remote.getAddress()
 				: "a unix socket";
 		Holding holding = this.loops
@@ -154,7 +157,7 @@ final class Connections {
 
 	/** The number of open connections, for all protocols. */
 	int open() {
-		return this.open.get();
+		return this.sockets.count();
 	}
 
 	/**

@@ -87,6 +87,7 @@ final class PortServer {
 		boolean plaintext = this.options.speaksPlaintext(listenAddress);
 		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
 			.channel(unix ? this.loops.unixChannelType() : this.loops.channelType())
+			.handler(this.connections.sockets())
 			.childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
 			.childHandler(new ChannelInitializer<>() {
 

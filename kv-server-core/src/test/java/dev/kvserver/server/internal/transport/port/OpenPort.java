@@ -64,6 +64,10 @@ final class OpenPort implements AutoCloseable {
 	/** The number of requests for {@code /later}. */
 	final AtomicInteger laterRequests = new AtomicInteger();
 
+	/** Runs on the event loop for each request for {@code /later}. */
+	volatile Runnable onLater = () -> {
+	};
+
 	/** The calls of {@code DeleteRange}, which wait for the test to respond. */
 	final BlockingQueue<StreamObserver<DeleteRangeResponse>> deletes = new LinkedBlockingQueue<>();
 
@@ -131,6 +135,7 @@ final class OpenPort implements AutoCloseable {
 
 	private CompletionStage<HttpReply> later(HttpQuery query) {
 		this.laterRequests.incrementAndGet();
+		this.onLater.run();
 		return this.later;
 	}
 

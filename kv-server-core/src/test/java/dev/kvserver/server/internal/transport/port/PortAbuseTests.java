@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.SocketOptions;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -368,6 +370,34 @@ class PortAbuseTests {
 		}
 		await("closed").until(() -> this.server.port.openConnections() == 0);
 		assertServes();
+	}
+
+	/** Each accepted socket is a file, also before its event loop has seen it. */
+	@Test
+	void connectionsWaitInTheBacklogWhileTheEventLoopIsBusy() throws IOException {
+		restart((options) -> options.limits(PortLimits.DEFAULTS.withMaxConnections(2))
+			.sockets(SocketOptions.DEFAULTS.withEventLoopThreads(1)));
+		CompletableFuture<Boolean> released = new CompletableFuture<>();
+		this.server.onLater = released::join;
+		List<RawConnection> flood = new ArrayList<>();
+		try (RawConnection busy = this.server.connect()) {
+			busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
+			await("the request").until(() -> this.server.laterRequests.get() == 1);
+			for (int i = 0; i < 100; i++) {
+				flood.add(this.server.connect());
+			}
+			await("the limit").until(() -> this.server.port.openConnections() > 2);
+			// Java's own transport accepts up to 16 at once.
+			assertThat(this.server.port.openConnections()).isLessThanOrEqualTo(2 + 16);
+			released.complete(true);
+			assertServes();
+		}
+		finally {
+			released.complete(true);
+			for (RawConnection connection : flood) {
+				connection.close();
+			}
+		}
 	}
 
 	/** The open call may be that of another client of a proxy. */

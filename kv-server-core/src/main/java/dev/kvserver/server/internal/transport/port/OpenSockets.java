@@ -1,0 +1,64 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * Counts the sockets that a port has accepted, and stops accepting while there are too
+ * many. Each is a file from that moment, but only its event loop admits it and closes
+ * others. If that loop is busy, a flood would take the files that the log needs.
+ * <p>
+ * The handler of all listening sockets of a port. Thread-safe.
+ */
+@Sharable
+final class OpenSockets extends ChannelInboundHandlerAdapter {
+
+	private final int connectionsMax;
+
+	private final AtomicInteger count = new AtomicInteger();
+
+	/** The listening sockets that do not accept. */
+	private final Queue<Channel> paused = new ConcurrentLinkedQueue<>();
+
+	/**
+	 * Creates the handler.
+	 * @param connectionsMax the limit. One more is accepted, which either displaces
+	 * another connection or is closed
+	 */
+	OpenSockets(int connectionsMax) {
+		this.connectionsMax = connectionsMax;
+	}
+
+	@Override
+	@SuppressWarnings("FutureReturnValueIgnored")
+	public void channelRead(ChannelHandlerContext context, Object accepted) {
+		if (this.count.incrementAndGet() > this.connectionsMax && context.channel().config().isAutoRead()) {
+			context.channel().config().setAutoRead(false);
+			this.paused.add(context.channel());
+			// Others may have been closed before it was in the queue.
+			resumeIfRoom(this.count.get());
+		}
+		((Channel) accepted).closeFuture().addListener((closed) -> resumeIfRoom(this.count.decrementAndGet()));
+		context.fireChannelRead(accepted);
+	}
+
+	private void resumeIfRoom(int open) {
+		if (open <= this.connectionsMax) {
+			for (Channel listening = this.paused.poll(); listening != null; listening = this.paused.poll()) {
+				listening.config().setAutoRead(true);
+			}
+		}
+	}
+
+	/** The number of sockets that were accepted and are not closed yet. */
+	int count() {
+		return this.count.get();
+	}
+
+}
