@@ -1,10 +1,9 @@
 package dev.kvserver.sample;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.client.KvUnavailableException;
 import io.grpc.StatusRuntimeException;
-
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -26,7 +25,7 @@ class StoreErrors {
 		return ProblemDetail.forStatusAndDetail(status, ex.getMessage());
 	}
 
-	@ExceptionHandler({ KvTimeoutException.class, KvUnavailableException.class, StatusRuntimeException.class })
+	@ExceptionHandler({ KvTimeoutException.class, KvException.class, StatusRuntimeException.class })
 	ProblemDetail unavailable() {
 		return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, "no server has responded in time");
 	}

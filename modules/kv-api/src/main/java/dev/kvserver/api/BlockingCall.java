@@ -1,11 +1,12 @@
 package dev.kvserver.api;
 
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+
+import io.grpc.Status;
 
 /** Waits for the result of an asynchronous call. */
 public final class BlockingCall {
@@ -20,8 +21,7 @@ public final class BlockingCall {
 	 * @param timeout how long to wait at most, not negative
 	 * @return the response
 	 * @throws KvTimeoutException if there is no response in time
-	 * @throws CancellationException if the thread is interrupted; its interrupt flag
-	 * stays set
+	 * @throws KvException if the thread is interrupted; its interrupt flag stays set
 	 */
 	public static <T> T await(CompletableFuture<T> future, Duration timeout) {
 		try {
@@ -31,14 +31,13 @@ public final class BlockingCall {
 			throw new KvTimeoutException("No response within " + timeout.toMillis() + " ms");
 		}
 		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new CancellationException("Interrupted while waiting for a response");
+			throw KvException.interrupted(ex);
 		}
 		catch (ExecutionException ex) {
 			if (ex.getCause() instanceof RuntimeException failure) {
 				throw failure;
 			}
-			throw new IllegalStateException(ex.getCause());
+			throw new KvException(Status.Code.UNKNOWN, ex.getMessage(), ex.getCause());
 		}
 	}
 

@@ -17,7 +17,8 @@ public interface Clock {
 
 	/**
 	 * The time of day, which other machines can have set differently. Members of a
-	 * cluster only compare it to warn about such a difference.
+	 * cluster only compare it to warn about such a difference. Clients use it for the
+	 * deadlines of values.
 	 * @return the current time of this machine
 	 */
 	default Instant now() {

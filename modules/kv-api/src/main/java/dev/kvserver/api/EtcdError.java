@@ -171,7 +171,7 @@ public enum EtcdError {
 
 	EtcdError(Status.Code code, String text) {
 		this.status = Status.fromCode(code).withDescription(text);
-		this.exception = new EtcdException(this, text);
+		this.exception = exception(text);
 	}
 
 	/**
@@ -196,7 +196,8 @@ public enum EtcdError {
 	 * @return the exception
 	 */
 	public EtcdException exception(String text) {
-		return new EtcdException(this, text);
+		boolean timeout = name().startsWith("TIMEOUT") || this.status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+		return timeout ? new KvTimeoutException(this, text) : new EtcdException(this, text, null, false);
 	}
 
 	/**

@@ -1,9 +1,12 @@
 package dev.kvserver.api;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * An error of etcd in response to a request. It has no stack trace.
+ * An error of etcd in response to a request. It has no stack trace. All of etcd's
+ * timeouts are a {@link KvTimeoutException}.
  */
-public final class EtcdException extends RuntimeException {
+public sealed class EtcdException extends KvException permits KvTimeoutException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -11,8 +14,8 @@ public final class EtcdException extends RuntimeException {
 
 	private final String text;
 
-	EtcdException(EtcdError error, String text) {
-		super(text, null, false, false);
+	EtcdException(EtcdError error, String text, @Nullable Throwable cause, boolean stackTrace) {
+		super(error.status().getCode(), text, cause, stackTrace);
 		this.error = error;
 		this.text = text;
 	}

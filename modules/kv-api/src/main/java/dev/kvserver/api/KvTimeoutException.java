@@ -1,18 +1,35 @@
 package dev.kvserver.api;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * There was no response to a call in time. It is unknown whether a write was applied.
+ * A call has taken too long, for the client or for the server. It is unknown whether a
+ * write was applied. The {@link #error()} is {@link EtcdError#DEADLINE_EXCEEDED} if the
+ * client has stopped waiting.
  */
-public final class KvTimeoutException extends RuntimeException {
+public final class KvTimeoutException extends EtcdException {
 
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Creates the exception.
+	 * Creates the exception for a caller that stops waiting.
 	 * @param message the message
 	 */
 	public KvTimeoutException(String message) {
-		super(message);
+		this(message, null);
+	}
+
+	/**
+	 * Creates the exception for a caller that stops waiting.
+	 * @param message the message
+	 * @param cause the cause, {@code null} for none
+	 */
+	public KvTimeoutException(String message, @Nullable Throwable cause) {
+		super(EtcdError.DEADLINE_EXCEEDED, message, cause, true);
+	}
+
+	KvTimeoutException(EtcdError error, String text) {
+		super(error, text, null, false);
 	}
 
 }

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
@@ -48,15 +48,13 @@ final class CallFailures {
 			case UNAVAILABLE -> new KvUnavailableException(text, status.asRuntimeException());
 			// gRPC's status for calls on a connection that was closed before it noticed.
 			case UNKNOWN -> (status.getCause() instanceof ClosedChannelException)
-					? new KvUnavailableException(text, status.asRuntimeException()) : status.asRuntimeException();
-			default -> status.asRuntimeException();
+					? new KvUnavailableException(text, status.asRuntimeException()) : KvException.of(status);
+			default -> KvException.of(status);
 		};
 	}
 
 	private static KvTimeoutException timeout(Status status) {
-		KvTimeoutException failure = new KvTimeoutException("No response in time: " + status.getDescription());
-		failure.initCause(status.asRuntimeException());
-		return failure;
+		return new KvTimeoutException("No response in time: " + status.getDescription(), status.asRuntimeException());
 	}
 
 	/**
@@ -82,7 +80,8 @@ final class CallFailures {
 				&& cause.getCause() != null) {
 			cause = cause.getCause();
 		}
-		return (cause instanceof RuntimeException unchecked) ? unchecked : new IllegalStateException(cause);
+		return (cause instanceof RuntimeException unchecked) ? unchecked
+				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
 	}
 
 	/** Whether the same call may succeed later, or on another server. */
@@ -90,8 +89,7 @@ final class CallFailures {
 		if (isAboutToken(failure) || is(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			return true;
 		}
-		Status.Code code = code(failure);
-		return code == null || PASSING.contains(code);
+		return !(failure instanceof KvException known) || PASSING.contains(known.code());
 	}
 
 	/** Whether the server has rejected the token, and not the user. */
@@ -106,14 +104,6 @@ final class CallFailures {
 
 	private static @Nullable EtcdError error(RuntimeException failure) {
 		return (failure instanceof EtcdException etcd) ? etcd.error() : null;
-	}
-
-	private static Status.@Nullable Code code(RuntimeException failure) {
-		EtcdError error = error(failure);
-		if (error != null) {
-			return error.status().getCode();
-		}
-		return (failure instanceof StatusRuntimeException status) ? status.getStatus().getCode() : null;
 	}
 
 }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * In addition to the errors of {@link KvStore}, calls fail with a
  * {@link dev.kvserver.api.KvTimeoutException} or a {@link KvUnavailableException}, and
- * with gRPC's own exception for other errors.
+ * with a {@link dev.kvserver.api.KvException} for other errors.
  */
 public final class GrpcKvStore implements KvStore, AutoCloseable {
 

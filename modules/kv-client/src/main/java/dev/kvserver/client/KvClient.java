@@ -8,16 +8,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +29,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A client for applications on top of a {@link KvStore}, either that of an embedded
- * server or a {@link GrpcKvStore}. It offers simple methods for keys and values, watches
- * that reconnect, leases that are renewed, a namespace, and a timeout for all requests.
+ * server or a {@link GrpcKvStore}. It offers typed values, transactions, watches that
+ * reconnect, leases that are renewed, a namespace, and a timeout for all requests.
  * <p>
  * Thread-safe. Methods that end in {@code Async} do not block. Dependent stages of their
  * futures never run on a thread of the server, so they may block. The other methods
- * block, at most for the request timeout. Both fail with an
- * {@link dev.kvserver.api.EtcdException} for each error that etcd returns, with a
- * {@link dev.kvserver.api.KvTimeoutException} if there is no response in time, and with a
- * {@link KvUnavailableException} if no server can be reached. After the last two, it is
- * unknown whether a write was applied. Keys are UTF-8; {@link #store()} supports other
- * bytes.
+ * block, at most for the request timeout. Both fail with a {@link KvException}: an
+ * {@link dev.kvserver.api.EtcdException} for each error that etcd returns, a
+ * {@link dev.kvserver.api.KvTimeoutException} if there is no response in time, and a
+ * {@link KvUnavailableException} if no server can be reached. Keys are UTF-8;
+ * {@link #store()} supports other bytes.
  */
 public final class KvClient implements AutoCloseable {
 
@@ -96,9 +98,17 @@ public final class KvClient implements AutoCloseable {
 	 * @param listeners the executor of listeners
 	 * @param firstBackoff the delay before the first reconnect
 	 * @param longestBackoff the maximum delay
+	 * @param expiring the leases of values with a time to live
+	 * @param updates the updates that wait for others of the same key
 	 */
 	record Parts(KvStore store, Responses responses, KvTimer timer, Executor listeners, Duration firstBackoff,
-			Duration longestBackoff) {
+			Duration longestBackoff, ExpiringLeases expiring, UpdateQueues updates) {
+
+		Parts(KvStore store, Responses responses, KvTimer timer, Executor listeners, Duration firstBackoff,
+				Duration longestBackoff) {
+			this(store, responses, timer, listeners, firstBackoff, longestBackoff,
+					new ExpiringLeases(store, responses, timer), new UpdateQueues());
+		}
 
 	}
 
@@ -144,6 +154,60 @@ public final class KvClient implements AutoCloseable {
 	 */
 	public Duration requestTimeout() {
 		return this.responses.timeout();
+	}
+
+	/**
+	 * The source of all times of this client, which test fixtures can move.
+	 * @return the timer
+	 */
+	public KvTimer timer() {
+		return this.parts.timer();
+	}
+
+	/**
+	 * The keys with a prefix, as values of one type. There is no request.
+	 * @param <T> the type of the values
+	 * @param prefix the prefix, such as {@code orders/}; empty for all keys
+	 * @param codec converts the values
+	 * @return the view
+	 */
+	public <T> KvValues<T> values(String prefix, KvCodec<T> codec) {
+		return new KvValues<>(this, prefix, codec);
+	}
+
+	/**
+	 * Begins a transaction with conditions and two branches.
+	 * @return the transaction
+	 */
+	public KvTxn txn() {
+		return new KvTxn(this);
+	}
+
+	/**
+	 * Runs a function over several keys as one serializable transaction. If another
+	 * client changes a key that it has read, the function is called again, for up to 30
+	 * seconds. So it should have no other effects. If it throws, nothing is written.
+	 * Nothing else is retried: after a timeout, the outcome is
+	 * {@link KvException#isOutcomeUnknown() unknown}.
+	 * @param <R> the type of the result
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public <R extends @Nullable Object> R atomically(Function<KvStm, R> function) {
+		return atomically(KvStm.PATIENCE, function);
+	}
+
+	/**
+	 * Runs a function like {@link #atomically(Function)}, with another limit.
+	 * @param <R> the type of the result
+	 * @param patience how long conflicts are retried; 0 for a single attempt
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public <R extends @Nullable Object> R atomically(Duration patience, Function<KvStm, R> function) {
+		return KvStm.run(this, patience, function);
 	}
 
 	/**
@@ -240,7 +304,7 @@ public final class KvClient implements AutoCloseable {
 		return put(Requests.put(key, value, lease.id()));
 	}
 
-	private CompletableFuture<Long> put(PutRequest request) {
+	CompletableFuture<Long> put(PutRequest request) {
 		return this.responses.withTimeout(this.store.put(request))
 			.thenApply((response) -> response.getHeader().getRevision());
 	}
@@ -443,6 +507,16 @@ public final class KvClient implements AutoCloseable {
 	KvClient within(CompletableFuture<?> outcome) {
 		return (this.tracing != null && outcome instanceof TracedFuture<?> traced)
 				? new KvClient(this, this.tracing.within(traced.span())) : background();
+	}
+
+	RangeResponse range(RangeRequest request) {
+		return Responses.await(this.responses.withTimeout(this.store.range(request)));
+	}
+
+	/** Returns the only key of a response, unless there is none or it has expired. */
+	@Nullable KvEntry liveEntry(RangeResponse response) {
+		KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
+		return (entry == null || this.parts.expiring().isExpired(entry)) ? null : entry;
 	}
 
 	Parts parts() {

@@ -1,17 +1,19 @@
 package dev.kvserver.client;
 
+import dev.kvserver.api.KvException;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
  * No server could be reached, or the connection was lost before there was a response. It
  * is unknown whether a write was applied.
  */
-public final class KvUnavailableException extends RuntimeException {
+public final class KvUnavailableException extends KvException {
 
 	private static final long serialVersionUID = 1L;
 
 	KvUnavailableException(@Nullable String message, @Nullable Throwable cause) {
-		super(message, cause);
+		super(Status.Code.UNAVAILABLE, message, cause);
 	}
 
 }

@@ -32,14 +32,17 @@ final class Requests {
 
 	/** A key that does not exist has mod revision 0; one that does keeps its lease. */
 	static TxnRequest compareAndSet(String key, long modRevision, ByteString value) {
-		Compare unchanged = Compare.newBuilder()
-			.setKey(Keys.of(key))
+		PutRequest put = put(key, value, 0).toBuilder().setIgnoreLease(modRevision != 0).build();
+		return putIf(hasRevision(put.getKey(), modRevision), put);
+	}
+
+	static Compare hasRevision(ByteString key, long modRevision) {
+		return Compare.newBuilder()
+			.setKey(key)
 			.setTarget(Compare.CompareTarget.MOD)
 			.setResult(Compare.CompareResult.EQUAL)
 			.setModRevision(modRevision)
 			.build();
-		PutRequest put = put(key, value, 0).toBuilder().setIgnoreLease(modRevision != 0).build();
-		return putIf(unchanged, put);
 	}
 
 	private static TxnRequest putIf(Compare compare, PutRequest put) {

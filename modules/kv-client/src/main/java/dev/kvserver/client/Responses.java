@@ -1,7 +1,6 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +89,7 @@ final class Responses {
 		}
 		catch (InterruptedException ex) {
 			future.cancel(true);
-			Thread.currentThread().interrupt();
-			throw new CancellationException("Interrupted while waiting for a response");
+			throw KvException.interrupted(ex);
 		}
 		catch (ExecutionException ex) {
 			throw CallFailures.unwrap(ex);

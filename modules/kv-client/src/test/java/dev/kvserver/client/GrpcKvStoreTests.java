@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -25,7 +26,6 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.Test;
@@ -104,7 +104,7 @@ class GrpcKvStoreTests {
 	void otherErrorsAreReportedAsExceptionsOfGrpc() throws Exception {
 		try (Refusing refusing = new Refusing(Status.DATA_LOSS.withDescription("strange"));
 				GrpcKvStore store = builder(refusing.endpoint()).build()) {
-			assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> store.get("a", TIMEOUT))
+			assertThatExceptionOfType(KvException.class).isThrownBy(() -> store.get("a", TIMEOUT))
 				.withMessageContaining("strange");
 			assertThat(refusing.ranges).hasValue(1);
 		}
@@ -158,7 +158,7 @@ class GrpcKvStoreTests {
 				Refusing second = new Refusing(Status.DATA_LOSS);
 				GrpcKvStore store = builder(first.endpoint(), second.endpoint()).build()) {
 			while (first.puts.get() == 0 || second.puts.get() == 0) {
-				assertThatExceptionOfType(StatusRuntimeException.class)
+				assertThatExceptionOfType(KvException.class)
 					.isThrownBy(() -> store.put("a", ByteString.EMPTY, TIMEOUT));
 			}
 		}

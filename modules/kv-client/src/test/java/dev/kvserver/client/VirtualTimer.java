@@ -1,6 +1,7 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -26,6 +27,11 @@ final class VirtualTimer implements KvTimer {
 	@Override
 	public synchronized long nanoTime() {
 		return this.now;
+	}
+
+	@Override
+	public Instant now() {
+		return Instant.parse("2030-01-01T00:00:00Z").plusNanos(nanoTime());
 	}
 
 	@Override

@@ -12,7 +12,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
@@ -194,7 +193,7 @@ final class ServerProcess {
 			}
 			return true;
 		}
-		catch (EtcdException | KvTimeoutException | IllegalStateException ex) {
+		catch (EtcdException | IllegalStateException ex) {
 			logger.debug("This member has not joined its cluster yet", ex);
 			return false;
 		}

@@ -15,7 +15,6 @@ import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
@@ -95,7 +94,7 @@ final class DeclaredAuth implements Agent {
 				more = step();
 			}
 		}
-		catch (EtcdException | KvTimeoutException ex) {
+		catch (EtcdException ex) {
 			throw new IllegalStateException("The declared users and roles cannot be stored: " + ex.getMessage(), ex);
 		}
 	}
@@ -148,8 +147,8 @@ final class DeclaredAuth implements Agent {
 				return 1;
 			}
 		}
-		catch (EtcdException | KvTimeoutException ex) {
-			if (!(ex instanceof EtcdException known && known.error() == EtcdError.STOPPED)) {
+		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.STOPPED) {
 				logger.warn("The declared users and roles are not stored yet: {}", ex.getMessage());
 			}
 			this.retryAtNanos = this.clock.nanoTime() + RETRY_NANOS;

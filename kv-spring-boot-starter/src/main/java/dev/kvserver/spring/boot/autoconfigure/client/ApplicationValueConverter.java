@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.spring.boot.autoconfigure.client.KvListenerAutoConfiguration.JsonValues;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
@@ -55,7 +54,9 @@ final class ApplicationValueConverter implements KvValueConverter {
 		if (isBytes(type)) {
 			return (type == ByteString.class) ? value : value.toByteArray();
 		}
-		if (isConverted(type)) {
+		// KvTemplate writes enums, times and other simple types as JSON strings.
+		boolean quoted = this.json != null && type != String.class && value.size() > 1 && value.byteAt(0) == '"';
+		if (isConverted(type) && !quoted) {
 			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
 			return requireNonNull(this.conversions.convert(value.toStringUtf8(), plain), "The value is empty");
 		}

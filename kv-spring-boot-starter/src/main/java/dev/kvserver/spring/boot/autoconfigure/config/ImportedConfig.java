@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvUnavailableException;
 import dev.kvserver.client.KvWatch;
 import dev.kvserver.client.KvWatchListener;
 import dev.kvserver.client.KvWatchRequest;
@@ -31,7 +31,6 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.spring.boot.autoconfigure.EarlyServer;
 import dev.kvserver.spring.boot.autoconfigure.client.EarlyClient;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -411,11 +410,9 @@ final class ImportedConfig implements AutoCloseable {
 		try {
 			return client.txn(request);
 		}
-		catch (KvUnavailableException | KvTimeoutException | StatusRuntimeException ex) {
-			throw unavailable(source, ex);
-		}
-		catch (EtcdException ex) {
-			if (ex.error().status().getCode() == Status.Code.UNAVAILABLE) {
+		catch (KvException ex) {
+			if (!(ex instanceof EtcdException) || ex instanceof KvTimeoutException
+					|| ex.code() == Status.Code.UNAVAILABLE) {
 				throw unavailable(source, ex);
 			}
 			throw new KvConfigException("The KV server has rejected the request: " + ex.getMessage() + ".",

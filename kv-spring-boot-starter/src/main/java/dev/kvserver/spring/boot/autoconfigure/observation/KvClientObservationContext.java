@@ -4,9 +4,7 @@ import java.util.concurrent.CancellationException;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.client.KvUnavailableException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -86,14 +84,8 @@ public final class KvClientObservationContext extends SenderContext<Metadata> {
 	}
 
 	private static Status.Code code(Throwable failure) {
-		if (failure instanceof KvTimeoutException) {
-			return Status.Code.DEADLINE_EXCEEDED;
-		}
-		if (failure instanceof EtcdException etcd) {
-			return etcd.error().status().getCode();
-		}
-		if (failure instanceof KvUnavailableException) {
-			return Status.Code.UNAVAILABLE;
+		if (failure instanceof KvException known) {
+			return known.code();
 		}
 		return (failure instanceof CancellationException) ? Status.Code.CANCELLED
 				: Status.fromThrowable(failure).getCode();

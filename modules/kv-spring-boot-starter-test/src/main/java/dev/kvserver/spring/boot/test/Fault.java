@@ -3,6 +3,8 @@ package dev.kvserver.spring.boot.test;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvTimeoutException;
 import io.grpc.Status;
 
 /** An injected fault for one call. */
@@ -23,7 +25,9 @@ sealed interface Fault {
 					return error.exception();
 				}
 			}
-			return this.status.asRuntimeException();
+			return (this.status.getCode() == Status.Code.DEADLINE_EXCEEDED)
+					? new KvTimeoutException(String.valueOf(this.status.getDescription()))
+					: KvException.of(this.status);
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
@@ -84,7 +85,8 @@ final class ScopedKvStore implements KvStore {
 	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
 		TestScope scope = this.scopes.current();
 		return call(scope, KvMethod.LEASE_GRANT, () -> this.store.leaseGrant(request).thenApply((response) -> {
-			if (!scope.isShared()) {
+			// Values of other tests can share a lease with a deadline.
+			if (!scope.isShared() && DeadlineLeases.deadline(response.getID()) == null) {
 				scope.leases().add(response.getID());
 			}
 			return response;

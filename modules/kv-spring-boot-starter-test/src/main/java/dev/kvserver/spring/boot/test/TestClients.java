@@ -27,8 +27,7 @@ record TestClients(TestScopes scopes, Clock clock) {
 
 	/** Renews leases by the clock of the server. */
 	void setTime(KvClientBuilder client) {
-		VirtualClock virtual = (this.clock instanceof VirtualClock moved) ? moved : new VirtualClock();
-		client.timer(new TestTimer(virtual, this.scopes));
+		client.timer(new TestTimer(this.clock, this.scopes));
 	}
 
 }

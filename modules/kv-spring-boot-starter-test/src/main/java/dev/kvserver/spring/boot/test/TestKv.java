@@ -311,14 +311,17 @@ public final class TestKv implements AssertProvider<KvAssert> {
 			return true;
 		}
 		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.LEASE_NOT_FOUND) {
+				throw ex;
+			}
 			return false;
 		}
 	}
 
 	/**
 	 * Advances the clock, and waits until the server has processed everything that was
-	 * due: leases have expired and their keys are deleted, unused tokens are invalid, and
-	 * delayed calls were released.
+	 * due: leases and values have expired and their keys are deleted, unused tokens are
+	 * invalid, and delayed calls were released.
 	 * @param time the time to advance the clock by
 	 * @throws IllegalStateException if the server's clock is not virtual
 	 */

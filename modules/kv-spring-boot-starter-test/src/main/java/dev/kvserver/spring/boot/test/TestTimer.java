@@ -1,10 +1,12 @@
 package dev.kvserver.spring.boot.test;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.client.KvTimer;
 
 /**
@@ -16,21 +18,30 @@ final class TestTimer implements KvTimer {
 
 	private final VirtualClock clock;
 
+	private final Clock server;
+
 	private final TestScopes scopes;
 
 	/**
 	 * Creates a timer.
-	 * @param clock the clock of the server, or one that is never advanced
+	 * @param clock the clock of the server
 	 * @param scopes the scopes of the tests, to which tasks belong
 	 */
-	TestTimer(VirtualClock clock, TestScopes scopes) {
-		this.clock = clock;
+	TestTimer(Clock clock, TestScopes scopes) {
+		this.clock = (clock instanceof VirtualClock moved) ? moved : new VirtualClock();
+		this.server = clock;
 		this.scopes = scopes;
 	}
 
 	@Override
 	public long nanoTime() {
 		return System.nanoTime() + this.clock.nanoTime();
+	}
+
+	/** Values expire together with their leases, however long a test takes. */
+	@Override
+	public Instant now() {
+		return this.server.now();
 	}
 
 	@Override

@@ -1,6 +1,8 @@
 package dev.kvserver.spring.boot.test;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,11 +23,22 @@ public final class VirtualClock implements Clock {
 	/** Guarded by this. */
 	private final PriorityQueue<Alarm> alarms = new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos));
 
+	/** A whole second, so that values expire exactly after their time to live. */
+	private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+
 	private volatile long nanos;
 
 	@Override
 	public long nanoTime() {
 		return this.nanos;
+	}
+
+	/**
+	 * The time at which this clock was created, plus the time by which it was advanced.
+	 */
+	@Override
+	public Instant now() {
+		return this.start.plusNanos(this.nanos);
 	}
 
 	@Override

@@ -1,0 +1,146 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+
+/**
+ * The leases of values with a time to live. They are never renewed. Values that expire in
+ * the same second share one, so a put rarely needs a second request. A lease has a
+ * limited number of keys, since the server deletes them in one step. Thread-safe.
+ */
+final class ExpiringLeases {
+
+	static final int KEYS_MAX = 1_000;
+
+	private static final int DEADLINES_MAX = 4_096;
+
+	private static final int GRANTS_MAX = 50;
+
+	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);
+
+	private final KvStore store;
+
+	private final Responses responses;
+
+	private final Clock clock;
+
+	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
+	private final Map<Instant, Shared> open = new LinkedHashMap<>();
+
+	ExpiringLeases(KvStore store, Responses responses, Clock clock) {
+		this.store = store;
+		this.responses = responses;
+		this.clock = clock;
+	}
+
+	static Duration check(Duration timeToLive) {
+		if (timeToLive.isNegative() || timeToLive.isZero() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
+			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0, up to 100 years)");
+		}
+		return timeToLive;
+	}
+
+	/** Whether the deadline of a key has passed. The server may still have it. */
+	boolean isExpired(KvEntry entry) {
+		Instant deadline = DeadlineLeases.deadline(entry.lease());
+		return deadline != null && !this.clock.now().isBefore(deadline);
+	}
+
+	/**
+	 * Runs a write, which gets a lease for each of its keys with a time to live. If
+	 * somebody has revoked one of them, the server refuses the whole write, and it is
+	 * repeated with new leases. Blocks.
+	 */
+	<R> R write(Function<ToLongFunction<Duration>, R> write) {
+		Map<Instant, Shared> used = new HashMap<>();
+		ToLongFunction<Duration> leases = (timeToLive) -> {
+			Instant deadline = this.clock.now().plus(timeToLive).plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+			Shared lease = take(deadline);
+			used.put(deadline, lease);
+			// An interrupt must not cancel the grant for other threads.
+			return Responses.await(lease.id.copy());
+		};
+		try {
+			return write.apply(leases);
+		}
+		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.LEASE_NOT_FOUND || used.isEmpty()) {
+				throw ex;
+			}
+			forget(used);
+			return write.apply(leases);
+		}
+	}
+
+	private synchronized void forget(Map<Instant, Shared> leases) {
+		leases.forEach(this.open::remove);
+	}
+
+	private Shared take(Instant deadline) {
+		Shared lease;
+		synchronized (this) {
+			lease = this.open.get(deadline);
+			if (lease != null && !lease.id.isCompletedExceptionally() && ++lease.keys <= KEYS_MAX) {
+				return lease;
+			}
+			lease = new Shared();
+			this.open.put(deadline, lease);
+			if (this.open.size() > DEADLINES_MAX) {
+				this.open.remove(this.open.keySet().iterator().next());
+			}
+		}
+		grant(deadline, lease.id, 1);
+		return lease;
+	}
+
+	private void grant(Instant deadline, CompletableFuture<Long> result, int attempt) {
+		try {
+			Duration left = Duration.between(this.clock.now(), deadline);
+			LeaseGrantRequest request = Requests.leaseGrant((left.toSeconds() < 1) ? Duration.ofSeconds(1) : left)
+				.toBuilder()
+				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
+				.build();
+			Responses.onDone(this.responses.withTimeout(Responses.cleanUp(() -> this.store.leaseGrant(request))),
+					(response, failure) -> {
+						if (failure == null) {
+							result.complete(request.getID());
+						}
+						else if (CallFailures.is(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
+							// Its keys may be those of another user, or too many.
+							grant(deadline, result, attempt + 1);
+						}
+						else {
+							result.completeExceptionally(failure);
+						}
+					});
+		}
+		catch (RuntimeException ex) {
+			result.completeExceptionally(ex);
+		}
+	}
+
+	/** A lease that may still be on its way. */
+	private static final class Shared {
+
+		private final CompletableFuture<Long> id = new CompletableFuture<>();
+
+		private int keys = 1;
+
+	}
+
+}

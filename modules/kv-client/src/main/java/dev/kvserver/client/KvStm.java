@@ -1,0 +1,286 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of {@link KvClient#atomically}, like the software transactional memory of
+ * etcd's Go package {@code concurrency}. All reads see the revision of the first one, and
+ * the attempt's own writes. Writes are kept until the function returns. They are then
+ * applied together, unless a key that was read has changed.
+ * <p>
+ * Servers accept 128 keys that are read and 128 that are written, unless their
+ * {@code max-txn-ops} says otherwise. Not thread-safe, and only valid while the function
+ * runs. Reads block, at most for the request timeout.
+ */
+public final class KvStm {
+
+	/** How long conflicts are retried by default. */
+	static final Duration PATIENCE = Duration.ofSeconds(30);
+
+	private static final Duration FIRST_BACKOFF = Duration.ofMillis(1);
+
+	private static final Duration LONGEST_BACKOFF = Duration.ofMillis(50);
+
+	private final KvClient client;
+
+	/** What the server has, {@code null} for a key that does not exist. */
+	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
+
+	/** The same without the keys that had expired when they were read. */
+	private final Map<ByteString, KvEntry> live = new HashMap<>();
+
+	private final Map<ByteString, Write> writes = new LinkedHashMap<>();
+
+	private final List<KvHold> holds = new ArrayList<>();
+
+	/** That of the first read, 0 before it. */
+	private long revision;
+
+	/** Whether the server no longer has that revision. */
+	private boolean revisionLost;
+
+	private boolean ended;
+
+	private KvStm(KvClient client) {
+		this.client = client;
+	}
+
+	static <R extends @Nullable Object> R run(KvClient client, Duration patience, Function<KvStm, R> function) {
+		long begin = System.nanoTime();
+		Backoff backoff = new Backoff(FIRST_BACKOFF, LONGEST_BACKOFF, ThreadLocalRandom.current().nextLong());
+		for (int attempts = 1;; attempts++) {
+			KvStm attempt = new KvStm(client);
+			try {
+				R result = function.apply(attempt);
+				if (!attempt.revisionLost && attempt.commit()) {
+					return result;
+				}
+			}
+			catch (RuntimeException ex) {
+				if (!attempt.revisionLost) {
+					throw ex;
+				}
+			}
+			finally {
+				attempt.ended = true;
+			}
+			if (System.nanoTime() - begin >= TimeUnit.NANOSECONDS.convert(patience)) {
+				throw new KvConflictException(
+						"Others have changed the keys of the transaction in each of %d attempts: %s".formatted(attempts,
+								attempt.stored.keySet().stream().map(ByteString::toStringUtf8).toList()));
+			}
+			pause(backoff.next());
+		}
+	}
+
+	private static void pause(Duration time) {
+		LockSupport.parkNanos(time.toNanos());
+		if (Thread.interrupted()) {
+			throw KvException.interrupted(new InterruptedException());
+		}
+	}
+
+	/**
+	 * Reads a value.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @return the value, or {@code null} if there is none
+	 * @throws KvDecodeException if it cannot be decoded
+	 */
+	public <T> @Nullable T get(KvValues<T> values, String key) {
+		ByteString name = name(values, key);
+		Write own = this.writes.get(name);
+		if (own != null) {
+			return (own.value() != null) ? values.codec().decode(own.value()) : null;
+		}
+		KvEntry entry = read(name);
+		return (entry != null) ? values.typed(entry).value() : null;
+	}
+
+	/**
+	 * Finds out whether a key has a value, without decoding it.
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @return whether there is a value
+	 */
+	public boolean exists(KvValues<?> values, String key) {
+		ByteString name = name(values, key);
+		Write own = this.writes.get(name);
+		return ((own != null) ? own.value() : read(name)) != null;
+	}
+
+	/**
+	 * Sets a value that does not expire.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param value the value, which is encoded at once
+	 */
+	public <T> void put(KvValues<T> values, String key, T value) {
+		add(Write.put(name(values, key), values.encode(value), null));
+	}
+
+	/**
+	 * Sets a value that expires.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param value the value, which is encoded at once
+	 * @param timeToLive from the commit on, see {@link KvValues}
+	 */
+	public <T> void put(KvValues<T> values, String key, T value, Duration timeToLive) {
+		add(Write.put(name(values, key), values.encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
+	}
+
+	/**
+	 * Changes a value. It expires when it would have before. If its bytes stay the same,
+	 * nothing is written.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param function gets the value or {@code null}, and returns the new one, or
+	 * {@code null} to delete it
+	 * @return the result of the function
+	 * @throws KvDecodeException if the value cannot be decoded
+	 */
+	public <T> @Nullable T update(KvValues<T> values, String key, UnaryOperator<@Nullable T> function) {
+		return update(values, key, null, function);
+	}
+
+	/** A value that the function creates gets the time to live, if there is one. */
+	<T> @Nullable T update(KvValues<T> values, String key, @Nullable Duration timeToLive,
+			UnaryOperator<@Nullable T> function) {
+		ByteString name = name(values, key);
+		T before = get(values, key);
+		T after = function.apply(before);
+		if (after == null) {
+			if (before != null) {
+				add(Write.delete(name));
+			}
+			return null;
+		}
+		ByteString bytes = values.encode(after);
+		Write own = this.writes.get(name);
+		if (before == null) {
+			add(Write.put(name, bytes, timeToLive));
+		}
+		else if (own != null) {
+			add(new Write(name, bytes, own.timeToLive(), own.keepsLease()));
+		}
+		else if (!bytes.equals(Objects.requireNonNull(read(name)).value())) {
+			add(new Write(name, bytes, null, true));
+		}
+		return after;
+	}
+
+	/**
+	 * Deletes a value, if there is one.
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 */
+	public void delete(KvValues<?> values, String key) {
+		add(Write.delete(name(values, key)));
+	}
+
+	/**
+	 * Only commits while a lock or a leadership is held. Otherwise, the transaction fails
+	 * with a {@link KvConflictException}, and is not retried.
+	 * @param hold a hold of the same client
+	 */
+	public void require(KvHold hold) {
+		checkRunning();
+		this.holds.add(hold);
+	}
+
+	private ByteString name(KvValues<?> values, String key) {
+		checkRunning();
+		return values.name(this.client, key);
+	}
+
+	private void checkRunning() {
+		if (this.ended) {
+			throw new IllegalStateException("The function of this transaction has returned");
+		}
+	}
+
+	private void add(Write write) {
+		this.writes.put(write.key(), write);
+	}
+
+	private @Nullable KvEntry read(ByteString key) {
+		if (!this.stored.containsKey(key)) {
+			RangeResponse response = range(key);
+			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
+			this.stored.put(key, entry);
+			if (entry != null && !this.client.parts().expiring().isExpired(entry)) {
+				this.live.put(key, entry);
+			}
+			if (this.revision == 0) {
+				this.revision = response.getHeader().getRevision();
+			}
+		}
+		return this.live.get(key);
+	}
+
+	private RangeResponse range(ByteString key) {
+		try {
+			return this.client.range(RangeRequest.newBuilder().setKey(key).setRevision(this.revision).build());
+		}
+		catch (KvException ex) {
+			this.revisionLost |= PagedRead.isRevisionLost(ex);
+			throw ex;
+		}
+	}
+
+	/** Returns {@code false} after a conflict. */
+	private boolean commit() {
+		if (this.writes.isEmpty() && this.holds.isEmpty()) {
+			return true;
+		}
+		TxnResponse response = this.client.parts().expiring().write((leases) -> this.client.txn(request(leases)));
+		if (!response.getSucceeded() && !this.holds.isEmpty()
+				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
+			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "
+					+ this.holds.stream().map(KvHold::name).toList());
+		}
+		return response.getSucceeded();
+	}
+
+	private TxnRequest request(ToLongFunction<Duration> leases) {
+		TxnRequest.Builder request = TxnRequest.newBuilder();
+		this.stored.forEach((key, entry) -> request
+			.addCompare(Requests.hasRevision(key, (entry != null) ? entry.modRevision() : 0)));
+		this.writes.values().forEach((write) -> request.addSuccess(write.toOp(leases)));
+		if (!this.holds.isEmpty()) {
+			List<Compare> held = this.holds.stream().map(KvHold::condition).toList();
+			// The second comparison tells a lost hold from a conflict.
+			request.addAllCompare(held)
+				.addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(held)));
+		}
+		return request.build();
+	}
+
+}

@@ -1,0 +1,44 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put or a deletion of one key that has not been sent yet.
+ *
+ * @param key the key
+ * @param value the new value, {@code null} for a deletion
+ * @param timeToLive the new time to live, {@code null} for none
+ * @param keepsLease whether the key exists, and keeps its lease instead
+ */
+record Write(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive, boolean keepsLease) {
+
+	static Write put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
+		return new Write(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
+	}
+
+	static Write delete(ByteString key) {
+		return new Write(key, null, null, false);
+	}
+
+	RequestOp toOp(ToLongFunction<Duration> leases) {
+		if (this.value == null) {
+			return RequestOp.newBuilder()
+				.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(this.key))
+				.build();
+		}
+		PutRequest.Builder put = PutRequest.newBuilder()
+			.setKey(this.key)
+			.setValue(this.value)
+			.setIgnoreLease(this.keepsLease)
+			.setLease((this.timeToLive != null) ? leases.applyAsLong(this.timeToLive) : 0);
+		return RequestOp.newBuilder().setRequestPut(put).build();
+	}
+
+}
