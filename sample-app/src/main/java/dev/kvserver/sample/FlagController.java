@@ -2,10 +2,8 @@ package dev.kvserver.sample;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -32,13 +30,13 @@ class FlagController {
 	}
 
 	@GetMapping
-	CompletableFuture<List<Flag>> list() {
+	List<Flag> list() {
 		return this.flags.list();
 	}
 
 	@GetMapping("/{*name}")
-	CompletableFuture<ResponseEntity<Flag>> find(@PathVariable String name) {
-		return this.flags.find(flag(name)).thenApply(ResponseEntity::ofNullable);
+	ResponseEntity<Flag> find(@PathVariable String name) {
+		return ResponseEntity.ofNullable(this.flags.find(flag(name)));
 	}
 
 	/** The body is the value of the flag, which is empty without a body. */

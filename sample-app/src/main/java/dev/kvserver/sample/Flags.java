@@ -2,17 +2,15 @@ package dev.kvserver.sample;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
-import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.client.KvTxn;
+import dev.kvserver.client.KvValue;
+import dev.kvserver.client.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,27 +29,31 @@ class Flags {
 
 	private static final Logger logger = LoggerFactory.getLogger(Flags.class);
 
-	private final KvClient client;
+	private final KvTemplate kv;
+
+	private final KvValues<String> values;
 
 	private final KvLocks locks;
 
 	private final KvConfig<SampleProperties> properties;
 
-	Flags(KvClient client, KvLocks locks, KvConfig<SampleProperties> properties) {
-		this.client = client;
+	Flags(KvTemplate kv, KvLocks locks, KvConfig<SampleProperties> properties) {
+		this.kv = kv;
+		this.values = kv.values(PREFIX, String.class);
 		this.locks = locks;
 		this.properties = properties;
 		properties.onChange((next) -> logger.info("Flags are {}", next.readOnly() ? "read-only" : "writable"));
 	}
 
 	/** Returns all flags at the same revision, sorted by name. */
-	CompletableFuture<List<Flag>> list() {
-		return this.client.getAllAsync(PREFIX).thenApply((entries) -> entries.stream().map(Flag::of).toList());
+	List<Flag> list() {
+		return this.values.list().map((flag) -> Flag.of(flag.entry())).toList();
 	}
 
 	/** Returns a flag, or {@code null} if it does not exist. */
-	CompletableFuture<@Nullable Flag> find(String name) {
-		return this.client.getAsync(PREFIX + name).thenApply((entry) -> (entry != null) ? Flag.of(entry) : null);
+	@Nullable Flag find(String name) {
+		KvValue<String> flag = this.values.entry(name);
+		return (flag != null) ? Flag.of(flag.entry()) : null;
 	}
 
 	/**
@@ -60,7 +62,7 @@ class Flags {
 	 */
 	long set(String name, String value) {
 		check(name, value);
-		return this.client.put(PREFIX + name, value);
+		return this.values.put(name, value);
 	}
 
 	/**
@@ -74,18 +76,10 @@ class Flags {
 			if (lock == null) {
 				return false;
 			}
-			TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(lock.condition());
-			flags.forEach((name, value) -> txn.addSuccess(put(PREFIX + name, String.valueOf(value))));
-			return this.client.txn(txn.build()).getSucceeded();
+			KvTxn.Branch puts = this.kv.txn().ifHeld(lock).then();
+			flags.forEach((name, value) -> puts.put(this.values, name, String.valueOf(value)));
+			return puts.commit().succeeded();
 		}
-	}
-
-	private static RequestOp put(String key, String value) {
-		return RequestOp.newBuilder()
-			.setRequestPut(PutRequest.newBuilder()
-				.setKey(ByteString.copyFromUtf8(key))
-				.setValue(ByteString.copyFromUtf8(value)))
-			.build();
 	}
 
 	/**
@@ -94,7 +88,7 @@ class Flags {
 	 */
 	boolean delete(String name) {
 		checkWritable();
-		return this.client.delete(PREFIX + name);
+		return this.values.delete(name);
 	}
 
 	private void check(String name, @Nullable String value) {
