@@ -46,6 +46,7 @@
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-own-jraft</module>
 		<module>tests/kv-security</module>
+		<module>tests/kv-guide</module>
 		<module>sample-app</module>
 		<module>tests/kv-conformance</module>
 		<module>tests/kv-benchmarks</module>
