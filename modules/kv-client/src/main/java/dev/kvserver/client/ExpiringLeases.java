@@ -69,7 +69,7 @@ final class ExpiringLeases {
 	<R> R write(Function<ToLongFunction<Duration>, R> write) {
 		Map<Instant, Shared> used = new HashMap<>();
 		ToLongFunction<Duration> leases = (timeToLive) -> {
-			Instant deadline = this.clock.now().plus(timeToLive).plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+			Instant deadline = deadline(timeToLive);
 			Shared lease = take(deadline);
 			used.put(deadline, lease);
 			// An interrupt must not cancel the grant for other threads.
@@ -85,6 +85,23 @@ final class ExpiringLeases {
 			forget(used);
 			return write.apply(leases);
 		}
+	}
+
+	/** Like {@link #write}, for one key and without blocking. */
+	<R> CompletableFuture<R> writeAsync(Duration timeToLive, Function<Long, CompletableFuture<R>> write) {
+		Instant deadline = deadline(timeToLive);
+		Shared lease = take(deadline);
+		return lease.id.thenCompose(write).exceptionallyCompose((failure) -> {
+			if (!CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+				return CompletableFuture.failedFuture(failure);
+			}
+			forget(Map.of(deadline, lease));
+			return take(deadline).id.thenCompose(write);
+		});
+	}
+
+	private Instant deadline(Duration timeToLive) {
+		return this.clock.now().plus(timeToLive).plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
 	}
 
 	private synchronized void forget(Map<Instant, Shared> leases) {

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -430,6 +431,19 @@ public final class KvClient implements AutoCloseable {
 	 */
 	public CompletableFuture<TxnResponse> txnAsync(TxnRequest request) {
 		return this.responses.withTimeout(this.store.txn(request));
+	}
+
+	/**
+	 * Runs a transaction that sets a key with a time to live, as {@link KvValues} does.
+	 * {@link dev.kvserver.api.DeadlineLeases#deadline} tells readers when it expires.
+	 * @param timeToLive above 0, up to 100 years
+	 * @param request gets the id of a lease that other keys share, and returns etcd's
+	 * request. It must not block, and is called again if the lease was revoked
+	 * @return etcd's response
+	 */
+	public CompletableFuture<TxnResponse> txnAsync(Duration timeToLive, LongFunction<TxnRequest> request) {
+		return this.parts.expiring()
+			.writeAsync(ExpiringLeases.check(timeToLive), (lease) -> txnAsync(request.apply(lease)));
 	}
 
 	/**
