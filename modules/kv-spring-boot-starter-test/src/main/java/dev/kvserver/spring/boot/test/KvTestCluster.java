@@ -69,6 +69,10 @@ public final class KvTestCluster implements AutoCloseable {
 	/** The numbers of the members that are disconnected from the others. */
 	private final Set<Integer> isolated = new TreeSet<>();
 
+	/** Discards what the application has copied from the store. */
+	private Runnable afterReset = () -> {
+	};
+
 	private KvTestCluster(Path directory, int members, AuthOptions auth) throws IOException {
 		this.auth = auth;
 		this.directory = directory;
@@ -266,6 +270,11 @@ public final class KvTestCluster implements AutoCloseable {
 		KvServer leader = server(leader());
 		TestKv.revokeLeases(leader);
 		TestKv.await(leader.store().deleteRange(TestKv.all()));
+		this.afterReset.run();
+	}
+
+	void afterReset(Runnable action) {
+		this.afterReset = action;
 	}
 
 	/** Starts and connects all members, and keeps the data. */

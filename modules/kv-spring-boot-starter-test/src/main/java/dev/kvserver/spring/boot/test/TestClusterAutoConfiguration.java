@@ -9,6 +9,8 @@ import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.autoconfigure.client.KvLocalState;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -35,13 +37,16 @@ public final class TestClusterAutoConfiguration {
 	private final String password = UUID.randomUUID().toString();
 
 	@Bean
-	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment) {
+	KvTestCluster kvTestCluster(@Value("${" + TestKvProperties.MEMBERS + "}") int members, Environment environment,
+			ObjectProvider<KvLocalState> states) {
 		AuthDeclaration declared = Binder.get(environment)
 			.bindOrCreate("kv.server.auth", AuthProperties.class)
 			.declaration();
 		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
-		return KvTestCluster.start(members, AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
+		KvTestCluster cluster = KvTestCluster.start(members, AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
 			.withDeclaration((declared != null) ? declared.withUser(USER, application) : null));
+		cluster.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
+		return cluster;
 	}
 
 	@Bean

@@ -65,6 +65,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	/** The revision after the last reset, which every write increases. */
 	private volatile long cleanRevision = -1;
 
+	/** Discards what the application has copied from the store. */
+	private volatile Runnable afterReset = () -> {
+	};
+
 	TestKv(KvServer server, Clock clock, Namespace namespace) {
 		this.server = server;
 		this.plain = server.store();
@@ -73,6 +77,10 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.interceptor = new FaultInterceptor(this.scopes.shared().faults());
 		this.store = new ScopedKvStore(this.plain, this.scopes);
 		this.scopes.shared().setStartRevision(revision() + 1);
+	}
+
+	void afterReset(Runnable action) {
+		this.afterReset = action;
 	}
 
 	/** Returns the store for the application, with faults and namespaces. */
@@ -115,8 +123,8 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * Resets the server, as before each test method: deletes all keys and leases, disarms
 	 * alarms, removes injected faults, and ends the watches of the test. Revisions
 	 * continue to increase. Watches of the application stay open and receive the delete
-	 * events. With a namespace, only its keys are deleted. Does nothing if nothing was
-	 * written.
+	 * events. With a namespace, only its keys are deleted. Caches of the application are
+	 * emptied.
 	 */
 	public void reset() {
 		TestScope scope = this.scopes.current();
@@ -130,6 +138,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 			scope.leases().clear();
 			await(scope.store().deleteRange(all()));
 		}
+		this.afterReset.run();
 		scope.setStartRevision(revision() + 1);
 	}
 

@@ -11,8 +11,10 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.autoconfigure.client.KvLocalState;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -44,9 +46,11 @@ public final class TestKvAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	TestKv testKv(KvServer server, Clock clock, Environment environment) {
+	TestKv testKv(KvServer server, Clock clock, Environment environment, ObjectProvider<KvLocalState> states) {
 		Namespace namespace = environment.getProperty("kv.test.namespace", Namespace.class, Namespace.SHARED);
-		return new TestKv(server, clock, namespace);
+		TestKv kv = new TestKv(server, clock, namespace);
+		kv.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
+		return kv;
 	}
 
 	@Bean(destroyMethod = "")
