@@ -42,6 +42,7 @@
 		<module>modules/kv-etcd</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>
+		<module>modules/kv-spring-cache</module>
 		<module>modules/kv-spring-cloud</module>
 		<module>tests/kv-coexistence</module>
 		<module>tests/kv-own-jraft</module>

@@ -1,0 +1,225 @@
+package dev.kvserver.spring.cache;
+
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvTimer;
+import dev.kvserver.spring.cache.SharedValues.Found;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * What follows a miss in the local copy of one cache: the lookup in the store, the load,
+ * and storing its result. Thread-safe; no method blocks. A failure of the store is a
+ * miss.
+ */
+final class CacheLoads {
+
+	private static final Log logger = LogFactory.getLog(CacheLoads.class);
+
+	/** An instance does not wait longer for the load of another one. */
+	private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+	private static final Duration WAIT_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	private final String cache;
+
+	private final KvTimer timer;
+
+	private final ChangeFeed feed;
+
+	private final LocalCopy copy;
+
+	private final CacheWriter writer;
+
+	private final @Nullable SharedValues shared;
+
+	private final KvLocks locks;
+
+	/** The latest load of each id. */
+	private final Map<String, Load> running = new ConcurrentHashMap<>();
+
+	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, LocalCopy copy, CacheWriter writer,
+			@Nullable SharedValues shared, KvLocks locks) {
+		this.cache = cache;
+		this.timer = timer;
+		this.feed = feed;
+		this.copy = copy;
+		this.writer = writer;
+		this.shared = shared;
+		this.locks = locks;
+	}
+
+	/**
+	 * Begins a lookup when the store has confirmed the copy, or has failed to.
+	 * @throws IllegalArgumentException if the key cannot be used
+	 */
+	CompletableFuture<Miss> begin(Object key) {
+		String id = CacheKeys.id(key);
+		return this.feed.confirm()
+			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable Epoch>completedFuture(null)
+					: this.writer.settled(id).thenCompose((settled) -> this.feed.confirm()))
+			.thenApply((epoch) -> this.copy.miss(key, id, epoch));
+	}
+
+	/** Looks for a value. If there is none, the result allows to store one. */
+	CompletableFuture<Found> find(Miss miss) {
+		return read(miss).thenCompose(this::mark);
+	}
+
+	private CompletableFuture<Found> read(Miss miss) {
+		Found local = new Found(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null, 0);
+		return ask(local, SharedValues::read);
+	}
+
+	private CompletableFuture<Found> mark(Found found) {
+		return ask(found, SharedValues::mark);
+	}
+
+	private CompletableFuture<Found> ask(Found before,
+			BiFunction<SharedValues, Miss, CompletableFuture<Found>> request) {
+		SharedValues store = this.shared;
+		if (store == null || !needsStore(before)) {
+			return CompletableFuture.completedFuture(before);
+		}
+		return CompletableFuture.completedFuture(before.miss())
+			.thenCompose((miss) -> request.apply(store, miss))
+			.thenApply((found) -> {
+				if (found.value() != null) {
+					this.copy.store(found.miss(), found.miss().revision(), found.value().get(), found.remainingNanos());
+				}
+				return found;
+			})
+			.exceptionally((failure) -> {
+				logger.debug("A lookup in the cache '" + this.cache + "' has failed", failure);
+				return Found.nothing(before.miss().localOnly());
+			});
+	}
+
+	private boolean needsStore(Found found) {
+		return this.shared != null && found.value() == null && found.miss().epoch() != null
+				&& found.miss().marker() != Miss.NO_STORE;
+	}
+
+	/**
+	 * Stores a value that was loaded after a miss, unless the key has changed since.
+	 * Throws what the codec throws.
+	 * @return completes, always normally, when other instances can find the value
+	 */
+	CompletableFuture<?> fill(Miss miss, @Nullable Object value) {
+		SharedValues store = this.shared;
+		ByteString bytes = (store != null) ? store.encode(value) : ByteString.EMPTY;
+		if (store == null || miss.marker() <= 0) {
+			this.copy.store(miss, value);
+			return CompletableFuture.completedFuture(null);
+		}
+		if (!this.copy.isCurrent(miss)) {
+			return CompletableFuture.completedFuture(null);
+		}
+		this.copy.store(miss, value);
+		return store.fill(miss, bytes).handle((response, failure) -> {
+			if (failure != null) {
+				logger.debug("A value of the cache '" + this.cache + "' is only stored in this instance", failure);
+			}
+			return null;
+		});
+	}
+
+	/** Returns a running load whose value the caller may use, or else its own. */
+	Load join(Load own) {
+		return this.running.merge(own.miss.id(), own, (other, same) -> mayUse(other.miss, own.miss) ? other : own);
+	}
+
+	/** Without the store, only the age of a load limits how stale its value is. */
+	private boolean mayUse(Miss earlier, Miss later) {
+		boolean recent = this.feed.isRecent(earlier.nanos(), later.nanos());
+		return (earlier.epoch() != null) ? this.copy.isCurrent(earlier) && (later.epoch() != null || recent) : recent;
+	}
+
+	/** Later callers do not get the values of the running loads of an id, or of all. */
+	void abandon(String id) {
+		if (id.equals(Change.ALL)) {
+			this.running.clear();
+		}
+		else {
+			this.running.remove(id);
+		}
+	}
+
+	/**
+	 * Like {@link #find}, but waits for a load in another instance. If nothing is found,
+	 * other instances wait until {@link #end}.
+	 */
+	CompletableFuture<Found> claim(Load load) {
+		return read(load.miss).thenCompose((found) -> {
+			if (!needsStore(found)) {
+				return CompletableFuture.completedFuture(found);
+			}
+			long beginNanos = this.timer.nanoTime();
+			CompletableFuture<KvHold> lock = this.locks
+				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id(), UTF_8));
+			limit(lock, beginNanos);
+			return lock.<Found>handle((hold, failure) -> {
+				load.hold = hold;
+				return (hold != null || this.feed.confirmed(this.timer.nanoTime()) != null) ? found
+						: Found.nothing(found.miss().localOnly());
+			}).thenCompose(this::mark);
+		});
+	}
+
+	/** A request for a lock would wait for as long as the store is down. */
+	private void limit(CompletableFuture<KvHold> lock, long beginNanos) {
+		Runnable cancel = this.timer.schedule(() -> {
+			// Stages that depend on the lock must not run on the thread of the timer.
+			var unused = this.feed.confirm().thenAcceptAsync((epoch) -> {
+				if (epoch == null || this.timer.nanoTime() - beginNanos >= WAIT_MAX.toNanos()) {
+					lock.cancel(false);
+				}
+				else {
+					limit(lock, beginNanos);
+				}
+			});
+		}, WAIT_CHECK_INTERVAL);
+		var unused = lock.whenComplete((hold, failure) -> cancel.run());
+	}
+
+	/** Called when the value of a load was stored, or the load has failed. */
+	void end(Load load) {
+		this.running.remove(load.miss.id(), load);
+		KvHold hold = load.hold;
+		if (hold != null) {
+			hold.close();
+		}
+	}
+
+	/** A load, which all callers in this instance share. */
+	static final class Load {
+
+		final CompletableFuture<@Nullable Object> value = new CompletableFuture<>();
+
+		/** The thread that calls a blocking loader. */
+		final @Nullable Thread thread;
+
+		private final Miss miss;
+
+		private volatile @Nullable KvHold hold;
+
+		Load(Miss miss, @Nullable Thread thread) {
+			this.miss = miss;
+			this.thread = thread;
+		}
+
+	}
+
+}

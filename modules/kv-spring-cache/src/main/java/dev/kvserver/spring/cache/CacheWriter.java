@@ -1,0 +1,246 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Sends the changes that this instance makes to one cache. Thread-safe; no method blocks.
+ * <p>
+ * The instance does not use a key from the start of its change until the store has
+ * acknowledged it. If that fails, the key is evicted in the background until it succeeds.
+ * Unlike a put, an eviction can be repeated whatever has happened meanwhile.
+ */
+final class CacheWriter {
+
+	private static final Log logger = LogFactory.getLog(CacheWriter.class);
+
+	/** If more changes have failed, the cache is cleared instead. */
+	private static final int LOST_MAX = 1000;
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+	private final String cache;
+
+	private final KvClient client;
+
+	private final ChangeFeed feed;
+
+	private final LocalCopy copy;
+
+	private final @Nullable SharedValues shared;
+
+	private final LongAdder failures = new LongAdder();
+
+	/** The last change of each id, while it is under way and nobody waits for it. */
+	private final Map<String, CompletableFuture<?>> deferred = new ConcurrentHashMap<>();
+
+	/** The ids to evict, which are blocked once each. Guarded by this. */
+	private final Set<String> lost = new LinkedHashSet<>();
+
+	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
+	private boolean repeating;
+
+	CacheWriter(String cache, KvClient client, ChangeFeed feed, LocalCopy copy, @Nullable SharedValues shared) {
+		this.cache = cache;
+		this.client = client;
+		this.feed = feed;
+		this.copy = copy;
+		this.shared = shared;
+	}
+
+	/**
+	 * Evicts an entry, or all.
+	 * @param waits whether the caller waits for the result
+	 * @return whether this instance or the store had an entry
+	 */
+	CompletableFuture<Boolean> evict(String id, boolean waits) {
+		CompletableFuture<?> done = begin(id, waits);
+		boolean present = this.copy.block(id);
+		return sendEviction(id, this.client).whenComplete((deleted, failure) -> {
+			this.deferred.remove(id, done);
+			end(id, failure);
+			done.complete(null);
+		}).thenApply((deleted) -> deleted || present);
+	}
+
+	private CompletableFuture<Boolean> sendEviction(String id, KvClient sender) {
+		Change change = new Change(true, this.cache, id);
+		Epoch epoch = this.feed.epoch();
+		TxnRequest request = TxnRequest.newBuilder()
+			.addAllSuccess((this.shared != null) ? this.shared.evict(id) : List.of())
+			.addSuccess(this.feed.announce(change))
+			.build();
+		return CompletableFuture.completedFuture(request).thenCompose(sender::txnAsync).thenApply((response) -> {
+			acknowledged(change, epoch, response);
+			return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
+		});
+	}
+
+	/**
+	 * Sets an entry, and removes it from the copies of other instances.
+	 * @param earlier the miss that the value may have been loaded after
+	 * @param waits whether the caller waits for the result
+	 */
+	CompletableFuture<?> put(Object key, String id, @Nullable Object value, @Nullable Miss earlier, boolean waits) {
+		ByteString bytes = (this.shared != null) ? this.shared.encode(value) : ByteString.EMPTY;
+		CompletableFuture<?> done = begin(id, waits);
+		this.copy.block(id);
+		return this.feed.confirm().thenCompose((confirmed) -> {
+			Epoch epoch = this.feed.epoch();
+			if (earlier != null && epoch != null && earlier.epoch() == epoch) {
+				return sendPut(earlier, bytes);
+			}
+			// No eviction makes a value obsolete that was not loaded after a miss.
+			return sendPut(new Miss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
+		}).whenComplete((written, failure) -> {
+			if (!waits && !this.deferred.remove(id, done) && failure == null) {
+				// The caller's next change may have reached the store first.
+				lose(id, Duration.ZERO);
+			}
+			end(id, failure);
+			if (written != null) {
+				this.copy.store(written.miss(), written.loadedAt(), value, Long.MAX_VALUE);
+			}
+			done.complete(null);
+		});
+	}
+
+	private CompletableFuture<@Nullable Written> sendPut(Miss miss, ByteString bytes) {
+		Change change = new Change(false, this.cache, miss.id());
+		RequestOp announcement = this.feed.announce(change);
+		CompletableFuture<TxnResponse> sent = (this.shared != null) ? this.shared.put(miss, bytes, announcement)
+				: this.client.txnAsync(TxnRequest.newBuilder().addSuccess(announcement).build());
+		return sent.thenApply((response) -> {
+			acknowledged(change, miss.epoch(), response);
+			long revision = response.getHeader().getRevision();
+			return response.getSucceeded() ? new Written(miss.marked(revision, 0), Math.min(miss.revision(), revision))
+					: null;
+		});
+	}
+
+	/** Completes, always normally, after the changes of a key that nobody waits for. */
+	CompletableFuture<?> settled(String id) {
+		CompletableFuture<?> none = CompletableFuture.completedFuture(null);
+		return CompletableFuture.allOf(this.deferred.getOrDefault(id, none),
+				this.deferred.getOrDefault(Change.ALL, none));
+	}
+
+	long failureCount() {
+		return this.failures.sum();
+	}
+
+	/** Gives up the evictions that have failed. */
+	synchronized void forget() {
+		this.lost.forEach(this.copy::unblock);
+		this.lost.clear();
+	}
+
+	private CompletableFuture<?> begin(String id, boolean waits) {
+		CompletableFuture<?> done = new CompletableFuture<>();
+		if (id.equals(Change.ALL)) {
+			this.deferred.clear();
+		}
+		if (waits) {
+			this.deferred.remove(id);
+		}
+		else {
+			this.deferred.put(id, done);
+		}
+		return done;
+	}
+
+	/** The instance sees its change at once, without waiting for the watch. */
+	private void acknowledged(Change change, @Nullable Epoch epoch, TxnResponse response) {
+		if (epoch != null) {
+			epoch.committed(response.getHeader().getRevision());
+			this.copy.apply(change, epoch, response.getHeader().getRevision());
+		}
+	}
+
+	private void end(String id, @Nullable Throwable failure) {
+		if (failure != null) {
+			this.failures.increment();
+			if (lose(id, RETRY_DELAY)) {
+				logger.warn("A change of the cache '" + this.cache + "' has failed. Other instances may use the old "
+						+ "value until the store accepts its eviction, which is repeated: "
+						+ NestedExceptionUtils.getMostSpecificCause(failure));
+			}
+		}
+		this.copy.unblock(id);
+	}
+
+	/** Returns whether this has started the repetitions. */
+	private synchronized boolean lose(String id, Duration delay) {
+		add(id);
+		if (this.repeating) {
+			return false;
+		}
+		this.repeating = true;
+		this.client.timer().schedule(this::repeat, delay);
+		return true;
+	}
+
+	private synchronized void add(String id) {
+		if (this.lost.size() == LOST_MAX) {
+			this.copy.block(Change.ALL);
+			forget();
+			this.lost.add(Change.ALL);
+		}
+		else if (!this.lost.contains(Change.ALL) && this.lost.add(id)) {
+			this.copy.block(id);
+		}
+	}
+
+	private void repeat() {
+		String id = takeLost();
+		if (id == null) {
+			return;
+		}
+		var unused = sendEviction(id, this.client.background()).whenComplete((deleted, failure) -> {
+			if (failure != null) {
+				add(id);
+			}
+			this.copy.unblock(id);
+			this.client.timer().schedule(this::repeat, (failure != null) ? RETRY_DELAY : Duration.ZERO);
+		});
+	}
+
+	/** The id stays blocked. */
+	private synchronized @Nullable String takeLost() {
+		if (this.feed.isClosed() && !this.lost.isEmpty()) {
+			logger.warn("The cache '" + this.cache + "' is closed before all its evictions were stored");
+			forget();
+		}
+		String id = this.lost.isEmpty() ? null : this.lost.iterator().next();
+		this.lost.remove(id);
+		this.repeating = id != null;
+		return id;
+	}
+
+	/**
+	 * A put that the store has applied.
+	 *
+	 * @param miss has the revision of the put
+	 * @param loadedAt the revision after which an eviction makes the value obsolete
+	 */
+	private record Written(Miss miss, long loadedAt) {
+
+	}
+
+}

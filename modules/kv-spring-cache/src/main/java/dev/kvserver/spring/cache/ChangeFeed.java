@@ -1,0 +1,357 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvTimer;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+
+/**
+ * Receives the changes of all caches, and knows up to which time it has all of them.
+ * <p>
+ * Each change is a put to one and the same key, so nothing accumulates, and the key's
+ * version numbers the changes. A watch alone proves nothing: it is just as silent if the
+ * connection is dead, or if its member is cut off from the majority. So a check reads the
+ * key linearizably, and waits until the watch has delivered that revision. Everything
+ * that was acknowledged before the check was sent has then been applied. Lookups start
+ * the checks, so an idle application sends none.
+ * <p>
+ * The watch is not resumed, since the next server may have another history. The
+ * {@link Epoch} ends with the stream, and the copies are emptied. Thread-safe.
+ */
+final class ChangeFeed implements AutoCloseable {
+
+	private static final Log logger = LogFactory.getLog(ChangeFeed.class);
+
+	/** A check may have been sent too long ago, or its epoch may end. */
+	private static final int CHECKS_PER_LOOKUP_MAX = 3;
+
+	private final KvStore store;
+
+	private final KvTimer timer;
+
+	private final ByteString key;
+
+	private final long stalenessNanos;
+
+	private final long intervalNanos;
+
+	private final long timeoutNanos;
+
+	private final Map<String, LocalCopy> copies = new ConcurrentHashMap<>();
+
+	/** Keeps checks out of the trace, the gRPC context and the test of a caller. */
+	private final Executor threads = Executors.newCachedThreadPool(ChangeFeed::thread);
+
+	/** That of the stream. Written under the lock, like the following fields. */
+	private volatile @Nullable Epoch epoch;
+
+	/** Completes, always normally, after the check that is running. */
+	private volatile @Nullable CompletableFuture<?> checking;
+
+	/** Whether the last check has failed. Lookups do not wait then. */
+	private volatile boolean failing;
+
+	private long failedNanos;
+
+	private @Nullable ChangeStream stream;
+
+	private boolean closed;
+
+	ChangeFeed(KvClient client, String key, Duration maxStaleness) {
+		this.store = client.background().store();
+		this.timer = client.timer();
+		this.key = ByteString.copyFromUtf8(key);
+		this.stalenessNanos = TimeUnit.NANOSECONDS.convert(maxStaleness);
+		this.intervalNanos = this.stalenessNanos / 2;
+		this.timeoutNanos = Math.min(this.stalenessNanos, TimeUnit.NANOSECONDS.convert(client.requestTimeout()));
+	}
+
+	private static Thread thread(Runnable task) {
+		Thread thread = new Thread(task, "kv-cache");
+		thread.setDaemon(true);
+		return thread;
+	}
+
+	void register(String cache, LocalCopy copy) {
+		this.copies.put(cache, copy);
+	}
+
+	/** The operation that tells all instances of a change. */
+	RequestOp announce(Change change) {
+		return CacheRequests.put(this.key, ByteString.copyFromUtf8(change.text()), 0);
+	}
+
+	/** The current epoch, even if it is not confirmed. */
+	@Nullable Epoch epoch() {
+		return this.epoch;
+	}
+
+	/**
+	 * Returns the epoch if its entries may be used, and otherwise {@code null}. Starts a
+	 * check if one is due, and does not block.
+	 */
+	@Nullable Epoch confirmed(long nowNanos) {
+		Epoch current = this.epoch;
+		if (current != null && nowNanos - current.confirmedNanos() < this.intervalNanos) {
+			return current;
+		}
+		if (this.checking == null) {
+			var unused = check();
+		}
+		return (current != null && isRecent(current.confirmedNanos(), nowNanos)) ? current : null;
+	}
+
+	/** Whether a time is within the bound of staleness. */
+	boolean isRecent(long nanos, long nowNanos) {
+		return nowNanos - nanos < this.stalenessNanos;
+	}
+
+	/**
+	 * Like {@link #confirmed}, but waits for a check unless the last one has failed.
+	 * Never fails.
+	 */
+	CompletableFuture<@Nullable Epoch> confirm() {
+		return confirm(CHECKS_PER_LOOKUP_MAX);
+	}
+
+	private CompletableFuture<@Nullable Epoch> confirm(int checks) {
+		Epoch confirmed = confirmed(this.timer.nanoTime());
+		return (confirmed != null || this.failing || checks == 0) ? CompletableFuture.completedFuture(confirmed)
+				: check().thenCompose((checked) -> confirm(checks - 1));
+	}
+
+	private synchronized CompletableFuture<?> check() {
+		CompletableFuture<?> running = this.checking;
+		if (running != null) {
+			return running;
+		}
+		long nowNanos = this.timer.nanoTime();
+		if (this.closed || (this.failing && nowNanos - this.failedNanos < this.intervalNanos)) {
+			return CompletableFuture.completedFuture(null);
+		}
+		Check check = new Check(this.stream, nowNanos);
+		running = check.outcome.orTimeout(this.timeoutNanos, TimeUnit.NANOSECONDS).handleAsync((done, failure) -> {
+			checked(check, failure);
+			return null;
+		}, this.threads);
+		this.checking = running;
+		var unused = CompletableFuture.completedFuture(RangeRequest.newBuilder().setKey(this.key).build())
+			.thenComposeAsync(this.store::range, this.threads)
+			.thenAcceptAsync((response) -> compare(check, response), this.threads)
+			.exceptionally((failure) -> {
+				check.outcome.completeExceptionally(failure);
+				return null;
+			});
+		return running;
+	}
+
+	private synchronized void compare(Check check, RangeResponse response) {
+		KeyValue last = (response.getKvsCount() > 0) ? response.getKvs(0) : KeyValue.getDefaultInstance();
+		long revision = response.getHeader().getRevision();
+		ChangeStream open = this.stream;
+		if (this.closed || check.outcome.isDone() || open != check.stream) {
+			check.outcome.complete(null);
+		}
+		else if (open == null) {
+			begin(check, last, revision);
+		}
+		else if (revision < check.revision || last.getModRevision() < check.applied) {
+			end("the store has lost its data");
+			begin(check, last, revision);
+		}
+		else {
+			open.await(check, last.getModRevision());
+		}
+	}
+
+	private void begin(Check check, KeyValue last, long revision) {
+		ChangeStream begun = new ChangeStream(new Epoch(revision, check.sentNanos), last);
+		this.stream = begun;
+		// The check ends when the server has accepted the watch.
+		begun.waiting = check;
+		begun.watch = this.store
+			.watch(WatchCreateRequest.newBuilder().setKey(this.key).setStartRevision(revision + 1).build(), begun);
+	}
+
+	private synchronized void checked(Check check, @Nullable Throwable failure) {
+		this.checking = null;
+		ChangeStream open = this.stream;
+		if (open != null && open.waiting == check) {
+			end("the watch is behind");
+		}
+		if (failure != null && !this.failing) {
+			logger.warn("Caches are bypassed until the store confirms that they are current: "
+					+ NestedExceptionUtils.getMostSpecificCause(failure));
+		}
+		else if (failure == null && this.failing) {
+			logger.info("Caches are used again");
+		}
+		this.failing = failure != null;
+		this.failedNanos = this.timer.nanoTime();
+	}
+
+	private void end(String reason) {
+		ChangeStream open = this.stream;
+		if (open == null) {
+			return;
+		}
+		if (!this.closed && !this.failing) {
+			logger.info("The local copies of caches are emptied, since " + reason);
+		}
+		this.stream = null;
+		this.epoch = null;
+		open.close(reason);
+		this.copies.values().forEach(LocalCopy::empty);
+	}
+
+	/** Empties all copies, and forgets that the store has failed. */
+	synchronized void reset() {
+		end("they were reset");
+		this.failing = false;
+	}
+
+	synchronized boolean isClosed() {
+		return this.closed;
+	}
+
+	/** Empties all copies for good. Idle threads end by themselves. */
+	@Override
+	public synchronized void close() {
+		this.closed = true;
+		end("they were closed");
+	}
+
+	/** A check, with what was known when it was sent. */
+	private static final class Check {
+
+		private final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
+
+		private final @Nullable ChangeStream stream;
+
+		private final long sentNanos;
+
+		private final long revision;
+
+		private final long applied;
+
+		Check(@Nullable ChangeStream stream, long sentNanos) {
+			this.stream = stream;
+			this.sentNanos = sentNanos;
+			this.revision = (stream != null) ? stream.period.revision() : 0;
+			this.applied = (stream != null) ? stream.last.getModRevision() : 0;
+		}
+
+	}
+
+	/** The watch of an epoch. Guarded by the feed. */
+	private final class ChangeStream implements KvStore.WatchListener {
+
+		private final Epoch period;
+
+		/** The key with the last change that was applied. */
+		private KeyValue last;
+
+		private KvStore.@Nullable Watch watch;
+
+		private @Nullable Check waiting;
+
+		private long awaitedRevision;
+
+		ChangeStream(Epoch period, KeyValue last) {
+			this.period = period;
+			this.last = last;
+		}
+
+		void await(Check check, long revision) {
+			this.waiting = check;
+			this.awaitedRevision = revision;
+			confirmIfCaughtUp();
+		}
+
+		private void confirmIfCaughtUp() {
+			Check check = this.waiting;
+			if (check != null && this.last.getModRevision() >= this.awaitedRevision) {
+				this.waiting = null;
+				this.period.confirm(check.sentNanos);
+				ChangeFeed.this.epoch = this.period;
+				check.outcome.complete(null);
+			}
+		}
+
+		@Override
+		public void onResponse(WatchResponse response) {
+			synchronized (ChangeFeed.this) {
+				if (this.period.hasEnded()) {
+					return;
+				}
+				if (response.getCanceled()) {
+					end("the server has cancelled the watch: "
+							+ ((response.getCompactRevision() > 0) ? "compacted" : response.getCancelReason()));
+				}
+				else if (response.getEventsList().stream().allMatch((event) -> apply(event.getKv()))) {
+					confirmIfCaughtUp();
+				}
+				else {
+					end("the key of their changes was deleted or overwritten");
+				}
+			}
+		}
+
+		private boolean apply(KeyValue next) {
+			Change change = Change.parse(next.getValue().toStringUtf8());
+			if (change == null || next.getVersion() != this.last.getVersion() + 1) {
+				return false;
+			}
+			this.last = next;
+			this.period.committed(next.getModRevision());
+			LocalCopy copy = ChangeFeed.this.copies.get(change.cache());
+			if (copy != null) {
+				copy.apply(change, this.period, next.getModRevision());
+			}
+			return true;
+		}
+
+		@Override
+		public void onEnded(RuntimeException cause) {
+			synchronized (ChangeFeed.this) {
+				if (!this.period.hasEnded()) {
+					end("the watch has ended: " + cause);
+				}
+			}
+		}
+
+		void close(String reason) {
+			this.period.end();
+			if (this.watch != null) {
+				this.watch.close();
+			}
+			if (this.waiting != null && this.waiting.stream == this) {
+				// The next check begins another epoch.
+				this.waiting.outcome.complete(null);
+			}
+			else if (this.waiting != null) {
+				this.waiting.outcome.completeExceptionally(new IllegalStateException(reason));
+			}
+		}
+
+	}
+
+}

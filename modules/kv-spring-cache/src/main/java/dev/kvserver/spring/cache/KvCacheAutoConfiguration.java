@@ -1,0 +1,85 @@
+package dev.kvserver.spring.cache;
+
+import java.util.List;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
+import org.springframework.boot.cache.autoconfigure.CacheProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.StringUtils;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the {@link KvCacheManager}, if
+ * caching is enabled. It backs off if {@code spring.cache.type} is set, or if the
+ * application has a cache manager or a bean {@code cacheResolver}.
+ */
+@AutoConfiguration(after = KvClientAutoConfiguration.class, before = CacheAutoConfiguration.class)
+@ConditionalOnBean(CacheAspectSupport.class)
+@EnableConfigurationProperties({ KvCacheProperties.class, CacheProperties.class })
+public final class KvCacheAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
+	@ConditionalOnBean(KvClient.class)
+	@Conditional(NoCacheType.class)
+	KvCacheManager cacheManager(KvClient client, KvCacheProperties properties, CacheProperties common,
+			ObjectProvider<CacheManagerCustomizer<?>> customizers, BeanFactory beans) {
+		List<String> packages = AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+		KvCacheManager manager = new KvCacheManager(client, properties, packages);
+		new CacheManagerCustomizers(customizers.orderedStream().toList()).customize(manager);
+		common.getCacheNames().forEach(manager::getCache);
+		return manager;
+	}
+
+	/** Also for a manager that the application creates itself. */
+	@Bean
+	ResolverInstaller kvCacheResolverInstaller(ConfigurableListableBeanFactory beans) {
+		return new ResolverInstaller(beans);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(MeterBinder.class)
+	static class MetersConfiguration {
+
+		@Bean
+		CoherentCacheMeters.Provider kvCacheMeterBinderProvider() {
+			return new CoherentCacheMeters.Provider();
+		}
+
+	}
+
+	/** The property only has values for other providers. */
+	static final class NoCacheType extends SpringBootCondition {
+
+		@Override
+		public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+			return StringUtils.hasText(context.getEnvironment().getProperty("spring.cache.type"))
+					? ConditionOutcome.noMatch("spring.cache.type selects another provider")
+					: ConditionOutcome.match("spring.cache.type is not set");
+		}
+
+	}
+
+}

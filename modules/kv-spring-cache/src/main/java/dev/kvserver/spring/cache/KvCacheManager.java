@@ -1,0 +1,174 @@
+package dev.kvserver.spring.cache;
+
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvLockListener;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvTimer;
+import dev.kvserver.spring.boot.autoconfigure.client.KvLocalState;
+import dev.kvserver.spring.cache.KvCacheProperties.Settings;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+/**
+ * Caches whose entries are in the heap of each instance, and are invalidated through the
+ * store. An instance sees its own changes at once, and those of others after
+ * {@link KvCacheProperties#getMaxStaleness()} at the latest. A cache is created when it
+ * is first used, and accepts {@code null} values.
+ * <p>
+ * Lookups do not fail if the store does: they miss. Puts and evictions block until the
+ * store has acknowledged them, and throw the exceptions of {@link KvClient} otherwise. A
+ * key that other instances could not identify causes an {@link IllegalArgumentException}.
+ * Thread-safe.
+ */
+public final class KvCacheManager implements CacheManager, KvLocalState, AutoCloseable {
+
+	/** How long other instances wait for a loader that has died. */
+	private static final Duration LOCK_TIME = Duration.ofSeconds(5);
+
+	/** Times in nanoseconds and leases must not overflow. */
+	private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+
+	private final KvClient client;
+
+	private final KvCacheProperties properties;
+
+	private final ChangeFeed feed;
+
+	private final KvLocks locks;
+
+	private final Map<String, Cache> caches = new ConcurrentHashMap<>();
+
+	private final List<CacheWriter> writers = new CopyOnWriteArrayList<>();
+
+	private final Map<String, KvCodec<Object>> codecs = new ConcurrentHashMap<>();
+
+	private final KvCodec<Object> serialization;
+
+	/**
+	 * Creates a manager without a request to the store.
+	 * @param client the client, which is not closed with the manager
+	 * @param properties the settings, which must not change afterwards
+	 * @param packages the packages of the application, whose classes may be in shared
+	 * values
+	 * @throws InvalidConfigurationPropertyValueException if a setting is invalid
+	 */
+	public KvCacheManager(KvClient client, KvCacheProperties properties, Collection<String> packages) {
+		check(properties);
+		this.client = client;
+		this.properties = properties;
+		this.feed = new ChangeFeed(client, properties.getPrefix() + "changes", properties.getMaxStaleness());
+		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME, new KvLockListener() {
+		});
+		this.serialization = new CacheSerialization(
+				Stream.concat(packages.stream(), properties.getAllowedPackages().stream()).toList(),
+				ClassUtils.getDefaultClassLoader());
+	}
+
+	private static void check(KvCacheProperties properties) {
+		checkTime("kv.cache.max-staleness", properties.getMaxStaleness());
+		checkTime("kv.cache.time-to-live", properties.getTimeToLive());
+		checkEntries("kv.cache.max-entries", properties.getMaxEntries());
+		properties.getCaches().forEach((name, settings) -> {
+			checkTime("kv.cache.caches." + name + ".time-to-live", settings.getTimeToLive());
+			checkEntries("kv.cache.caches." + name + ".max-entries", settings.getMaxEntries());
+		});
+		if (properties.isTransactionAware()
+				&& !ClassUtils.isPresent("org.springframework.transaction.support.TransactionSynchronizationManager",
+						KvCacheManager.class.getClassLoader())) {
+			throw new InvalidConfigurationPropertyValueException("kv.cache.transaction-aware", true,
+					"It needs Spring's transactions. Add the dependency 'spring-tx', or remove the property.");
+		}
+	}
+
+	private static void checkTime(String property, @Nullable Duration time) {
+		if (time != null && (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(DURATION_MAX) > 0)) {
+			throw new InvalidConfigurationPropertyValueException(property, time,
+					"Set a duration from 1ms to " + DURATION_MAX.toDays() + "d.");
+		}
+	}
+
+	private static void checkEntries(String property, @Nullable Long entries) {
+		if (entries != null && entries < 0) {
+			throw new InvalidConfigurationPropertyValueException(property, entries, "Set a number of 0 or more.");
+		}
+	}
+
+	/**
+	 * Sets how the values of a shared cache are stored, instead of Java's serialization.
+	 * @param name the name of the cache, which must not have been used yet
+	 * @param codec the codec; it must accept all values of the cache, and gets no
+	 * {@code null}
+	 * @throws IllegalStateException if the cache exists
+	 */
+	@SuppressWarnings("unchecked")
+	public void setCodec(String name, KvCodec<?> codec) {
+		Assert.state(!this.caches.containsKey(name), () -> "The cache '" + name + "' is already in use");
+		this.codecs.put(name, (KvCodec<Object>) codec);
+	}
+
+	@Override
+	public Cache getCache(String name) {
+		Cache cache = this.caches.get(name);
+		return (cache != null) ? cache : this.caches.computeIfAbsent(name, this::create);
+	}
+
+	private Cache create(String name) {
+		Settings settings = this.properties.getCaches().getOrDefault(name, new Settings());
+		Duration timeToLive = requireNonNullElse(settings.getTimeToLive(), this.properties.getTimeToLive());
+		long maxEntries = requireNonNullElse(settings.getMaxEntries(), this.properties.getMaxEntries());
+		String storedName = URLEncoder.encode(name, UTF_8);
+		SharedValues shared = requireNonNullElse(settings.getShared(), this.properties.isShared())
+				? new SharedValues(this.client, this.properties.getPrefix(), storedName, timeToLive,
+						this.codecs.getOrDefault(name, this.serialization))
+				: null;
+		KvTimer timer = this.client.timer();
+		LocalCopy copy = new LocalCopy(this.feed, timer, maxEntries, timeToLive);
+		CacheWriter writer = new CacheWriter(storedName, this.client, this.feed, copy, shared);
+		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
+		this.feed.register(storedName, copy);
+		this.writers.add(writer);
+		Cache cache = new CoherentCache(name,
+				new CoherentCache.Parts(copy, loads, writer, timer, new CoherentCache.Counts(), new ThreadLocal<>()));
+		return this.properties.isTransactionAware() ? new TransactionAwareCacheDecorator(cache) : cache;
+	}
+
+	@Override
+	public Collection<String> getCacheNames() {
+		return Stream.concat(this.properties.getCaches().keySet().stream(), this.caches.keySet().stream())
+			.distinct()
+			.sorted()
+			.toList();
+	}
+
+	@Override
+	public void discardLocalState() {
+		this.writers.forEach(CacheWriter::forget);
+		this.feed.reset();
+	}
+
+	/** Empties the copies of this instance. All later lookups miss. */
+	@Override
+	public void close() {
+		this.feed.close();
+		this.locks.close();
+	}
+
+}

@@ -1,0 +1,159 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
+
+/** The properties of the caches. */
+@ConfigurationProperties("kv.cache")
+public class KvCacheProperties implements KvPropertyGroup {
+
+	/**
+	 * Prefix of the keys in the store. Applications with the same prefix share their
+	 * caches.
+	 */
+	private String prefix = "/caches/";
+
+	/**
+	 * Longest time for which an instance uses an entry after another one has evicted or
+	 * changed it. Caches are bypassed while the store takes longer to respond.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration maxStaleness = Duration.ofSeconds(2);
+
+	/** Time after which an entry expires, from when it was stored. */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration timeToLive = Duration.ofMinutes(10);
+
+	/** Maximum number of entries of a cache in each instance. */
+	private long maxEntries = 10_000;
+
+	/**
+	 * Whether values are kept in the store, too, so that only one instance loads them.
+	 */
+	private boolean shared;
+
+	/** Whether puts and evictions in a Spring transaction wait for its commit. */
+	private boolean transactionAware;
+
+	/**
+	 * Packages whose classes may be in shared values, besides those of the application
+	 * and the JDK's values and collections. Includes their subpackages.
+	 */
+	private List<String> allowedPackages = new ArrayList<>();
+
+	/** Caches that exist from the start, with the settings in which they differ. */
+	private Map<String, Settings> caches = new LinkedHashMap<>();
+
+	public String getPrefix() {
+		return this.prefix;
+	}
+
+	public void setPrefix(String prefix) {
+		this.prefix = prefix;
+	}
+
+	public Duration getMaxStaleness() {
+		return this.maxStaleness;
+	}
+
+	public void setMaxStaleness(Duration maxStaleness) {
+		this.maxStaleness = maxStaleness;
+	}
+
+	public Duration getTimeToLive() {
+		return this.timeToLive;
+	}
+
+	public void setTimeToLive(Duration timeToLive) {
+		this.timeToLive = timeToLive;
+	}
+
+	public long getMaxEntries() {
+		return this.maxEntries;
+	}
+
+	public void setMaxEntries(long maxEntries) {
+		this.maxEntries = maxEntries;
+	}
+
+	public boolean isShared() {
+		return this.shared;
+	}
+
+	public void setShared(boolean shared) {
+		this.shared = shared;
+	}
+
+	public boolean isTransactionAware() {
+		return this.transactionAware;
+	}
+
+	public void setTransactionAware(boolean transactionAware) {
+		this.transactionAware = transactionAware;
+	}
+
+	public List<String> getAllowedPackages() {
+		return this.allowedPackages;
+	}
+
+	public void setAllowedPackages(List<String> allowedPackages) {
+		this.allowedPackages = allowedPackages;
+	}
+
+	public Map<String, Settings> getCaches() {
+		return this.caches;
+	}
+
+	public void setCaches(Map<String, Settings> caches) {
+		this.caches = caches;
+	}
+
+	/** The settings of one cache. Those that are not set are the same as for all. */
+	public static class Settings {
+
+		/** Time after which an entry expires, from when it was stored. */
+		@DurationUnit(ChronoUnit.SECONDS)
+		private @Nullable Duration timeToLive;
+
+		/** Maximum number of entries in each instance. */
+		private @Nullable Long maxEntries;
+
+		/** Whether values are kept in the store, too. */
+		private @Nullable Boolean shared;
+
+		public @Nullable Duration getTimeToLive() {
+			return this.timeToLive;
+		}
+
+		public void setTimeToLive(@Nullable Duration timeToLive) {
+			this.timeToLive = timeToLive;
+		}
+
+		public @Nullable Long getMaxEntries() {
+			return this.maxEntries;
+		}
+
+		public void setMaxEntries(@Nullable Long maxEntries) {
+			this.maxEntries = maxEntries;
+		}
+
+		public @Nullable Boolean getShared() {
+			return this.shared;
+		}
+
+		public void setShared(@Nullable Boolean shared) {
+			this.shared = shared;
+		}
+
+	}
+
+}

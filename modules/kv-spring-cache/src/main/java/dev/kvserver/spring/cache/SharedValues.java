@@ -1,0 +1,176 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.support.SimpleValueWrapper;
+
+/**
+ * The values of a shared cache in the store. Thread-safe; no method blocks.
+ * <p>
+ * A loaded value must not be stored if its key was evicted during the load. But deleting
+ * an absent key leaves no trace that a transaction could compare. So a miss creates a
+ * marker, an eviction deletes it, and the value is only stored if the marker is still the
+ * same. Markers ({@code misses/books/Long:42}) and values ({@code values/books/Long:42})
+ * end with their leases.
+ */
+final class SharedValues {
+
+	/** A load that takes longer may only be stored in its own instance. */
+	static final Duration MARKER_TIME = Duration.ofMinutes(1);
+
+	private static final Log logger = LogFactory.getLog(SharedValues.class);
+
+	/** Stands for {@code null}, and precedes the bytes of a codec that begin with it. */
+	private static final ByteString NULL = ByteString.copyFrom(new byte[1]);
+
+	private final KvClient client;
+
+	private final String values;
+
+	private final String misses;
+
+	private final Duration timeToLive;
+
+	private final KvCodec<Object> codec;
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
+	SharedValues(KvClient client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
+		this.client = client;
+		this.values = prefix + "values/" + cache + "/";
+		this.misses = prefix + "misses/" + cache + "/";
+		this.timeToLive = timeToLive;
+		this.codec = codec;
+	}
+
+	/**
+	 * The result of a lookup.
+	 *
+	 * @param miss the lookup, with the revision of the response
+	 * @param value what was found, {@code null} for nothing
+	 * @param remainingNanos the time until the value expires
+	 */
+	record Found(Miss miss, @Nullable ValueWrapper value, long remainingNanos) {
+
+		static Found nothing(Miss miss) {
+			return new Found(miss, null, 0);
+		}
+
+	}
+
+	/** Reads a value. */
+	CompletableFuture<Found> read(Miss miss) {
+		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(CacheRequests.get(valueKey(miss))).build())
+			.thenApply((response) -> found(miss, response, 0));
+	}
+
+	/** Reads a value, and creates a marker unless there is one. */
+	CompletableFuture<Found> mark(Miss miss) {
+		return this.client
+			.txnAsync(MARKER_TIME,
+					(lease) -> TxnRequest.newBuilder()
+						.addSuccess(CacheRequests.get(valueKey(miss)))
+						.addSuccess(CacheRequests.put(markerKey(miss), ByteString.EMPTY, lease))
+						.addSuccess(CacheRequests.get(markerKey(miss)))
+						.build())
+			.thenApply((response) -> found(miss, response,
+					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
+	}
+
+	private Found found(Miss before, TxnResponse response, long marker) {
+		Miss miss = before.marked(response.getHeader().getRevision(), marker);
+		RangeResponse range = response.getResponses(0).getResponseRange();
+		try {
+			return (range.getKvsCount() > 0) ? decode(miss, range.getKvs(0)) : Found.nothing(miss);
+		}
+		catch (RuntimeException ex) {
+			String message = "The cached value " + this.values + miss.id() + " cannot be read, and is loaded again";
+			if (this.warned.compareAndSet(false, true)) {
+				logger.warn(message + ". Further ones of this cache are logged at the level DEBUG", ex);
+			}
+			else {
+				logger.debug(message, ex);
+			}
+			return Found.nothing(miss);
+		}
+	}
+
+	/** The server may still have a value whose deadline has passed. */
+	private Found decode(Miss miss, KeyValue stored) {
+		Instant deadline = DeadlineLeases.deadline(stored.getLease());
+		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
+				: this.timeToLive;
+		if (remaining.compareTo(Duration.ZERO) <= 0) {
+			return Found.nothing(miss);
+		}
+		ByteString bytes = stored.getValue();
+		Object value = bytes.equals(NULL) ? null : this.codec.decode(bytes.substring(bytes.startsWith(NULL) ? 1 : 0));
+		return new Found(miss, new SimpleValueWrapper(value), TimeUnit.NANOSECONDS.convert(remaining));
+	}
+
+	/** Returns the bytes to store. Throws what the codec throws. */
+	ByteString encode(@Nullable Object value) {
+		if (value == null) {
+			return NULL;
+		}
+		ByteString bytes = this.codec.encode(value);
+		return bytes.startsWith(NULL) ? NULL.concat(bytes) : bytes;
+	}
+
+	/** Stores a loaded value, unless its key was evicted or set since the miss. */
+	CompletableFuture<TxnResponse> fill(Miss miss, ByteString value) {
+		return this.client.txnAsync(this.timeToLive,
+				(lease) -> TxnRequest.newBuilder()
+					.addCompare(CacheRequests.createdAt(markerKey(miss), miss.marker()))
+					.addCompare(CacheRequests.notSetAfter(valueKey(miss), miss.revision()))
+					.addSuccess(CacheRequests.put(valueKey(miss), value, lease))
+					.build());
+	}
+
+	/**
+	 * Sets a value. If the miss has a marker, and the key was evicted since, the value
+	 * may be old as well as new. The key is deleted then.
+	 */
+	CompletableFuture<TxnResponse> put(Miss miss, ByteString value, RequestOp announcement) {
+		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
+			.addAllCompare(
+					(miss.marker() > 0) ? List.of(CacheRequests.createdAt(markerKey(miss), miss.marker())) : List.of())
+			.addSuccess(CacheRequests.put(valueKey(miss), value, lease))
+			.addSuccess(announcement)
+			.addFailure(CacheRequests.delete(this.values, miss.id()))
+			.addFailure(announcement)
+			.build());
+	}
+
+	/** The operations that evict an entry, or all. The first one deletes the values. */
+	List<RequestOp> evict(String id) {
+		return List.of(CacheRequests.delete(this.values, id), CacheRequests.delete(this.misses, id));
+	}
+
+	private ByteString valueKey(Miss miss) {
+		return ByteString.copyFromUtf8(this.values + miss.id());
+	}
+
+	private ByteString markerKey(Miss miss) {
+		return ByteString.copyFromUtf8(this.misses + miss.id());
+	}
+
+}

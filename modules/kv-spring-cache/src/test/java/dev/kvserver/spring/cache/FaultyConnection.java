@@ -1,0 +1,169 @@
+package dev.kvserver.spring.cache;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.CompactionResponse;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.PutResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+
+/** The way of one instance to the store, on which a test causes failures. */
+final class FaultyConnection implements KvStore {
+
+	private final KvStore store;
+
+	private final List<Relay> watches = new CopyOnWriteArrayList<>();
+
+	private final AtomicInteger requests = new AtomicInteger();
+
+	private volatile State state = State.UP;
+
+	private volatile CompletableFuture<?> transactions = CompletableFuture.completedFuture(null);
+
+	FaultyConnection(KvStore store) {
+		this.store = store;
+	}
+
+	/** What happens to requests. Watches only deliver while the connection is up. */
+	enum State {
+
+		UP, DOWN, SILENT, WATCH_BEHIND
+
+	}
+
+	void set(State next) {
+		this.state = next;
+		this.watches.forEach(Relay::flush);
+	}
+
+	/** The next transaction is only sent when the returned future is completed. */
+	CompletableFuture<?> delayNextTransaction() {
+		CompletableFuture<?> gate = new CompletableFuture<>();
+		this.transactions = gate;
+		return gate;
+	}
+
+	/** Watches never deliver what they have missed, but the given response. */
+	void replaceMissedResponses(WatchResponse response) {
+		this.watches.forEach((watch) -> watch.replace(response));
+	}
+
+	int requestCount() {
+		return this.requests.get();
+	}
+
+	private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
+		this.requests.incrementAndGet();
+		return switch (this.state) {
+			case DOWN -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception());
+			case SILENT -> new CompletableFuture<>();
+			case UP, WATCH_BEHIND -> request.get();
+		};
+	}
+
+	@Override
+	public CompletableFuture<RangeResponse> range(RangeRequest request) {
+		return call(() -> this.store.range(request));
+	}
+
+	@Override
+	public CompletableFuture<PutResponse> put(PutRequest request) {
+		return call(() -> this.store.put(request));
+	}
+
+	@Override
+	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+		return call(() -> this.store.deleteRange(request));
+	}
+
+	@Override
+	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+		CompletableFuture<?> gate = this.transactions;
+		this.transactions = CompletableFuture.completedFuture(null);
+		return gate.thenCompose((open) -> call(() -> this.store.txn(request)));
+	}
+
+	@Override
+	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
+		return call(() -> this.store.compact(request));
+	}
+
+	@Override
+	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+		return call(() -> this.store.leaseGrant(request));
+	}
+
+	@Override
+	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+		return call(() -> this.store.leaseRevoke(request));
+	}
+
+	@Override
+	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
+		return call(() -> this.store.leaseKeepAlive(id));
+	}
+
+	@Override
+	public Watch watch(WatchCreateRequest request, WatchListener listener) {
+		Relay relay = new Relay(listener);
+		this.watches.add(relay);
+		return this.store.watch(request, relay);
+	}
+
+	private final class Relay implements WatchListener {
+
+		private final WatchListener listener;
+
+		private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+		Relay(WatchListener listener) {
+			this.listener = listener;
+		}
+
+		@Override
+		public synchronized void onResponse(WatchResponse response) {
+			this.waiting.add(() -> this.listener.onResponse(response));
+			flush();
+		}
+
+		@Override
+		public synchronized void onEnded(RuntimeException cause) {
+			this.waiting.add(() -> this.listener.onEnded(cause));
+			flush();
+		}
+
+		synchronized void replace(WatchResponse response) {
+			this.waiting.clear();
+			onResponse(response);
+		}
+
+		synchronized void flush() {
+			while (FaultyConnection.this.state == State.UP && !this.waiting.isEmpty()) {
+				this.waiting.remove().run();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,91 @@
+package dev.kvserver.spring.cache;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class KvCacheAutoConfigurationTests {
+
+	private final ApplicationContextRunner withoutCaching = new ApplicationContextRunner()
+		.withPropertyValues("kv.client.endpoints=127.0.0.1:1")
+		.withConfiguration(AutoConfigurations.of(KvPropertiesAutoConfiguration.class, KvClientAutoConfiguration.class,
+				KvCacheAutoConfiguration.class, CacheAutoConfiguration.class));
+
+	private final ApplicationContextRunner runner = this.withoutCaching.withUserConfiguration(Caching.class);
+
+	@Test
+	void needsEnableCaching() {
+		this.withoutCaching.run((context) -> assertThat(context).doesNotHaveBean(CacheManager.class));
+	}
+
+	@Test
+	void startsWithoutAStoreAndWithoutMicrometer() {
+		this.runner.withClassLoader(new FilteredClassLoader("io.micrometer.core"))
+			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(KvCacheManager.class));
+	}
+
+	@Test
+	void backsOff() {
+		this.runner.withPropertyValues("spring.cache.type=none")
+			.run((context) -> assertThat(context).getBean(CacheManager.class).isInstanceOf(NoOpCacheManager.class));
+		this.runner.withBean(ConcurrentMapCacheManager.class)
+			.run((context) -> assertThat(context).hasSingleBean(CacheManager.class));
+	}
+
+	@Test
+	void customizersRunBeforeCachesAreCreated() {
+		List<String> names = new ArrayList<>();
+		CacheManagerCustomizer<KvCacheManager> customizer = (manager) -> names.addAll(manager.getCacheNames());
+		this.runner.withPropertyValues("spring.cache.cache-names=a", "kv.cache.caches.b.shared=true")
+			.withBean(CacheManagerCustomizer.class, () -> customizer)
+			.run((context) -> assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("a",
+					"b"));
+		assertThat(names).containsExactly("b");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "kv.cache.max-staleness, 0", "kv.cache.time-to-live, -1s", "kv.cache.max-entries, -1",
+			"kv.cache.caches.a.time-to-live, 0", "kv.cache.max-stalenes, 1s", "kv.cache.caches.a.shard, true" })
+	void invalidPropertyFailsTheStart(String name, String value) {
+		this.runner.withPropertyValues(name + "=" + value)
+			.run((context) -> assertThat(context).getFailure().hasStackTraceContaining(name));
+	}
+
+	@Test
+	void pageListsAllProperties() throws IOException {
+		String page = Files.readString(Path.of("..", "..", "docs", "caches.md"));
+		assertThat(BeanUtils.getPropertyDescriptors(KvCacheProperties.class))
+			.filteredOn((property) -> property.getWriteMethod() != null)
+			.allSatisfy((property) -> assertThat(page)
+				.contains("| `kv.cache." + DataObjectPropertyName.toDashedForm(property.getName())));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableCaching
+	static class Caching {
+
+	}
+
+}

@@ -1,0 +1,168 @@
+package dev.kvserver.spring.cache;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.spring.cache.FaultyConnection.State;
+import dev.kvserver.spring.cache.Instances.Instance;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.util.SerializationUtils;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+class SharedValuesTests {
+
+	@AutoClose
+	private final Instances instances = new Instances(true);
+
+	private final Instance one = this.instances.start();
+
+	private final Instance other = this.instances.start();
+
+	private final String prefix = this.instances.properties().getPrefix();
+
+	record Book(String title, List<LocalDate> editions, Map<String, BigDecimal> prices) implements Serializable {
+	}
+
+	@Test
+	void otherInstancesFindWhatWasPutOrLoaded() {
+		Book book = new Book("Emma", List.of(LocalDate.EPOCH), new HashMap<>(Map.of("EUR", BigDecimal.TEN)));
+		this.one.cache().put("a", book);
+		this.one.cache().get("b", () -> null);
+		Cache call = this.one.cacheable();
+		call.get("c");
+		call.put("c", "three");
+		assertThat(this.other.cache().get("a", Book.class)).isEqualTo(book);
+		assertThat(this.other.cache().get("b", () -> "loaded")).isNull();
+		assertThat(this.other.cache().putIfAbsent("c", "four")).extracting(ValueWrapper::get).isEqualTo("three");
+	}
+
+	@Test
+	void copyExpiresWithTheSharedValue() {
+		this.one.cache().put("a", "one");
+		this.other.timer().advance(Instances.TIME_TO_LIVE.minusHours(1));
+		assertThat(this.other.cache().get("a")).isNotNull();
+		this.other.timer().advance(Duration.ofHours(2));
+		assertThat(this.other.cache().get("a")).isNull();
+	}
+
+	@Test
+	void instanceWaitsForTheLoadOfAnother() {
+		CompletableFuture<String> loaded = beginLoad(this.one);
+		CompletableFuture<String> waiting = waitForLoad();
+		assertThat(this.other.cache().get("b", () -> "other key")).isEqualTo("other key");
+		loaded.complete("one");
+		assertThat(waiting.join()).isEqualTo("one");
+	}
+
+	@Test
+	void instanceLoadsIfTheOtherLoadFails() {
+		CompletableFuture<String> loaded = beginLoad(this.one);
+		CompletableFuture<String> waiting = waitForLoad();
+		loaded.completeExceptionally(new IOException("no database"));
+		assertThat(waiting.join()).isEqualTo("two");
+	}
+
+	@Test
+	void lockOfALoaderThatHasDiedExpiresAfterFiveSeconds() {
+		var unused = beginLoad(this.one);
+		long lease = this.one.client().getAll(this.prefix + "loads/").get(0).lease();
+		CompletableFuture<String> waiting = waitForLoad();
+		this.one.connection().set(State.DOWN);
+		KvStore store = this.other.client().store();
+		assertThat(store.leaseKeepAlive(lease).join().getTTL()).isEqualTo(5);
+		store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
+		assertThat(waiting.join()).isEqualTo("two");
+	}
+
+	@Test
+	void instanceLoadsIfTheOtherLoadHangs() {
+		var unused = beginLoad(this.one);
+		CompletableFuture<String> waiting = waitForLoad();
+		this.other.timer().skip(Duration.ofSeconds(30));
+		assertThat(waiting.join()).isEqualTo("two");
+	}
+
+	private CompletableFuture<String> beginLoad(Instance instance) {
+		CompletableFuture<String> loaded = new CompletableFuture<>();
+		CompletableFuture<?> loading = new CompletableFuture<>();
+		var unused = instance.cache().retrieve("a", () -> {
+			loading.complete(null);
+			return loaded;
+		});
+		loading.join();
+		return loaded;
+	}
+
+	private CompletableFuture<String> waitForLoad() {
+		CompletableFuture<String> waiting = this.other.cache().retrieve("a", () -> completedFuture("two"));
+		await("a second request for the lock")
+			.until(() -> this.one.client().getAll(this.prefix + "loads/").size() == 2);
+		return waiting;
+	}
+
+	@Test
+	void codecReplacesSerialization() {
+		List.of(this.one, this.other).forEach((each) -> each.manager().setCodec("books", KvCodec.text()));
+		List<String> texts = List.of("text", "", "\0", "\0\0");
+		texts.forEach((text) -> this.one.cache().put(text, text));
+		assertThat(texts).allMatch((text) -> text.equals(this.other.cache().get(text, String.class)));
+		assertThat(this.one.client().get(this.prefix + "values/books/\"text\"")).extracting(KvEntry::text)
+			.isEqualTo("text");
+		assertThatIllegalStateException().isThrownBy(() -> this.one.manager().setCodec("books", KvCodec.text()));
+	}
+
+	@Test
+	void valueThatCouldNotBeReadIsRejected() {
+		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", new Object()))
+			.withMessageContaining("Serializable");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", List.of(new File("a"))))
+			.withMessageContainingAll("java.io.File", "kv.cache.allowed-packages");
+		this.instances.properties().setAllowedPackages(List.of("java.io"));
+		this.instances.start().cache().put("a", new File("a"));
+		assertThat(this.instances.start().cache().get("a", File.class)).hasName("a");
+	}
+
+	@Test
+	void dangerousOrInvalidValueIsReplaced() {
+		Object nested = "deep";
+		for (int i = 0; i < 30; i++) {
+			nested = new HashSet<>(Set.of(nested));
+		}
+		byte[] huge = requireNonNull(SerializationUtils.serialize(new long[0]));
+		ByteBuffer.wrap(huge).putInt(huge.length - Integer.BYTES, Integer.MAX_VALUE);
+		int key = 0;
+		for (byte[] bytes : List.of(requireNonNull(SerializationUtils.serialize(new PriorityQueue<>())),
+				requireNonNull(SerializationUtils.serialize(nested)), huge, new byte[] { 1, 2 })) {
+			this.one.client().put(this.prefix + "values/books/Integer:" + ++key, ByteString.copyFrom(bytes));
+			assertThat(this.one.cache().get(key, () -> "loaded")).isEqualTo("loaded");
+			assertThat(this.other.cache().get(key, String.class)).isEqualTo("loaded");
+		}
+	}
+
+}

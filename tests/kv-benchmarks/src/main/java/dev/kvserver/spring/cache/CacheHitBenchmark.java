@@ -1,0 +1,121 @@
+package dev.kvserver.spring.cache;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+import static java.util.Objects.requireNonNull;
+
+/** A hit in this project's cache and in Spring's {@code CaffeineCache}. */
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
+@Fork(1)
+@SuppressWarnings("NullAway.Init") // JMH sets the parameter, and calls the setup
+public class CacheHitBenchmark {
+
+	private static final int KEYS = 1024;
+
+	/** {@code kv} with its defaults, or a specification of Caffeine. */
+	@Param({ "kv", "maximumSize=10000,expireAfterWrite=10m,recordStats", "maximumSize=10000", "initialCapacity=16" })
+	public String provider;
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	private final String[] keys = IntStream.range(0, KEYS).mapToObj((i) -> "book-" + i).toArray(String[]::new);
+
+	private Cache cache;
+
+	private Books books;
+
+	private int next;
+
+	@Setup
+	public void fill() {
+		if (this.provider.equals("kv")) {
+			this.context.registerBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()));
+			this.context.registerBean(KvClient.class,
+					() -> KvClient.builder(this.context.getBean(KvServer.class).store()).build());
+			this.context.registerBean(KvCacheManager.class,
+					() -> new KvCacheManager(this.context.getBean(KvClient.class), new KvCacheProperties(), List.of()));
+			this.context.registerBean(ResolverInstaller.class,
+					() -> new ResolverInstaller(this.context.getBeanFactory()));
+		}
+		else {
+			CaffeineCacheManager caffeine = new CaffeineCacheManager();
+			caffeine.setCacheSpecification(this.provider);
+			this.context.registerBean(CacheManager.class, () -> caffeine);
+		}
+		this.context.register(Caching.class, Books.class);
+		this.context.refresh();
+		this.cache = requireNonNull(this.context.getBean(CacheManager.class).getCache("books"));
+		this.books = this.context.getBean(Books.class);
+		for (String key : this.keys) {
+			while (this.cache.get(key) == null) {
+				this.books.title(key);
+			}
+		}
+	}
+
+	@TearDown
+	public void close() {
+		this.context.close();
+	}
+
+	/** Fails if it measures a miss. */
+	@Benchmark
+	public @Nullable Object get() {
+		return requireNonNull(this.cache.get(nextKey())).get();
+	}
+
+	@Benchmark
+	public String cacheable() {
+		return this.books.title(nextKey());
+	}
+
+	private String nextKey() {
+		return this.keys[this.next++ & (KEYS - 1)];
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableCaching
+	static class Caching {
+
+	}
+
+	static class Books {
+
+		@Cacheable("books")
+		public String title(String key) {
+			return "The title of " + key;
+		}
+
+	}
+
+}
