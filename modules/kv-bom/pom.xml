@@ -80,6 +80,11 @@
 				<version>${project.version}</version>
 			</dependency>
 			<dependency>
+				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-session</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
 				<groupId>io.grpc</groupId>
 				<artifactId>grpc-bom</artifactId>
 				<version>${grpc-java.version}</version>

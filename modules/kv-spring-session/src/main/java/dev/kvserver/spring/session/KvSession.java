@@ -1,0 +1,260 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
+import org.springframework.session.Session;
+
+/**
+ * A session as one request sees it. It does not show the changes that other requests make
+ * after it was read. Attributes are decoded when they are first used; one that cannot be
+ * decoded is {@code null}. Times have whole milliseconds. Thread-safe.
+ */
+public final class KvSession implements Session {
+
+	private final SessionStore store;
+
+	/** {@code null} if the methods of the session must not block. */
+	private final @Nullable FlushMode flushMode;
+
+	/** The session as it was read or created. */
+	private final SessionRecord first;
+
+	/** By the clock of the system. */
+	private final Instant constructed = Instant.now();
+
+	/** The attributes as they were read or last encoded. */
+	private final Map<String, ByteString> encoded;
+
+	/** The attributes that the application has read or set. */
+	private final Map<String, Object> values = new HashMap<>();
+
+	/** The names of those that it has set since they were last encoded. */
+	private final Set<String> assigned = new HashSet<>();
+
+	private String id;
+
+	private Instant accessed;
+
+	private Duration timeout;
+
+	/** The result of the last save, which the next one waits for. */
+	private CompletableFuture<Saved> saved;
+
+	/** Creates a session that is not in the store. */
+	KvSession(SessionStore store, SessionRecord content) {
+		this(store, content, null, null);
+	}
+
+	KvSession(SessionStore store, StoredSession stored, @Nullable FlushMode flushMode) {
+		this(store, stored.content(), stored, flushMode);
+	}
+
+	private KvSession(SessionStore store, SessionRecord content, @Nullable StoredSession stored,
+			@Nullable FlushMode flushMode) {
+		this.store = store;
+		this.flushMode = flushMode;
+		this.first = content;
+		this.encoded = new HashMap<>(content.attributes());
+		this.id = content.id();
+		this.accessed = content.accessed();
+		this.timeout = content.timeout();
+		this.saved = CompletableFuture.completedFuture(new Saved(content, stored, null));
+	}
+
+	static KvSession create(SessionStore store, @Nullable FlushMode flushMode) {
+		Instant now = store.now().truncatedTo(ChronoUnit.MILLIS);
+		SessionSettings settings = store.settings();
+		return new KvSession(store,
+				new SessionRecord(settings.ids().generate(), now, now, settings.timeout(), Map.of(), Set.of()), null,
+				flushMode);
+	}
+
+	@Override
+	public synchronized String getId() {
+		return this.id;
+	}
+
+	/**
+	 * Gives the session a new id. In a servlet application, a stored session is saved at
+	 * once, so that a logout in the same request finds it.
+	 */
+	@Override
+	public String changeSessionId() {
+		String changed = this.store.settings().ids().generate();
+		boolean isStored;
+		synchronized (this) {
+			this.id = changed;
+			isStored = !this.saved.isDone() || this.saved.join().stored() != null;
+		}
+		if (this.flushMode != null && isStored) {
+			KvSessionRepository.await(save());
+		}
+		return changed;
+	}
+
+	@Override
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" }) // Spring's
+																		// signature
+	public synchronized <T> @Nullable T getAttribute(String name) {
+		ByteString bytes = this.encoded.get(name);
+		return (T) ((bytes != null) ? this.values.computeIfAbsent(name, (key) -> this.store.decodeAttribute(key, bytes))
+				: this.values.get(name));
+	}
+
+	@Override
+	public synchronized Set<String> getAttributeNames() {
+		Set<String> names = new HashSet<>(this.encoded.keySet());
+		names.addAll(this.assigned);
+		return names;
+	}
+
+	@Override
+	public void setAttribute(String name, @Nullable Object value) {
+		change(() -> {
+			if (value != null) {
+				this.values.put(name, value);
+				this.assigned.add(name);
+			}
+			else {
+				this.values.remove(name);
+				this.assigned.remove(name);
+				this.encoded.remove(name);
+			}
+		});
+	}
+
+	@Override
+	public void removeAttribute(String name) {
+		setAttribute(name, null);
+	}
+
+	@Override
+	public Instant getCreationTime() {
+		return this.first.created();
+	}
+
+	/**
+	 * Sets the time of the last access. Spring passes the current time of the system. If
+	 * the client has another clock, as in tests, its current time is used instead.
+	 */
+	@Override
+	public void setLastAccessedTime(Instant time) {
+		Instant earliest = Instant.now();
+		Instant now = this.store.now();
+		Instant latest = Instant.now();
+		boolean otherClock = now.isBefore(earliest) || now.isAfter(latest);
+		boolean current = !time.isBefore(this.constructed) && !time.isAfter(latest);
+		change(() -> this.accessed = ((otherClock && current) ? now : time).truncatedTo(ChronoUnit.MILLIS));
+	}
+
+	@Override
+	public synchronized Instant getLastAccessedTime() {
+		return this.accessed;
+	}
+
+	@Override
+	public void setMaxInactiveInterval(Duration interval) {
+		change(() -> this.timeout = interval);
+	}
+
+	@Override
+	public synchronized Duration getMaxInactiveInterval() {
+		return this.timeout;
+	}
+
+	@Override
+	public synchronized boolean isExpired() {
+		return content(Map.of()).isExpired(this.first, this.store.now());
+	}
+
+	private void change(Runnable change) {
+		synchronized (this) {
+			change.run();
+		}
+		if (this.flushMode == FlushMode.IMMEDIATE) {
+			KvSessionRepository.await(save());
+		}
+	}
+
+	/**
+	 * Stores the changes since the last successful save.
+	 * @throws IllegalArgumentException if an attribute cannot be encoded
+	 */
+	synchronized CompletableFuture<?> save() {
+		boolean onlyAssigned = this.store.settings().saveMode() == SaveMode.ON_SET_ATTRIBUTE;
+		this.values.forEach((name, value) -> {
+			if (!onlyAssigned || this.assigned.contains(name)) {
+				this.encoded.put(name, encode(name, value));
+			}
+		});
+		this.assigned.clear();
+		SessionRecord after = content(this.encoded);
+		CompletableFuture<Saved> previous = this.saved;
+		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after));
+		this.saved = result.exceptionally((failure) -> previous.join().after(failure));
+		return result;
+	}
+
+	private ByteString encode(String name, Object value) {
+		try {
+			return this.store.settings().codec().encode(value);
+		}
+		catch (RuntimeException ex) {
+			throw new IllegalArgumentException(
+					"The session attribute '" + name + "' cannot be stored: " + ex.getMessage(), ex);
+		}
+	}
+
+	private SessionRecord content(Map<String, ByteString> attributes) {
+		return new SessionRecord(this.id, this.first.created(), this.accessed, this.timeout, attributes, Set.of());
+	}
+
+	private CompletableFuture<Saved> store(Saved last, SessionRecord after) {
+		if (last.unknown() != null) {
+			return CompletableFuture.failedFuture(last.unknown());
+		}
+		StoredSession known = last.stored();
+		if (known == null) {
+			return after.isExpired(last.content(), this.store.now()) ? CompletableFuture.completedFuture(last)
+					: this.store.create(after).thenApply((stored) -> new Saved(after, stored, null));
+		}
+		if (!after.differsFrom(last.content())) {
+			return CompletableFuture.completedFuture(last);
+		}
+		return this.store.update(known, last.content(), after)
+			.thenApply((stored) -> (stored != null) ? new Saved(after, stored, null) : last);
+	}
+
+	/**
+	 * The state after a save.
+	 *
+	 * @param content this session as it was read or last saved
+	 * @param stored the last known version, which can have changes of other requests;
+	 * {@code null} if the session is new
+	 * @param unknown the failure of a save that may have been applied. It is not
+	 * repeated, since that could undo later changes
+	 */
+	private record Saved(SessionRecord content, @Nullable StoredSession stored, @Nullable KvException unknown) {
+
+		Saved after(Throwable failure) {
+			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+			return (cause instanceof KvException ex && ex.isOutcomeUnknown()) ? new Saved(this.content, this.stored, ex)
+					: this;
+		}
+
+	}
+
+}

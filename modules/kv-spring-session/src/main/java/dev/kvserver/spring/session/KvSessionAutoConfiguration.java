@@ -1,0 +1,142 @@
+package dev.kvserver.spring.session;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.session.autoconfigure.SessionTimeout;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+import org.springframework.session.FlushMode;
+import org.springframework.session.IndexResolver;
+import org.springframework.session.MapSession;
+import org.springframework.session.PrincipalNameIndexResolver;
+import org.springframework.session.ReactiveSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
+import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
+import org.springframework.util.StringUtils;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} that keeps the HTTP sessions of a
+ * web application in the store, unless it has another repository for them.
+ */
+@AutoConfiguration(after = KvClientAutoConfiguration.class, before = SessionAutoConfiguration.class,
+		beforeName = { "org.springframework.boot.webflux.autoconfigure.HttpHandlerAutoConfiguration",
+				"org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration" })
+@ConditionalOnWebApplication
+@ConditionalOnBooleanProperty(name = "kv.session.enabled", matchIfMissing = true)
+@ConditionalOnBean(KvClient.class)
+@ConditionalOnMissingBean({ SessionRepository.class, ReactiveSessionRepository.class })
+@EnableConfigurationProperties(KvSessionProperties.class)
+public final class KvSessionAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvSessionCodec")
+	FilteredSerialization kvSessionCodec(KvSessionProperties properties, ConfigurableBeanFactory beans) {
+		List<String> allowed = new ArrayList<>(properties.getAllowedClasses());
+		for (String pattern : allowed) {
+			if (!pattern.matches("!?[\\p{javaJavaIdentifierPart}.]*(\\p{javaJavaIdentifierPart}|\\*|\\w\\.\\*\\*)")) {
+				throw new InvalidConfigurationPropertyValueException("kv.session.allowed-classes", pattern,
+						"Expected the name of a class, or that of a package followed by '.*' or '.**'.");
+			}
+		}
+		packages(beans).forEach((name) -> allowed.add(name + ".**"));
+		return new FilteredSerialization(allowed, beans.getBeanClassLoader());
+	}
+
+	private static List<String> packages(BeanFactory beans) {
+		return AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans) : List.of();
+	}
+
+	@Bean
+	SessionStore kvSessionStore(KvClient client, KvSessionProperties properties, SessionTimeout timeout,
+			@Qualifier("kvSessionCodec") KvCodec<Object> codec, ObjectProvider<SessionIdGenerator> ids,
+			ObjectProvider<IndexResolver<Session>> indexes, Environment environment, BeanFactory beans) {
+		return new SessionStore(client,
+				new SessionSettings(prefix(properties, environment, beans), timeout(timeout), properties.getSaveMode(),
+						codec, ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
+						indexes.getIfAvailable(PrincipalNameIndexResolver::new)));
+	}
+
+	private static String prefix(KvSessionProperties properties, Environment environment, BeanFactory beans) {
+		String prefix = properties.getPrefix();
+		if (StringUtils.hasText(prefix)) {
+			return prefix.endsWith("/") ? prefix : prefix + "/";
+		}
+		String name = environment.getProperty("spring.application.name");
+		if (!StringUtils.hasText(name)) {
+			name = packages(beans).stream().min(Comparator.naturalOrder()).orElse("application");
+		}
+		// With a slash, the keys of one application could be among those of another.
+		return "sessions/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/";
+	}
+
+	/** For web servers, a configured timeout of 0 means no limit. */
+	private static Duration timeout(SessionTimeout configured) {
+		Duration timeout = Objects.requireNonNullElse(configured.getTimeout(),
+				MapSession.DEFAULT_MAX_INACTIVE_INTERVAL);
+		return timeout.isZero() ? Duration.ofSeconds(-1) : timeout;
+	}
+
+	@Bean
+	SessionLifecycle kvSessionLifecycle(SessionStore store, ApplicationEventPublisher publisher) {
+		return new SessionLifecycle(store, publisher);
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+	@Import(SpringHttpSessionConfiguration.class)
+	static class ServletSessions {
+
+		@Bean
+		KvSessionRepository sessionRepository(SessionStore store, KvSessionProperties properties) {
+			return new KvSessionRepository(store, properties.getFlushMode());
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+	@Import(SpringWebSessionConfiguration.class)
+	static class ReactiveSessions {
+
+		@Bean
+		ReactiveKvSessionRepository sessionRepository(SessionStore store, KvSessionProperties properties) {
+			if (properties.getFlushMode() == FlushMode.IMMEDIATE) {
+				throw new InvalidConfigurationPropertyValueException("kv.session.flush-mode", "immediate",
+						"A reactive application must not block. Remove the property, and call WebSession.save().");
+			}
+			return new ReactiveKvSessionRepository(store);
+		}
+
+	}
+
+}

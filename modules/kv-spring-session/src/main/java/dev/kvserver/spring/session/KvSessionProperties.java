@@ -1,0 +1,85 @@
+package dev.kvserver.spring.session;
+
+import java.util.List;
+
+import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
+
+/**
+ * Configuration properties of HTTP sessions.
+ */
+@ConfigurationProperties("kv.session")
+public class KvSessionProperties implements KvPropertyGroup {
+
+	/**
+	 * Whether to keep the HTTP sessions in the store.
+	 */
+	private boolean enabled = true;
+
+	/**
+	 * Prefix of the keys of all sessions. By default, 'sessions/' and the name of the
+	 * application, or its package if it has no name.
+	 */
+	private @Nullable String prefix;
+
+	/**
+	 * Further classes that attributes can have, such as 'com.example.Money', or
+	 * 'com.example.**' for a package and those below it. A leading '!' refuses classes.
+	 */
+	private List<String> allowedClasses = List.of();
+
+	/**
+	 * Which attributes are stored if they have changed: those that were set, or also
+	 * those that were only read.
+	 */
+	private SaveMode saveMode = SaveMode.ON_SET_ATTRIBUTE;
+
+	/**
+	 * When a servlet application stores changes: before the response is sent, or at once.
+	 */
+	private FlushMode flushMode = FlushMode.ON_SAVE;
+
+	public boolean isEnabled() {
+		return this.enabled;
+	}
+
+	public void setEnabled(boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	public @Nullable String getPrefix() {
+		return this.prefix;
+	}
+
+	public void setPrefix(@Nullable String prefix) {
+		this.prefix = prefix;
+	}
+
+	public List<String> getAllowedClasses() {
+		return this.allowedClasses;
+	}
+
+	public void setAllowedClasses(List<String> allowedClasses) {
+		this.allowedClasses = allowedClasses;
+	}
+
+	public SaveMode getSaveMode() {
+		return this.saveMode;
+	}
+
+	public void setSaveMode(SaveMode saveMode) {
+		this.saveMode = saveMode;
+	}
+
+	public FlushMode getFlushMode() {
+		return this.flushMode;
+	}
+
+	public void setFlushMode(FlushMode flushMode) {
+		this.flushMode = flushMode;
+	}
+
+}

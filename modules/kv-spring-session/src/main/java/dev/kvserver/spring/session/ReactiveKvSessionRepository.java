@@ -1,0 +1,58 @@
+package dev.kvserver.spring.session;
+
+import java.util.Map;
+
+import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
+import org.springframework.session.ReactiveSessionRepository;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The sessions of a reactive application, with the behavior of
+ * {@link KvSessionRepository}. Thread-safe; no method waits for a response. Results can
+ * be emitted on threads of the client. A write that has begun is not cancelled.
+ */
+public final class ReactiveKvSessionRepository
+		implements ReactiveSessionRepository<KvSession>, ReactiveFindByIndexNameSessionRepository<KvSession> {
+
+	private final SessionStore store;
+
+	ReactiveKvSessionRepository(SessionStore store) {
+		this.store = store;
+	}
+
+	/** Generating an id can block until the system has enough entropy. */
+	@Override
+	public Mono<KvSession> createSession() {
+		return Mono.fromSupplier(() -> KvSession.create(this.store, null))
+			.subscribeOn(Schedulers.boundedElastic())
+			.publishOn(Schedulers.parallel());
+	}
+
+	@Override
+	public Mono<Void> save(KvSession session) {
+		return Mono.fromFuture(session::save, true).then();
+	}
+
+	@Override
+	public Mono<KvSession> findById(String id) {
+		return Mono.fromFuture(() -> this.store.find(id), true).map(this::session);
+	}
+
+	@Override
+	public Mono<Void> deleteById(String id) {
+		return Mono.fromFuture(() -> this.store.delete(id), true).then();
+	}
+
+	@Override
+	public Mono<Map<String, KvSession>> findByIndexNameAndIndexValue(String name, String value) {
+		return Mono.fromFuture(() -> this.store.findByIndex(name, value), true)
+			.flatMapIterable((found) -> found)
+			.collectMap((stored) -> stored.content().id(), this::session);
+	}
+
+	private KvSession session(StoredSession stored) {
+		return new KvSession(this.store, stored, null);
+	}
+
+}

@@ -1,0 +1,79 @@
+package dev.kvserver.spring.session;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The keys of the sessions of one application. Ids and index values are hashed, since
+ * keys appear in logs.
+ *
+ * <pre>
+ * data/ID               the session
+ * index/VALUE/ID        empty, for each index value of the session
+ * new/ID                the session, only while it is created
+ * leases/END/LEASE      empty, for each lease of sessions
+ * </pre>
+ *
+ * @param prefix the start of all keys
+ */
+record SessionKeys(String prefix) {
+
+	private static final int HASH_BYTES = 18;
+
+	static String hash(String text) {
+		try {
+			byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+			return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
+		}
+		catch (NoSuchAlgorithmException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	static String indexHash(String name, String value) {
+		return hash(name + '\0' + value);
+	}
+
+	String dataPrefix() {
+		return this.prefix + "data/";
+	}
+
+	String data(String id) {
+		return dataPrefix() + hash(id);
+	}
+
+	String indexPrefix(String indexHash) {
+		return this.prefix + "index/" + indexHash + "/";
+	}
+
+	List<String> indexes(SessionRecord session) {
+		return session.indexes().stream().map((index) -> indexPrefix(index) + hash(session.id())).toList();
+	}
+
+	String dataOfIndex(String indexKey) {
+		return dataPrefix() + indexKey.substring(indexKey.lastIndexOf('/') + 1);
+	}
+
+	String announcementPrefix() {
+		return this.prefix + "new/";
+	}
+
+	String announcement(String id) {
+		return announcementPrefix() + hash(id);
+	}
+
+	String leasePrefix() {
+		return this.prefix + "leases/";
+	}
+
+	/** Returns the first key of the leases with an end. Keys are sorted by the end. */
+	String leases(long endSeconds) {
+		return leasePrefix() + String.format(Locale.ROOT, "%012d/", endSeconds);
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.kvserver.spring.session;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.function.Predicate.not;
+
+/**
+ * The content of a session, which is the value of one key. Immutable.
+ * <p>
+ * A session ends at the first multiple of a step after its timeout. The step is about a
+ * fiftieth of the timeout. So most accesses do not move the end and need no write, and
+ * sessions that end together can share a lease.
+ *
+ * @param id the id of the session
+ * @param created when it was created, in whole milliseconds
+ * @param accessed when it was accessed last, in whole milliseconds
+ * @param timeout how long it lives without an access; negative for no limit
+ * @param attributes the encoded attributes by their names
+ * @param indexes the hashes of the index values under which it is found
+ */
+record SessionRecord(String id, Instant created, Instant accessed, Duration timeout, Map<String, ByteString> attributes,
+		Set<String> indexes) {
+
+	/** The end of a session without a timeout. */
+	static final long NEVER = Long.MAX_VALUE;
+
+	/** A longer timeout is no limit. etcd has no leases of more than 285 years. */
+	private static final Duration TIMEOUT_MAX = Duration.ofDays(100 * 365);
+
+	private static final int STEPS_MIN = 50;
+
+	/** Keeps the stored access time meaningful if the step is long. */
+	private static final Duration UNSTORED_ACCESS_MAX = Duration.ofMinutes(1);
+
+	private static final int FORMAT = 1;
+
+	SessionRecord {
+		attributes = Map.copyOf(attributes);
+		indexes = Set.copyOf(indexes);
+	}
+
+	/** Returns the second since 1970 in which the session ends, or {@link #NEVER}. */
+	long endSeconds() {
+		Instant deadline = deadline();
+		if (deadline.equals(Instant.MAX)) {
+			return NEVER;
+		}
+		// With powers of two, sessions with different timeouts share their ends, too.
+		long step = Math.max(1, Long.highestOneBit(this.timeout.toSeconds() / STEPS_MIN));
+		return (Math.floorDiv(deadline.minusMillis(1).getEpochSecond(), step) + 1) * step;
+	}
+
+	boolean hasEnded(Instant now) {
+		return now.getEpochSecond() >= endSeconds();
+	}
+
+	/**
+	 * Whether the session has ended, or the application has ended it by a shorter timeout
+	 * or an earlier access time. The latter is not rounded to a step.
+	 */
+	boolean isExpired(SessionRecord before, Instant now) {
+		return hasEnded(now) || (deadline().isBefore(before.deadline()) && !now.isBefore(deadline()));
+	}
+
+	private Instant deadline() {
+		return (this.timeout.isNegative() || this.timeout.compareTo(TIMEOUT_MAX) > 0) ? Instant.MAX
+				: this.accessed.plus(this.timeout);
+	}
+
+	/** Whether the difference to another version of the session has to be stored. */
+	boolean differsFrom(SessionRecord other) {
+		return !this.id.equals(other.id) || !this.attributes.equals(other.attributes)
+				|| !this.timeout.equals(other.timeout) || endSeconds() != other.endSeconds()
+				|| this.accessed.isBefore(other.accessed.minusSeconds(1))
+				|| !this.accessed.isBefore(other.accessed.plus(UNSTORED_ACCESS_MAX));
+	}
+
+	/**
+	 * Returns this session with the changes of a request. What the request has not
+	 * changed keeps the value that concurrent requests have given it.
+	 */
+	SessionRecord merge(SessionRecord before, SessionRecord after) {
+		Map<String, ByteString> merged = new HashMap<>(this.attributes);
+		before.attributes.keySet().stream().filter(not(after.attributes::containsKey)).forEach(merged::remove);
+		after.attributes.forEach((name, value) -> {
+			if (!value.equals(before.attributes.get(name))) {
+				merged.put(name, value);
+			}
+		});
+		boolean laterAccess = !this.accessed.equals(before.accessed) && this.accessed.isAfter(after.accessed);
+		return new SessionRecord(after.id, this.created, laterAccess ? this.accessed : after.accessed,
+				after.timeout.equals(before.timeout) ? this.timeout : after.timeout, merged, this.indexes);
+	}
+
+	SessionRecord withIndexes(Set<String> hashes) {
+		return new SessionRecord(this.id, this.created, this.accessed, this.timeout, this.attributes, hashes);
+	}
+
+	ByteString encode() {
+		ByteString.Output bytes = ByteString.newOutput();
+		CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
+		try {
+			out.writeUInt32NoTag(FORMAT);
+			out.writeStringNoTag(this.id);
+			out.writeInt64NoTag(this.created.toEpochMilli());
+			out.writeInt64NoTag(this.accessed.toEpochMilli());
+			out.writeSInt64NoTag(this.timeout.toSeconds());
+			out.writeUInt32NoTag(this.timeout.toNanosPart());
+			out.writeUInt32NoTag(this.indexes.size());
+			for (String index : this.indexes) {
+				out.writeStringNoTag(index);
+			}
+			out.writeUInt32NoTag(this.attributes.size());
+			for (Map.Entry<String, ByteString> attribute : this.attributes.entrySet()) {
+				out.writeStringNoTag(attribute.getKey());
+				out.writeBytesNoTag(attribute.getValue());
+			}
+			out.flush();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		return bytes.toByteString();
+	}
+
+	/** Returns {@code null} if the value is not a session. */
+	static @Nullable SessionRecord decode(ByteString value) {
+		CodedInputStream in = value.newCodedInput();
+		in.enableAliasing(true);
+		try {
+			if (value.isEmpty() || in.readUInt32() != FORMAT) {
+				return null;
+			}
+			String id = in.readString();
+			Instant created = Instant.ofEpochMilli(in.readInt64());
+			Instant accessed = Instant.ofEpochMilli(in.readInt64());
+			Duration timeout = Duration.ofSeconds(in.readSInt64(), in.readUInt32());
+			Set<String> indexes = new HashSet<>();
+			for (int left = in.readUInt32(); left > 0; left--) {
+				indexes.add(in.readString());
+			}
+			Map<String, ByteString> attributes = new HashMap<>();
+			for (int left = in.readUInt32(); left > 0; left--) {
+				attributes.put(in.readString(), in.readBytes());
+			}
+			return new SessionRecord(id, created, accessed, timeout, attributes, indexes);
+		}
+		catch (IOException | ArithmeticException ex) {
+			return null;
+		}
+	}
+
+}

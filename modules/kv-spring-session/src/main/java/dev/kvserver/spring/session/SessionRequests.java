@@ -1,0 +1,58 @@
+package dev.kvserver.spring.session;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the parts of etcd's transactions. */
+final class SessionRequests {
+
+	private SessionRequests() {
+	}
+
+	/** A key that does not exist has the revision 0. */
+	static Compare hasRevision(String key, long modRevision) {
+		return Compare.newBuilder()
+			.setKey(ByteString.copyFromUtf8(key))
+			.setTarget(Compare.CompareTarget.MOD)
+			.setResult(Compare.CompareResult.EQUAL)
+			.setModRevision(modRevision)
+			.build();
+	}
+
+	static Compare exists(String key) {
+		return hasRevision(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
+	}
+
+	static RequestOp get(String key) {
+		return RequestOp.newBuilder()
+			.setRequestRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+			.build();
+	}
+
+	static RequestOp put(String key, ByteString value, long lease) {
+		return RequestOp.newBuilder()
+			.setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).setLease(lease))
+			.build();
+	}
+
+	static RequestOp delete(String key) {
+		return RequestOp.newBuilder()
+			.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+			.build();
+	}
+
+	/** Returns the result of the {@link #get} at a position, or {@code null}. */
+	static @Nullable KvEntry entry(TxnResponse response, int position) {
+		RangeResponse range = response.getResponses(position).getResponseRange();
+		return (range.getKvsCount() > 0) ? KvEntry.of(range.getKvs(0)) : null;
+	}
+
+}

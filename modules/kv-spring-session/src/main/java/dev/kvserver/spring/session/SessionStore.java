@@ -1,0 +1,382 @@
+package dev.kvserver.spring.session;
+
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static dev.kvserver.spring.session.SessionRequests.entry;
+import static dev.kvserver.spring.session.SessionRequests.exists;
+import static dev.kvserver.spring.session.SessionRequests.get;
+import static dev.kvserver.spring.session.SessionRequests.hasRevision;
+import static dev.kvserver.spring.session.SessionRequests.put;
+import static java.util.function.Predicate.not;
+
+/**
+ * Reads and writes sessions for both repositories. Thread-safe; no method blocks.
+ * <p>
+ * A session is one key, so it is read, renamed and deleted atomically, with any number of
+ * attributes. A write is conditional on the version that it is based on. If another
+ * request was faster, the changes are merged into its version. If the session is gone,
+ * they are dropped, so nothing revives it.
+ */
+final class SessionStore {
+
+	private static final Logger logger = LoggerFactory.getLogger(SessionStore.class);
+
+	private static final int PARALLEL_READS_MAX = 64;
+
+	private final KvClient client;
+
+	private final SessionKeys keys;
+
+	private final SessionLeases leases;
+
+	private final SessionSettings settings;
+
+	/**
+	 * Completes when the last write of a session has ended. The writes of an instance
+	 * take turns, since all but one of them would otherwise conflict in each round.
+	 */
+	private final Map<String, CompletableFuture<@Nullable Void>> writes = new ConcurrentHashMap<>();
+
+	private volatile Instant nextWarning = Instant.MIN;
+
+	SessionStore(KvClient client, SessionSettings settings) {
+		this.client = client;
+		this.keys = new SessionKeys(settings.prefix());
+		this.leases = new SessionLeases(client, this.keys);
+		this.settings = settings;
+	}
+
+	KvClient client() {
+		return this.client;
+	}
+
+	SessionKeys keys() {
+		return this.keys;
+	}
+
+	SessionLeases leases() {
+		return this.leases;
+	}
+
+	SessionSettings settings() {
+		return this.settings;
+	}
+
+	Instant now() {
+		return this.client.timer().now();
+	}
+
+	/** Returns {@code null} if the value cannot be decoded. */
+	@Nullable Object decodeAttribute(String name, ByteString value) {
+		try {
+			return this.settings.codec().decode(value);
+		}
+		catch (RuntimeException | LinkageError ex) {
+			// After a class has changed, this happens in every request.
+			Instant now = now();
+			if (now.isAfter(this.nextWarning)) {
+				this.nextWarning = now.plusSeconds(10);
+				logger.warn("The session attribute '{}' cannot be read and counts as absent: {}", name,
+						ex.getMessage());
+			}
+			return null;
+		}
+	}
+
+	/** The result is {@code null} if there is no such session, or it has expired. */
+	CompletableFuture<@Nullable StoredSession> find(String id) {
+		return read(this.keys.data(id));
+	}
+
+	/**
+	 * The lease of an overdue session is revoked first. Otherwise, a write that is
+	 * already on its way could prolong a session that was reported as expired.
+	 */
+	private CompletableFuture<@Nullable StoredSession> read(String key) {
+		return this.client.getAsync(key).thenCompose((entry) -> {
+			StoredSession stored = StoredSession.of(entry);
+			if (stored == null || !stored.content().hasEnded(now())) {
+				return CompletableFuture.completedFuture(stored);
+			}
+			return this.leases.revoke(stored.lease())
+				.thenCompose((revoked) -> this.client.getAsync(key))
+				.thenApply(StoredSession::of)
+				.thenApply((left) -> (left != null && !left.content().hasEnded(now())) ? left : null);
+		});
+	}
+
+	CompletableFuture<List<StoredSession>> findByIndex(String name, String value) {
+		String hash = SessionKeys.indexHash(name, value);
+		return this.client.getAllAsync(this.keys.indexPrefix(hash)).thenCompose((index) -> {
+			Queue<StoredSession> found = new ConcurrentLinkedQueue<>();
+			CompletableFuture<?> reads = CompletableFuture.completedFuture(null);
+			for (int start = 0; start < index.size(); start += PARALLEL_READS_MAX) {
+				List<KvEntry> part = index.subList(start, Math.min(index.size(), start + PARALLEL_READS_MAX));
+				reads = reads.thenCompose((previous) -> readAll(part, found));
+			}
+			// The principal of a session may have changed since the index was read.
+			return reads.thenApply(
+					(last) -> found.stream().filter((stored) -> stored.content().indexes().contains(hash)).toList());
+		});
+	}
+
+	private CompletableFuture<Void> readAll(List<KvEntry> index, Queue<StoredSession> found) {
+		return CompletableFuture
+			.allOf(index.stream().map((entry) -> read(this.keys.dataOfIndex(entry.keyText())).thenAccept((stored) -> {
+				if (stored != null) {
+					found.add(stored);
+				}
+			})).toArray(CompletableFuture<?>[]::new));
+	}
+
+	/** Stores a new session. The result is its first version. */
+	CompletableFuture<@Nullable StoredSession> create(SessionRecord session) {
+		return create(indexed(session), deadlineNanos());
+	}
+
+	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long deadlineNanos) {
+		checkDeadline(deadlineNanos);
+		return write(null, session, (absent) -> create(session, deadlineNanos));
+	}
+
+	/**
+	 * Stores the changes of a request. The result is the new version, or {@code null} if
+	 * the session does not exist any more.
+	 * @param known the last version that the request knows
+	 * @param before the session as the request has read or last saved it
+	 * @param after the session as the request sees it now
+	 */
+	CompletableFuture<@Nullable StoredSession> update(StoredSession known, SessionRecord before, SessionRecord after) {
+		Change change = new Change(known.createRevision(), before, after, deadlineNanos());
+		return inTurn(before.id(), () -> apply(change, known));
+	}
+
+	private CompletableFuture<@Nullable StoredSession> apply(Change change, @Nullable StoredSession current) {
+		if (current == null || current.createRevision() != change.createRevision()) {
+			return CompletableFuture.completedFuture(null);
+		}
+		Retry retry = (newer) -> apply(change, newer);
+		SessionRecord content = current.content();
+		if (content.hasEnded(now())) {
+			// Other requests may have prolonged it.
+			return find(content.id()).thenCompose(retry::with);
+		}
+		checkDeadline(change.deadlineNanos());
+		SessionRecord merged = content.merge(change.before(), change.after());
+		if (merged.isExpired(content, now())) {
+			return remove(current, retry);
+		}
+		if (!merged.differsFrom(content)) {
+			return CompletableFuture.completedFuture(current);
+		}
+		return write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged), retry);
+	}
+
+	CompletableFuture<?> delete(String id) {
+		long deadlineNanos = deadlineNanos();
+		return inTurn(id, () -> find(id).thenCompose((current) -> delete(current, deadlineNanos)));
+	}
+
+	private CompletableFuture<@Nullable StoredSession> delete(@Nullable StoredSession current, long deadlineNanos) {
+		if (current == null) {
+			return CompletableFuture.completedFuture(null);
+		}
+		return remove(current, (newer) -> {
+			checkDeadline(deadlineNanos);
+			return delete(newer, deadlineNanos);
+		});
+	}
+
+	/** Allows for a write before this one that takes the whole request timeout. */
+	private long deadlineNanos() {
+		return this.client.timer().nanoTime() + 2 * this.client.requestTimeout().toNanos();
+	}
+
+	private void checkDeadline(long deadlineNanos) {
+		if (this.client.timer().nanoTime() - deadlineNanos > 0) {
+			throw new KvException(Status.Code.ABORTED,
+					"The session was not written, since other writes of it took too long", null);
+		}
+	}
+
+	private <T> CompletableFuture<T> inTurn(String id, Supplier<CompletableFuture<T>> write) {
+		CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+		CompletableFuture<?> previous = this.writes.put(id, ended);
+		CompletableFuture<?> turn = (previous != null) ? previous : CompletableFuture.completedFuture(null);
+		return turn.thenCompose((ignored) -> write.get()).whenComplete((result, failure) -> {
+			this.writes.remove(id, ended);
+			ended.complete(null);
+		});
+	}
+
+	private SessionRecord indexed(SessionRecord session) {
+		Set<String> hashes = new HashSet<>();
+		this.settings.indexes()
+			.resolveIndexesFor(new KvSession(this, session))
+			.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
+		return session.withIndexes(hashes);
+	}
+
+	private CompletableFuture<@Nullable StoredSession> remove(StoredSession current, Retry retry) {
+		String key = this.keys.data(current.content().id());
+		TxnRequest.Builder txn = TxnRequest.newBuilder()
+			.addCompare(hasRevision(key, current.modRevision()))
+			.addSuccess(SessionRequests.delete(key))
+			.addSuccess(SessionRequests.delete(this.keys.announcement(current.content().id())))
+			.addFailure(get(key));
+		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(SessionRequests.delete(index)));
+		return this.client.txnAsync(txn.build())
+			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
+					: retry.with(StoredSession.of(entry(response, 0))));
+	}
+
+	private CompletableFuture<@Nullable StoredSession> write(@Nullable StoredSession current, SessionRecord next,
+			Retry retry) {
+		long end = next.endSeconds();
+		if (current != null && current.content().endSeconds() == end) {
+			return new Write(current, next, current.lease(), null).commit(retry);
+		}
+		if (end == SessionRecord.NEVER) {
+			return new Write(current, next, 0, null).commit(retry);
+		}
+		return this.leases.endingAt(end)
+			.thenCompose((lease) -> new Write(current, next, lease.id(), lease).commit(retry));
+	}
+
+	/** Continues after a transaction has certainly not been applied. */
+	@FunctionalInterface
+	private interface Retry {
+
+		CompletableFuture<@Nullable StoredSession> with(@Nullable StoredSession current);
+
+	}
+
+	private record Change(long createRevision, SessionRecord before, SessionRecord after, long deadlineNanos) {
+	}
+
+	/**
+	 * One attempt to store a version. {@link SessionEvents} only sees deletions. So a new
+	 * session is also written to a key that is deleted right afterwards. And the key of a
+	 * former id is emptied before it is deleted, which would otherwise be a logout.
+	 */
+	private final class Write {
+
+		private final SessionKeys keys = SessionStore.this.keys;
+
+		private final @Nullable StoredSession current;
+
+		private final SessionRecord next;
+
+		private final long leaseId;
+
+		/** {@code null} if the session stays on its lease, or needs none. */
+		private final SessionLeases.@Nullable Lease newLease;
+
+		private final String key;
+
+		private final String currentKey;
+
+		Write(@Nullable StoredSession current, SessionRecord next, long leaseId,
+				SessionLeases.@Nullable Lease newLease) {
+			this.current = current;
+			this.next = next;
+			this.leaseId = leaseId;
+			this.newLease = newLease;
+			this.key = this.keys.data(next.id());
+			this.currentKey = (current != null && !current.content().id().equals(next.id()))
+					? this.keys.data(current.content().id()) : this.key;
+		}
+
+		CompletableFuture<@Nullable StoredSession> commit(Retry retry) {
+			TxnRequest.Builder txn = TxnRequest.newBuilder();
+			addConditions(txn);
+			addWrites(txn);
+			return SessionStore.this.client.txnAsync(txn.build())
+				.thenCompose((response) -> response.getSucceeded() ? written(response.getHeader().getRevision())
+						: refused(response, retry));
+		}
+
+		private boolean createsKey() {
+			return this.current == null || !this.key.equals(this.currentKey);
+		}
+
+		private void addConditions(TxnRequest.Builder txn) {
+			txn.addFailure(get(this.currentKey));
+			if (this.current != null) {
+				txn.addCompare(hasRevision(this.currentKey, this.current.modRevision()));
+			}
+			if (createsKey()) {
+				txn.addCompare(hasRevision(this.key, 0)).addFailure(get(this.key));
+			}
+			if (this.newLease != null) {
+				txn.addCompare(exists(this.newLease.key())).addFailure(get(this.newLease.key()));
+			}
+		}
+
+		private void addWrites(TxnRequest.Builder txn) {
+			ByteString value = this.next.encode();
+			txn.addSuccess(put(this.key, value, this.leaseId));
+			if (createsKey()) {
+				txn.addSuccess(put(temporaryKey(), (this.current == null) ? value : ByteString.EMPTY, this.leaseId));
+			}
+			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
+			List<String> after = this.keys.indexes(this.next);
+			boolean moves = this.current == null || this.current.lease() != this.leaseId;
+			before.stream()
+				.filter(not(after::contains))
+				.forEach((index) -> txn.addSuccess(SessionRequests.delete(index)));
+			after.stream()
+				.filter((index) -> moves || !before.contains(index))
+				.forEach((index) -> txn.addSuccess(put(index, ByteString.EMPTY, this.leaseId)));
+		}
+
+		private String temporaryKey() {
+			return (this.current == null) ? this.keys.announcement(this.next.id()) : this.currentKey;
+		}
+
+		private CompletableFuture<@Nullable StoredSession> written(long revision) {
+			if (this.current != null && !createsKey()) {
+				return CompletableFuture.completedFuture(
+						new StoredSession(this.next, this.current.createRevision(), revision, this.leaseId));
+			}
+			return SessionStore.this.client.deleteAsync(temporaryKey()).handle((deleted, failure) -> {
+				if (failure != null) {
+					logger.debug("A temporary key of a session stays until its lease ends", failure);
+				}
+				return new StoredSession(this.next, revision, revision, this.leaseId);
+			});
+		}
+
+		private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, Retry retry) {
+			if (createsKey() && entry(response, 1) != null) {
+				throw new IllegalStateException("The SessionIdGenerator has returned the id of another session");
+			}
+			if (this.newLease != null && entry(response, response.getResponsesCount() - 1) == null) {
+				SessionStore.this.leases.forget(this.newLease);
+			}
+			return retry.with(StoredSession.of(entry(response, 0)));
+		}
+
+	}
+
+}

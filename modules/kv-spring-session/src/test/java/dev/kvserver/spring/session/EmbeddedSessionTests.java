@@ -1,0 +1,311 @@
+package dev.kvserver.spring.session;
+
+import java.io.File;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.HeldCall;
+import dev.kvserver.spring.boot.test.KvMethod;
+import dev.kvserver.spring.boot.test.KvServerExtension;
+import dev.kvserver.spring.boot.test.TestKv;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.FlushMode;
+import org.springframework.session.PrincipalNameIndexResolver;
+import org.springframework.session.SaveMode;
+import org.springframework.session.Session;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.events.SessionCreatedEvent;
+import org.springframework.session.events.SessionExpiredEvent;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+/** Runs the contract on an embedded server, and tests what needs its clock or faults. */
+class EmbeddedSessionTests extends KvSessionContract {
+
+	/** When the lease of a session with the default timeout has certainly ended. */
+	private static final Duration LATEST = TIMEOUT.plusSeconds(34);
+
+	@RegisterExtension
+	final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+
+	@Override
+	KvClient client() {
+		return this.server.client();
+	}
+
+	@Override
+	void advance(Duration time) {
+		this.server.kv().advance(time);
+	}
+
+	@Test
+	void eachAccessGivesTheFullTimeout(KvServer running) {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		for (int seconds : new int[] { 1, 7, 31, 33, 61 }) {
+			advance(Duration.ofSeconds(seconds));
+			request(session);
+			advance(TIMEOUT.minusMillis(1));
+			request(session);
+		}
+		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
+		advance(LATEST);
+		assertThat(keys()).isEmpty();
+		assertThat(running.controls().leases()).isEmpty();
+	}
+
+	@Test
+	void requestsThatChangeNothingWriteOncePerStep() {
+		KvSession session = saved(Map.of("a", 1));
+		for (int second = 0; second < 64; second++) {
+			advance(Duration.ofSeconds(1));
+			KvSession found = find(session);
+			found.setLastAccessedTime(Instant.now());
+			found.setAttribute("a", 1);
+			this.other.save(found);
+		}
+		assertThat(entry(session).version()).isEqualTo(3);
+	}
+
+	@Test
+	void accessOfASessionWithoutTimeoutIsStoredOncePerMinute() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
+		this.sessions.save(session);
+		advance(Duration.ofSeconds(59));
+		request(session);
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(session.getCreationTime());
+		advance(Duration.ofDays(1000));
+		request(session);
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(client().timer().now());
+		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
+		this.sessions.deleteById(session.getId());
+		assertThat(keys()).isEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(longs = { 10, 86_400, Integer.MAX_VALUE })
+	void changedTimeoutMovesAllKeys(long seconds) {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		session.setMaxInactiveInterval(Duration.ofSeconds(seconds));
+		this.sessions.save(session);
+		advance(Duration.ofSeconds(seconds - 1));
+		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
+		advance(Duration.ofSeconds(2 + seconds / 50));
+		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+	}
+
+	@Test
+	void slowRequestNeitherShortensTheSessionNorLosesItsChange() {
+		KvSession slow = saved(Map.of());
+		advance(Duration.ofMinutes(20));
+		request(slow);
+		advance(Duration.ofMinutes(20));
+		slow.setAttribute("a", 1);
+		this.sessions.save(slow);
+		advance(Duration.ofMinutes(9));
+		assertThat(attributes(find(slow))).isEqualTo(Map.of("a", 1));
+	}
+
+	@Test
+	void overdueLeaseIsRevokedWithoutARequest() throws Exception {
+		SessionLifecycle lifecycle = new SessionLifecycle(store(), (event) -> {
+		});
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		next(SessionCreatedEvent.class, session);
+		lifecycle.start();
+		closeLater(lifecycle::stop);
+		outlive(session);
+		await("the end of all keys").until(() -> keys().isEmpty());
+		next(SessionExpiredEvent.class, session);
+	}
+
+	@Test
+	void overdueSessionIsNeitherFoundNorRevived() {
+		KvSession late = saved(Map.of());
+		outlive(late);
+		late.setLastAccessedTime(Instant.now());
+		late.setAttribute("a", 1);
+		this.sessions.save(late);
+		assertThat(this.other.findById(late.getId())).isNull();
+		assertThat(keys()).isEmpty();
+	}
+
+	@Test
+	void writeOnItsWayDoesNotReviveAnOverdueSession() {
+		KvSession late = saved(Map.of());
+		advance(TIMEOUT.minusSeconds(1));
+		renewLease(late);
+		saved(Map.of());
+		late.setLastAccessedTime(Instant.now());
+		HeldCall held = this.server.kv().delay(KvMethod.TXN);
+		CompletableFuture<?> save = late.save();
+		held.awaitArrival();
+		advance(Duration.ofMinutes(1));
+		assertThat(this.other.findById(late.getId())).isNull();
+		held.release();
+		save.join();
+		assertThat(this.other.findById(late.getId())).isNull();
+	}
+
+	@Test
+	void sessionsShareLeasesOfLimitedSize(KvServer running) {
+		for (int i = 0; i <= SessionLeases.SESSIONS_MAX; i++) {
+			saved(Map.of(PRINCIPAL, "ann"));
+		}
+		assertThat(running.controls().leases()).hasSize(2);
+		assertThat(this.other.findByPrincipalName("ann")).hasSize(SessionLeases.SESSIONS_MAX + 1);
+	}
+
+	@Test
+	void revokedLeaseIsReplaced() {
+		saved(Map.of());
+		this.server.kv().reset();
+		assertThat(entry(saved(Map.of())).lease()).isNotZero();
+	}
+
+	@Test
+	void refusedSaveCanBeRepeated() {
+		KvSession session = saved(Map.of());
+		session.setAttribute("a", 1);
+		this.server.kv().failNext(KvMethod.TXN, EtcdError.PERMISSION_DENIED);
+		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> this.sessions.save(session));
+		this.sessions.save(session);
+		assertThat(attributes(find(session))).isEqualTo(Map.of("a", 1));
+	}
+
+	@Test
+	void saveWithUnknownOutcomeIsNotRepeated() {
+		KvSession session = saved(Map.of());
+		session.setAttribute("a", 1);
+		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
+		assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> this.sessions.save(session));
+		assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> this.sessions.save(session));
+		assertThat(attributes(find(session))).isEmpty();
+	}
+
+	@Test
+	void logoutWorksInAFullStore() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		TestKv.Outage outage = this.server.kv().noSpace();
+		this.sessions.deleteById(session.getId());
+		outage.close();
+		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void logoutFollowsAChangeOfTheIdInTheSameRequest() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		this.sessions.deleteById(session.changeSessionId());
+		assertThat(this.other.findByPrincipalName("ann")).isEmpty();
+	}
+
+	@Test
+	void immediateFlushNeedsNoSave() {
+		KvSession session = new KvSessionRepository(store(), FlushMode.IMMEDIATE).createSession();
+		assertThat(attributes(find(session))).isEmpty();
+		session.setAttribute("a", 1);
+		assertThat(attributes(find(session))).isEqualTo(Map.of("a", 1));
+		session.setMaxInactiveInterval(Duration.ofHours(1));
+		assertThat(find(session).getMaxInactiveInterval()).hasHours(1);
+	}
+
+	@Test
+	void repeatedIdNeitherReplacesNorChangesAnotherSession() {
+		FindByIndexNameSessionRepository<KvSession> same = repository(
+				store(this.application, SaveMode.ON_SET_ATTRIBUTE, () -> "id"));
+		KvSession first = same.createSession();
+		same.save(first);
+		assertThatIllegalStateException().isThrownBy(() -> same.save(same.createSession()));
+		same.deleteById("id");
+		same.save(same.createSession());
+		first.setAttribute("a", 1);
+		same.save(first);
+		assertThat(attributes(find(first))).isEmpty();
+	}
+
+	@Test
+	void unreadableAttributeIsAbsentAndStaysStored() {
+		KvSessionRepository generous = new KvSessionRepository(
+				new SessionStore(client(),
+						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS,
+								new FilteredSerialization(List.of("java.io.File"), null),
+								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>())),
+				FlushMode.IMMEDIATE);
+		KvSession session = generous.createSession();
+		session.setAttribute("file", new File("a"));
+		KvSession strict = find(session);
+		assertThat(strict.<Object>getAttribute("file")).isNull();
+		strict.setAttribute("a", 1);
+		this.other.save(strict);
+		assertThat(requireNonNull(generous.findById(session.getId())).getAttributeNames()).contains("file", "a");
+	}
+
+	@Test
+	void damagedSessionIsAbsent() {
+		KvSession session = saved(Map.of("a", 1));
+		KvEntry entry = entry(session);
+		client().put(entry.keyText(), entry.value().substring(0, entry.value().size() - 1));
+		assertThat(this.other.findById(session.getId())).isNull();
+	}
+
+	@Test
+	void failingListenerReceivesTheOtherEventsOfARevision() throws Exception {
+		BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+		saved(Map.of());
+		saved(Map.of());
+		open(this.application, SaveMode.ALWAYS, (event) -> {
+			received.add(event);
+			throw new IllegalStateException("expected by the test");
+		});
+		advance(LATEST);
+		await("both events").until(() -> received.size() == 2);
+	}
+
+	private SessionStore store() {
+		return store(this.application, SaveMode.ON_SET_ATTRIBUTE, UuidSessionIdGenerator.getInstance());
+	}
+
+	/** Does what Spring's filter does for a request that changes nothing. */
+	private void request(Session session) {
+		KvSession found = find(session);
+		found.setLastAccessedTime(Instant.now());
+		this.other.save(found);
+	}
+
+	/** Lets a session expire while its lease has half an hour left. */
+	private void outlive(Session session) {
+		advance(TIMEOUT.minusSeconds(1));
+		renewLease(session);
+		advance(Duration.ofMinutes(1));
+	}
+
+	/** Gives the lease its full time again, as a restart or a new leader does. */
+	private void renewLease(Session session) {
+		client().store().leaseKeepAlive(entry(session).lease()).join();
+	}
+
+	private KvEntry entry(Session session) {
+		return requireNonNull(client().get(store().keys().data(session.getId())));
+	}
+
+}

@@ -1,0 +1,25 @@
+package dev.kvserver.spring.session;
+
+import java.util.List;
+
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.KvClient;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Runs the contract on the server at the address in {@code kv.endpoint}. */
+@EnabledIfSystemProperty(named = "kv.endpoint", matches = ".+")
+class EtcdSessionTests extends KvSessionContract {
+
+	@AutoClose
+	private final GrpcKvStore store = GrpcKvStore.builder(List.of(System.getProperty("kv.endpoint"))).build();
+
+	@AutoClose
+	private final KvClient client = KvClient.builder(this.store).build();
+
+	@Override
+	KvClient client() {
+		return this.client;
+	}
+
+}

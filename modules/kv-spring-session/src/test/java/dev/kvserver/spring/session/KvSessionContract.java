@@ -1,0 +1,124 @@
+package dev.kvserver.spring.session;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.client.KvClient;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.FlushMode;
+import org.springframework.session.PrincipalNameIndexResolver;
+import org.springframework.session.SaveMode;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.UuidSessionIdGenerator;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The contract, and what this module promises beyond it on any server. */
+abstract class KvSessionContract extends SessionContract<KvSession> {
+
+	abstract KvClient client();
+
+	FindByIndexNameSessionRepository<KvSession> repository(SessionStore store) {
+		return new KvSessionRepository(store, FlushMode.ON_SAVE);
+	}
+
+	final SessionStore store(String name, SaveMode saveMode, SessionIdGenerator ids) {
+		return new SessionStore(client(),
+				new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
+						new FilteredSerialization(List.of(), getClass().getClassLoader()), ids,
+						new PrincipalNameIndexResolver<>()));
+	}
+
+	@Override
+	final FindByIndexNameSessionRepository<KvSession> open(String name, SaveMode saveMode,
+			ApplicationEventPublisher publisher) throws Exception {
+		SessionStore store = store(name, saveMode, UuidSessionIdGenerator.getInstance());
+		closeLater(new SessionEvents(store, publisher).watch()).started().get();
+		return repository(store);
+	}
+
+	/** Returns the keys of the application, without their prefix. */
+	final List<String> keys() {
+		String prefix = "sessions/" + this.application + "/";
+		return client().getAll(prefix).stream().map((entry) -> entry.keyText().substring(prefix.length())).toList();
+	}
+
+	@Test
+	void expiryLeavesNothingAndALateSaveAddsNothing() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		session.setMaxInactiveInterval(Duration.ofSeconds(-1));
+		this.sessions.save(session);
+		client().deleteAll("sessions/" + this.application + "/leases/");
+		session.changeSessionId();
+		session.setMaxInactiveInterval(Duration.ofSeconds(2));
+		this.sessions.save(session);
+		advance(Duration.ofSeconds(3));
+		await("the end of all keys").until(() -> keys().isEmpty());
+
+		session.setAttribute("a", 1);
+		session.setMaxInactiveInterval(TIMEOUT);
+		this.sessions.save(session);
+		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+	}
+
+	@Test
+	void logoutOnlyLeavesTheSharedLease() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
+		KvSession late = find(session);
+		this.sessions.deleteById(session.getId());
+		late.changeSessionId();
+		this.other.save(late);
+		assertThat(keys()).singleElement().asString().startsWith("leases/");
+	}
+
+	@Test
+	void onlyOneOfTwoChangesOfTheIdSucceeds() {
+		KvSession first = saved(Map.of(PRINCIPAL, "ann"));
+		KvSession second = find(first);
+		first.changeSessionId();
+		this.sessions.save(first);
+		second.changeSessionId();
+		this.other.save(second);
+		assertThat(this.other.findById(second.getId())).isNull();
+		assertThat(this.other.findByPrincipalName("ann")).containsOnlyKeys(first.getId());
+	}
+
+	@Test
+	void changeOfTheIdKeepsConcurrentChanges() {
+		KvSession first = saved(Map.of());
+		KvSession second = find(first);
+		second.setAttribute(PRINCIPAL, "ann");
+		this.other.save(second);
+		first.changeSessionId();
+		this.sessions.save(first);
+		assertThat(this.other.findByPrincipalName("ann")).containsOnlyKeys(first.getId());
+		assertThat(keys()).filteredOn((key) -> key.startsWith("index/")).hasSize(1);
+	}
+
+	@Test
+	void attributesThatWereOnlyReadDoNotUndoOtherChanges() throws Exception {
+		FindByIndexNameSessionRepository<KvSession> always = open(this.application, SaveMode.ALWAYS);
+		KvSession writer = saved(Map.of("a", 0));
+		KvSession reader = requireNonNull(always.findById(writer.getId()));
+		assertThat(reader.<Integer>getAttribute("a")).isZero();
+		writer.setAttribute("a", 1);
+		this.sessions.save(writer);
+		for (int value = 1; value <= 2; value++) {
+			reader.setAttribute("b", value);
+			always.save(reader);
+		}
+		assertThat(attributes(find(writer))).isEqualTo(Map.of("a", 1, "b", 2));
+	}
+
+	@Test
+	void keysShowNeitherIdsNorNames() {
+		KvSession session = saved(Map.of(PRINCIPAL, "ann@example.com"));
+		assertThat(keys()).hasSize(3).noneMatch((key) -> key.contains(session.getId()) || key.contains("example"));
+	}
+
+}

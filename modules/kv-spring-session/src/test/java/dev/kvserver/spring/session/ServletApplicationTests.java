@@ -1,0 +1,179 @@
+package dev.kvserver.spring.session;
+
+import java.io.Serializable;
+import java.net.CookieManager;
+import java.net.HttpCookie;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.Principal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
+import dev.kvserver.spring.boot.test.TestKv;
+import jakarta.annotation.PreDestroy;
+import jakarta.servlet.http.HttpSessionEvent;
+import jakarta.servlet.http.HttpSessionListener;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.context.annotation.Import;
+import org.springframework.security.core.context.SecurityContext;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.annotation.SessionScope;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An application with Tomcat and Spring Security that has only added the module. */
+@SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+		properties = { "server.address=127.0.0.1", "server.servlet.session.timeout=10m",
+				"server.servlet.session.cookie.name=SID", "spring.security.user.name=ann",
+				"spring.security.user.password=secret" })
+@AutoConfigureTestKv
+class ServletApplicationTests {
+
+	private final CookieManager cookies = new CookieManager();
+
+	private final HttpClient browser = HttpClient.newBuilder()
+		.cookieHandler(this.cookies)
+		.followRedirects(HttpClient.Redirect.NORMAL)
+		.build();
+
+	@LocalServerPort
+	int port;
+
+	@Autowired
+	TestKv kv;
+
+	@Autowired
+	KvSessionRepository sessions;
+
+	@Autowired
+	Shop shop;
+
+	@AfterEach
+	void forgetEvents() {
+		this.shop.events.clear();
+	}
+
+	@Test
+	void loginLastsUntilTheLogout() throws Exception {
+		assertThat(logIn()).isEqualTo("ann has 1");
+		assertThat(get("/cart")).isEqualTo("ann has 2");
+		assertThat(this.cookies.getCookieStore().getCookies()).extracting(HttpCookie::getName).containsExactly("SID");
+		assertThat(this.sessions.findByPrincipalName("ann")).hasSize(1);
+
+		post("/logout", get("/logout"), "");
+		assertThat(this.sessions.findByPrincipalName("ann")).isEmpty();
+		assertThat(get("/cart")).contains("Please sign in");
+		await("the listener").until(() -> this.shop.events.containsAll(List.of("created", "destroyed ann")));
+	}
+
+	@Test
+	void loginLastsUntilTheTimeout() throws Exception {
+		logIn();
+		for (int items = 2; items <= 3; items++) {
+			this.kv.advance(Duration.ofMinutes(9));
+			assertThat(get("/cart")).isEqualTo("ann has " + items);
+		}
+		this.kv.advance(Duration.ofMinutes(11));
+		assertThat(this.kv.dump()).isEmpty();
+		await("the listener").until(() -> this.shop.events.contains("destroyed ann"));
+		assertThat(get("/cart")).contains("Please sign in");
+	}
+
+	private String logIn() throws Exception {
+		String form = post("/login", get("/cart"), "&username=ann&password=wrong");
+		assertThat(form).contains("alert-danger");
+		return post("/login", form, "&username=ann&password=secret");
+	}
+
+	private String get(String path) throws Exception {
+		return send(request(path));
+	}
+
+	private String post(String path, String form, String fields) throws Exception {
+		Matcher token = Pattern.compile("name=\"_csrf\"[^>]* value=\"([^\"]+)").matcher(form);
+		assertThat(token.find()).as(form).isTrue();
+		return send(request(path).header("Content-Type", "application/x-www-form-urlencoded")
+			.POST(HttpRequest.BodyPublishers.ofString("_csrf=" + token.group(1) + fields)));
+	}
+
+	private HttpRequest.Builder request(String path) {
+		return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + path)).header("Accept", "text/html");
+	}
+
+	private String send(HttpRequest.Builder request) throws Exception {
+		return this.browser.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+	}
+
+	@SpringBootConfiguration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import({ Cart.class, CartController.class })
+	static class Shop implements HttpSessionListener {
+
+		final Queue<String> events = new ConcurrentLinkedQueue<>();
+
+		@Override
+		public void sessionCreated(HttpSessionEvent event) {
+			this.events.add("created");
+		}
+
+		@Override
+		public void sessionDestroyed(HttpSessionEvent event) {
+			if (event.getSession().getAttribute(SessionContract.CONTEXT) instanceof SecurityContext context) {
+				this.events.add("destroyed " + requireNonNull(context.getAuthentication()).getName());
+			}
+		}
+
+	}
+
+	@SessionScope
+	static class Cart implements Serializable {
+
+		private static final long serialVersionUID = 1L;
+
+		private int items;
+
+		int add() {
+			return ++this.items;
+		}
+
+		/** Makes Spring keep a callback in the session. */
+		@PreDestroy
+		void empty() {
+			this.items = 0;
+		}
+
+	}
+
+	@RestController
+	static class CartController {
+
+		private final Cart cart;
+
+		CartController(Cart cart) {
+			this.cart = cart;
+		}
+
+		@GetMapping("/cart")
+		String add(Principal user) {
+			return user.getName() + " has " + this.cart.add();
+		}
+
+	}
+
+}

@@ -1,0 +1,188 @@
+package dev.kvserver.spring.session;
+
+import java.io.File;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import dev.kvserver.spring.boot.test.KvServerExtension;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration;
+import org.springframework.boot.webflux.autoconfigure.WebSessionIdResolverAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.session.IndexResolver;
+import org.springframework.session.ReactiveMapSessionRepository;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.test.web.reactive.server.ExchangeResult;
+import org.springframework.test.web.reactive.server.WebTestClient;
+import org.springframework.web.reactive.function.server.RouterFunction;
+import org.springframework.web.reactive.function.server.RouterFunctions;
+import org.springframework.web.reactive.function.server.ServerResponse;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class SessionConfigurationTests {
+
+	@RegisterExtension
+	static final KvServerExtension server = KvServerExtension.builder().transport(Transport.IN_PROCESS).build();
+
+	private static final AutoConfigurations SESSIONS = AutoConfigurations.of(KvSessionAutoConfiguration.class,
+			SessionAutoConfiguration.class);
+
+	private final WebApplicationContextRunner servlet = new WebApplicationContextRunner().withConfiguration(SESSIONS)
+		.withBean(KvClient.class, server::client, (bean) -> bean.setDestroyMethodName(""));
+
+	private final ReactiveWebApplicationContextRunner reactive = new ReactiveWebApplicationContextRunner()
+		.withConfiguration(SESSIONS)
+		.withConfiguration(AutoConfigurations.of(WebSessionIdResolverAutoConfiguration.class))
+		.withBean(KvClient.class, server::client, (bean) -> bean.setDestroyMethodName(""));
+
+	@ParameterizedTest
+	@CsvSource({ "spring.application.name=shop, sessions/shop/", "spring.application.name=a/b, sessions/a%2Fb/",
+			"spring.application.name=, sessions/com.example.shop/", "kv.session.prefix=web, web/" })
+	void eachApplicationHasItsOwnKeys(String property, String prefix) {
+		this.servlet.withPropertyValues(property)
+			.withInitializer((context) -> AutoConfigurationPackages
+				.register((BeanDefinitionRegistry) context.getBeanFactory(), "com.example.shop"))
+			.run((context) -> {
+				KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+				sessions.save(sessions.createSession());
+				assertThat(server.kv().dump().firstKey()).startsWith(prefix + "data/");
+			});
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "spring.session.timeout=5m, 300", "spring.session.timeout=0, -1", "other=0, 1800" })
+	void timeoutIsThatOfSpringBoot(String property, long seconds) {
+		this.servlet.withPropertyValues(property)
+			.run((context) -> assertThat(
+					context.getBean(KvSessionRepository.class).createSession().getMaxInactiveInterval())
+				.hasSeconds(seconds));
+	}
+
+	@Test
+	void beansAndPropertiesReplaceTheDefaults() {
+		this.servlet.withUserConfiguration(Replacements.class)
+			.withPropertyValues("kv.session.flush-mode=immediate", "kv.session.save-mode=on-get-attribute")
+			.run((context) -> {
+				KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+				sessions.createSession().setAttribute("tenant", new StringJoiner("").add("a"));
+				KvSession session = requireNonNull(sessions.findById("fixed"));
+				session.<StringJoiner>getRequiredAttribute("tenant").add("cme");
+				sessions.save(session);
+				assertThat(sessions.findByIndexNameAndIndexValue("tenant", "acme")).containsOnlyKeys("fixed");
+				assertThat(server.kv().dump().values()).anyMatch((value) -> value.endsWith("tenant\4acme"));
+			});
+	}
+
+	@Test
+	void classesAreAllowedByAProperty() {
+		for (boolean allowed : List.of(false, true)) {
+			this.servlet
+				.withPropertyValues("kv.session.allowed-classes=a.b.**,!a.B$C," + (allowed ? "java.io.*" : "a.B"))
+				.run((context) -> {
+					KvSessionRepository sessions = context.getBean(KvSessionRepository.class);
+					KvSession session = sessions.createSession();
+					session.setAttribute("upload", new File("a"));
+					if (allowed) {
+						sessions.save(session);
+					}
+					else {
+						assertThatIllegalArgumentException().isThrownBy(() -> sessions.save(session))
+							.withMessageContainingAll("'upload'", "java.io.File", "kv.session.allowed-classes");
+					}
+				});
+		}
+	}
+
+	@Test
+	void mistakesFailTheStart() {
+		this.servlet.withPropertyValues("kv.session.allowed-classes=com/example")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("kv.session.allowed-classes"));
+		this.reactive.withPropertyValues("kv.session.flush-mode=immediate")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("kv.session.flush-mode"));
+	}
+
+	@Test
+	void backsOff() {
+		this.servlet.withPropertyValues("kv.session.enabled=false")
+			.run((context) -> assertThat(context).doesNotHaveBean(SessionStore.class)
+				.doesNotHaveBean(SessionRepositoryFilter.class));
+		this.reactive.withBean(ReactiveMapSessionRepository.class, () -> new ReactiveMapSessionRepository(Map.of()))
+			.run((context) -> assertThat(context).doesNotHaveBean(SessionStore.class));
+		new ApplicationContextRunner().withConfiguration(SESSIONS)
+			.withBean(KvClient.class, server::client, (bean) -> bean.setDestroyMethodName(""))
+			.run((context) -> assertThat(context).doesNotHaveBean(SessionStore.class));
+	}
+
+	@Test
+	void reactiveApplicationKeepsItsSessionsInTheStore() {
+		RouterFunction<ServerResponse> visits = RouterFunctions.route()
+			.GET("/",
+					(request) -> request.session()
+						.mapNotNull(
+								(session) -> session.getAttributes().merge("visits", 1, (a, b) -> (int) a + (int) b))
+						.flatMap((count) -> ServerResponse.ok().bodyValue(count.toString())))
+			.build();
+		this.reactive.withConfiguration(AutoConfigurations.of(WebFluxAutoConfiguration.class))
+			.withBean(RouterFunction.class, () -> visits)
+			.withPropertyValues("server.reactive.session.timeout=10s", "server.reactive.session.cookie.name=SID")
+			.run((context) -> {
+				WebTestClient web = WebTestClient.bindToApplicationContext(context)
+					.configureClient()
+					.responseTimeout(Duration.ofMinutes(2))
+					.build();
+				ExchangeResult first = web.get().uri("/").exchange().expectStatus().isOk().returnResult(String.class);
+				String id = requireNonNull(first.getResponseCookies().getFirst("SID"), first::toString).getValue();
+				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("2");
+				server.kv().advance(Duration.ofSeconds(11));
+				assertThat(server.kv().dump()).isEmpty();
+				web.get().uri("/").cookie("SID", id).exchange().expectBody(String.class).isEqualTo("1");
+			});
+	}
+
+	/** Not a {@code @Configuration}, so that other tests do not find it. */
+	static class Replacements {
+
+		@Bean
+		SessionIdGenerator ids() {
+			return () -> "fixed";
+		}
+
+		@Bean
+		KvCodec<Object> kvSessionCodec() {
+			return KvCodec.of((value) -> ByteString.copyFromUtf8(value.toString()),
+					(bytes) -> new StringJoiner("").add(bytes.toStringUtf8()));
+		}
+
+		@Bean
+		IndexResolver<Session> tenants() {
+			return (session) -> Map.of("tenant", String.valueOf(session.<Object>getAttribute("tenant")));
+		}
+
+	}
+
+}
