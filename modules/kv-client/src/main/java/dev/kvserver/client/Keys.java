@@ -17,6 +17,14 @@ final class Keys {
 		return ByteString.copyFromUtf8(key);
 	}
 
+	/** Returns the name of a lock, a counter or a queue, which must not be empty. */
+	static String checkName(String name) {
+		if (name.isEmpty()) {
+			throw new IllegalArgumentException("name: '' (expected: not empty)");
+		}
+		return name;
+	}
+
 	/** The start of the range of all keys with a prefix. */
 	static ByteString prefixStart(ByteString prefix) {
 		return prefix.isEmpty() ? OPEN_END : prefix;
