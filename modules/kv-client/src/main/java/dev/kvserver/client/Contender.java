@@ -1,5 +1,6 @@
 package dev.kvserver.client;
 
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -7,18 +8,22 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires a lock or a leadership:
+ * Acquires a lock, a permit or a leadership:
  *
  * <pre>
- *   lease --&gt; own key --&gt; the only one? --&gt; hold
+ *   lease --&gt; own key --&gt; its turn now? --&gt; hold
  *     ^                        | no                ^
  *     |                        v                   | yes
  *     |              wait for older keys --&gt; own key still there?
@@ -37,13 +42,15 @@ final class Contender {
 
 	private final Target target;
 
-	private final ByteString prefix;
+	private final boolean waits;
 
 	private final Consumer<Contender> onEnd;
 
 	private final Backoff backoff;
 
 	private final CompletableFuture<KvHold> outcome;
+
+	private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
 	/** Guarded by this. */
 	private boolean started;
@@ -62,16 +69,17 @@ final class Contender {
 	 * @param client the client
 	 * @param sessions provides the leases
 	 * @param target what to acquire
+	 * @param waits whether to wait for older keys
 	 * @param onEnd called, possibly more than once, when there is no key and none is
 	 * needed
 	 */
-	Contender(KvClient client, Sessions sessions, Target target, Consumer<Contender> onEnd) {
-		this.outcome = client.beginWait(target.name(), target.isElection());
+	Contender(KvClient client, Sessions sessions, Target target, boolean waits, Consumer<Contender> onEnd) {
+		this.outcome = client.beginWait(target.name(), target.kind() == Target.Kind.ELECTION);
 		this.client = client.within(this.outcome);
 		this.sessions = sessions;
 		this.target = target;
-		this.prefix = QueueKeys.prefix(Keys.of(target.key()));
-		this.late = !target.waits();
+		this.waits = waits;
+		this.late = !waits;
 		this.onEnd = onEnd;
 		KvClient.Parts parts = client.parts();
 		this.backoff = new Backoff(parts.firstBackoff(), parts.longestBackoff(), parts.timer().nanoTime());
@@ -82,21 +90,20 @@ final class Contender {
 		});
 	}
 
-	/**
-	 * What to acquire.
-	 *
-	 * @param name the name of the hold
-	 * @param key the prefix of the keys of all contenders, without the slash
-	 * @param value the value of the own key
-	 * @param waits whether to wait for older keys
-	 * @param isElection whether it is a leadership, and not a lock
-	 */
-	record Target(String name, String key, ByteString value, boolean waits, boolean isElection) {
-
+	Target target() {
+		return this.target;
 	}
 
-	String name() {
-		return this.target.name();
+	boolean waits() {
+		return this.waits;
+	}
+
+	/**
+	 * Completes just before the outcome gets its hold. The outcome's dependent stages may
+	 * block as long as they hold it.
+	 */
+	CompletableFuture<Void> admitted() {
+		return this.admitted;
 	}
 
 	/**
@@ -129,8 +136,7 @@ final class Contender {
 	CompletableFuture<?> stop() {
 		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
 		Hold given = hold();
-		return (given != null) ? CompletableFuture.runAsync(given::lose, this.client.parts().listeners())
-				: CompletableFuture.completedFuture(null);
+		return (given != null) ? given.revoke() : CompletableFuture.completedFuture(null);
 	}
 
 	private void giveUp() {
@@ -188,7 +194,7 @@ final class Contender {
 				retry(refusal, this::attempt);
 			}
 			else {
-				enter(session);
+				enter(session, !isLate());
 			}
 		});
 	}
@@ -199,29 +205,76 @@ final class Contender {
 		return this.outcome.isDone();
 	}
 
-	private void enter(Session session) {
-		ByteString key = QueueKeys.key(this.prefix, session.id());
+	/** Creates the own key if there is no other one, or if it queues. */
+	private void enter(Session session, boolean queues) {
+		ByteString key = QueueKeys.key(this.target.ownPrefix(), session.id());
 		RequestOp put = QueueKeys.put(key, this.target.value(), session.id());
-		TxnRequest.Builder enter = TxnRequest.newBuilder().addCompare(QueueKeys.none(this.prefix)).addSuccess(put);
-		if (!isLate()) {
-			enter.addFailure(put);
-		}
-		boolean waits = enter.getFailureCount() > 0;
-		Responses.onDone(this.client.txnAsync(enter.build()), (entered, refusal) -> {
+		List<RequestOp> queue = queues ? List.of(put) : List.of();
+		boolean counts = this.target.kind() == Target.Kind.PERMIT;
+		TxnRequest enter = TxnRequest.newBuilder()
+			.addCompare(QueueKeys.none(this.target.awaitedPrefix()))
+			.addSuccess(put)
+			.addAllFailure(counts ? countAndIfAgreed(queue) : queue)
+			.build();
+		Responses.onDone(this.client.txnAsync(enter), (entered, refusal) -> {
 			if (entered == null) {
 				// The key may exist. It is deleted with its lease.
 				session.end();
 				rejected(refusal);
 			}
-			else if (entered.getSucceeded() || waits) {
-				entered(session, key, entered);
+			else if (counts && !entered.getSucceeded()) {
+				counted(session, key, entered, queues);
+			}
+			else if (entered.getSucceeded() || queues) {
+				entered(session, key, entered.getHeader().getRevision(), entered.getSucceeded());
 			}
 			else {
-				this.sessions.giveBack(session);
-				this.outcome.completeExceptionally(new TimeoutException());
-				this.onEnd.accept(this);
+				turnAway(session, new TimeoutException());
 			}
 		});
+	}
+
+	/** All keys of a semaphore have its number of permits as their value. */
+	private List<RequestOp> countAndIfAgreed(List<RequestOp> queue) {
+		Compare agreed = QueueKeys.none(this.target.awaitedPrefix())
+			.toBuilder()
+			.setTarget(Compare.CompareTarget.VALUE)
+			.setValue(this.target.value())
+			.build();
+		return List.of(QueueKeys.get(QueueKeys.oldest(this.target.awaitedPrefix())),
+				RequestOp.newBuilder()
+					.setRequestTxn(TxnRequest.newBuilder().addCompare(agreed).addAllSuccess(queue))
+					.build());
+	}
+
+	/**
+	 * A request that does not wait only queues if it has seen a free permit. Otherwise,
+	 * the keys of many such requests could keep each other from free permits.
+	 */
+	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
+		RangeResponse older = entered.getResponses(0).getResponseRange();
+		boolean free = older.getCount() < this.target.permits();
+		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
+			turnAway(session, new KvException(Status.Code.FAILED_PRECONDITION,
+					"The semaphore '%s' was requested with %d permits, but is in use with '%s'".formatted(
+							this.target.name(), this.target.permits(), older.getKvs(0).getValue().toStringUtf8()),
+					null));
+		}
+		else if (queued) {
+			entered(session, key, entered.getHeader().getRevision(), free);
+		}
+		else if (free && !this.outcome.isDone()) {
+			enter(session, true);
+		}
+		else {
+			turnAway(session, new TimeoutException());
+		}
+	}
+
+	private void turnAway(Session unused, Exception reason) {
+		this.sessions.giveBack(unused);
+		this.outcome.completeExceptionally(reason);
+		this.onEnd.accept(this);
 	}
 
 	/**
@@ -236,11 +289,10 @@ final class Contender {
 		}
 	}
 
-	private void entered(Session session, ByteString key, TxnResponse entered) {
-		long token = entered.getHeader().getRevision();
+	private void entered(Session session, ByteString key, long token, boolean free) {
 		Hold position = new Hold(this.client.background(), this.sessions, session, this.target.name(), key, token,
 				this::ended);
-		if (entered.getSucceeded()) {
+		if (free) {
 			grant(position);
 		}
 		else {
@@ -256,7 +308,7 @@ final class Contender {
 	}
 
 	private void await(Hold position) {
-		Turn next = new Turn(this.client.store(), this.prefix, position.token());
+		Turn next = new Turn(this.client.store(), this.target.awaitedPrefix(), position.token(), this.target.permits());
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
@@ -311,8 +363,10 @@ final class Contender {
 	private void grant(Hold position) {
 		if (!position.isHeld()) {
 			restart(position);
+			return;
 		}
-		else if (!this.outcome.complete(position)) {
+		this.admitted.complete(null);
+		if (!this.outcome.complete(position)) {
 			leave(position);
 		}
 		else if (position.isLost()) {

@@ -8,15 +8,16 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key in the queue of a lock or an election. Its owner holds the name when there is no
- * older key. It is lost with its lease, and when the key is deleted or no longer has that
- * lease.
+ * A key in the queue of a {@link Target}, or the claim of an item. It is lost with its
+ * lease, and when the key is deleted or no longer has that lease.
  */
 final class Hold implements KvHold {
 
@@ -159,6 +160,11 @@ final class Hold implements KvHold {
 		action.run();
 	}
 
+	/** Takes the hold away. Completes when the actions of the holder have run. */
+	CompletableFuture<?> revoke() {
+		return CompletableFuture.runAsync(this::lose, this.client.parts().listeners());
+	}
+
 	/** Called when the lease or the key is lost, or the hold is revoked. */
 	void lose() {
 		if (!end(State.LOST)) {
@@ -202,15 +208,39 @@ final class Hold implements KvHold {
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
-				if (own) {
-					this.sessions.giveBack(this.session);
-				}
-				else {
-					this.session.end();
-				}
-				this.onEnd.run();
+				closed(own);
 				return held && (own || deleted == null);
 			});
+	}
+
+	/**
+	 * Releases the hold and runs operations in one transaction, which is sent once. The
+	 * hold ends whatever the outcome is.
+	 * @return {@code false} if the hold had ended before, so that nothing was done
+	 */
+	CompletableFuture<Boolean> releaseWith(List<RequestOp> operations) {
+		if (!end(State.CLOSED)) {
+			return CompletableFuture.completedFuture(false);
+		}
+		this.watch.close();
+		TxnRequest txn = TxnRequest.newBuilder()
+			.addCompare(condition())
+			.addAllSuccess(operations)
+			.addSuccess(QueueKeys.delete(this.key))
+			.build();
+		return Responses.cleanUp(() -> this.client.txnAsync(txn))
+			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
+			.thenApply(TxnResponse::getSucceeded);
+	}
+
+	private void closed(boolean keyIsDeleted) {
+		if (keyIsDeleted) {
+			this.sessions.giveBack(this.session);
+		}
+		else {
+			this.session.end();
+		}
+		this.onEnd.run();
 	}
 
 	/**

@@ -29,7 +29,7 @@ public final class KvElection implements AutoCloseable {
 
 	private final KvClient client;
 
-	private final Contender.Target target;
+	private final Target target;
 
 	private final Duration timeToLive;
 
@@ -64,7 +64,7 @@ public final class KvElection implements AutoCloseable {
 	/** When the last leadership began, by the timer's clock. Guarded by this. */
 	private long grantedNanos;
 
-	private KvElection(KvClient client, Contender.Target target, Duration timeToLive, Duration handOverTimeout,
+	private KvElection(KvClient client, Target target, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
 		this.client = client.background();
 		this.target = target;
@@ -107,7 +107,7 @@ public final class KvElection implements AutoCloseable {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
-		Contender.Target target = new Contender.Target(name, name, ByteString.copyFromUtf8(identity), true, true);
+		Target target = new Target(Target.Kind.ELECTION, name, name, ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, target, timeToLive, handOverTimeout, listener);
 		election.start(client);
 		return election;
@@ -135,7 +135,7 @@ public final class KvElection implements AutoCloseable {
 			if (this.closed) {
 				return;
 			}
-			next = new Contender(caller, this.sessions, this.target, this::ended);
+			next = new Contender(caller, this.sessions, this.target, true, this::ended);
 			this.contender = next;
 		}
 		Responses.onDone(next.outcome(), (won, failure) -> decided((Hold) won, failure));

@@ -3,8 +3,8 @@ package dev.kvserver.client;
 import dev.kvserver.proto.etcdserverpb.Compare;
 
 /**
- * A lock or a leadership that is held. Thread-safe: any thread can use and close it, and
- * no method blocks.
+ * A lock, a permit, a claim or a leadership that is held. Thread-safe: any thread can use
+ * and close it, and no method blocks.
  * <p>
  * It has a lease that is renewed in the background. If the server cannot be reached until
  * the lease expires, the hold is lost. A process that was suspended may notice that too
@@ -16,7 +16,7 @@ import dev.kvserver.proto.etcdserverpb.Compare;
 public interface KvHold extends AutoCloseable {
 
 	/**
-	 * The name of the lock or election.
+	 * The name of the lock, semaphore, queue or election.
 	 * @return the name, without the prefix of the locks
 	 */
 	String name();
@@ -24,8 +24,9 @@ public interface KvHold extends AutoCloseable {
 	/**
 	 * The fencing token, a number that is greater for each later holder of the same name.
 	 * A resource that remembers the greatest token and rejects smaller ones is protected
-	 * from former holders. If the server only has its data in memory, the tokens start
-	 * again after a restart.
+	 * from former holders. Holders that share a name, such as readers, have their tokens
+	 * in the order in which they have entered the server's queue. If the server only has
+	 * its data in memory, the tokens start again after a restart.
 	 * @return the revision that created the key of this hold, above 0
 	 */
 	long token();

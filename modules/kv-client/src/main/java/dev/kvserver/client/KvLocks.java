@@ -2,6 +2,7 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Distributed locks. They are shared with all clients of the same server, including
- * {@code etcdctl lock}, etcd's Lock service and the {@code concurrency} package of etcd's
- * Go client. Locks are granted in the order of the requests, except that each client has
- * only one request for a lock in the server's queue.
+ * Distributed locks, read-write locks and semaphores. Locks are shared with all clients
+ * of the same server, including {@code etcdctl lock}, etcd's Lock service and the
+ * {@code concurrency} package of etcd's Go client. Locks are granted in the order of the
+ * requests, except that each client has only one request for a lock in the server's
+ * queue.
  * <p>
  * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b},
- * but not vice versa. Therefore, avoid names that extend another name after a slash.
+ * but not vice versa. Therefore, avoid names that extend another name after a slash. Use
+ * each name for only one of the three kinds.
  * <p>
  * Thread-safe. All locks are released by {@link #releaseAll()} and {@link #close()}, and
  * when the client is closed.
@@ -47,8 +49,8 @@ public final class KvLocks implements AutoCloseable {
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
 
 	/**
-	 * The requests of this client by the name of the lock, in order. Only the first one
-	 * is in the server's queue, or holds the lock. Guarded by itself.
+	 * The requests of this client by the name of the lock, in order. At most one of them
+	 * waits in the server's queue. Guarded by itself.
 	 */
 	private final Map<String, Deque<Contender>> queues = new HashMap<>();
 
@@ -89,7 +91,7 @@ public final class KvLocks implements AutoCloseable {
 	 * then
 	 */
 	public KvHold acquire(String name) throws InterruptedException {
-		return requireNonNull(await(join(name, true)));
+		return acquire(lockOf(name));
 	}
 
 	/**
@@ -99,7 +101,7 @@ public final class KvLocks implements AutoCloseable {
 	 * if the client is closed
 	 */
 	public CompletableFuture<KvHold> acquireAsync(String name) {
-		return join(name, true).outcome();
+		return acquireAsync(lockOf(name));
 	}
 
 	/**
@@ -109,7 +111,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @throws RuntimeException if the server cannot be reached, or returns an error
 	 */
 	public @Nullable KvHold tryAcquire(String name) {
-		return joined(join(name, false));
+		return tryAcquire(lockOf(name));
 	}
 
 	/**
@@ -123,8 +125,54 @@ public final class KvLocks implements AutoCloseable {
 	 * error
 	 */
 	public @Nullable KvHold tryAcquire(String name, Duration wait) throws InterruptedException {
+		return tryAcquire(lockOf(name), wait);
+	}
+
+	/**
+	 * Returns a semaphore without sending a request.
+	 * @param name the name of the semaphore, not empty
+	 * @param permits the number of holders at a time, above 0; the same for all users
+	 * @return the semaphore; objects with the same name are the same semaphore
+	 */
+	public KvSemaphore semaphore(String name, int permits) {
+		if (permits < 1) {
+			throw new IllegalArgumentException("permits: " + permits + " (expected: above 0)");
+		}
+		return new KvSemaphore(this, target(Target.Kind.PERMIT, name, Integer.toString(permits), permits));
+	}
+
+	/**
+	 * Returns a read-write lock without sending a request.
+	 * @param name the name of the lock, not empty
+	 * @return the lock; objects with the same name are the same lock
+	 */
+	public KvReadWriteLock readWriteLock(String name) {
+		return new KvReadWriteLock(this, target(Target.Kind.READ, name, "", 1), target(Target.Kind.WRITE, name, "", 1));
+	}
+
+	private Target lockOf(String name) {
+		return target(Target.Kind.LOCK, name, "", 1);
+	}
+
+	private Target target(Target.Kind kind, String name, String value, int permits) {
+		return new Target(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
+	}
+
+	KvHold acquire(Target target) throws InterruptedException {
+		return requireNonNull(await(join(target, true)));
+	}
+
+	CompletableFuture<KvHold> acquireAsync(Target target) {
+		return join(target, true).outcome();
+	}
+
+	@Nullable KvHold tryAcquire(Target target) {
+		return joined(join(target, false));
+	}
+
+	@Nullable KvHold tryAcquire(Target target, Duration wait) throws InterruptedException {
 		boolean waits = !wait.isNegative() && !wait.isZero();
-		Contender contender = join(name, waits);
+		Contender contender = join(target, waits);
 		Runnable cancel = waits ? this.client.parts().timer().schedule(contender::expire, wait) : () -> {
 		};
 		try {
@@ -152,7 +200,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * The locks that are held at the moment.
+	 * The locks and permits that are held at the moment.
 	 * @return a copy, in no particular order
 	 */
 	public List<KvHold> holds() {
@@ -184,12 +232,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private CompletableFuture<?> stop() {
-		CompletableFuture<?>[] notified = contenders().stream()
-			.map(Contender::stop)
-			.toArray(CompletableFuture<?>[]::new);
-		return CompletableFuture.allOf(notified)
-			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS)
-			.thenRun(this.sessions::endIdle);
+		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
 	}
 
 	private List<Contender> contenders() {
@@ -198,28 +241,47 @@ public final class KvLocks implements AutoCloseable {
 		}
 	}
 
-	private Contender join(String name, boolean waits) {
-		if (name.isEmpty()) {
-			throw new IllegalArgumentException("name: '' (expected: not empty)");
-		}
-		Contender.Target target = new Contender.Target(name, this.prefix + name, ByteString.EMPTY, waits, false);
-		Contender contender = new Contender(this.client, this.sessions, target, this::leave);
+	private Contender join(Target target, boolean waits) {
+		Contender contender = new Contender(this.client, this.sessions, target, waits, this::leave);
 		observe(contender);
-		boolean first;
+		Responses.onDone(contender.admitted(), (nothing, never) -> startNext(target.name()));
 		boolean taken;
 		synchronized (this.queues) {
-			Deque<Contender> queue = this.queues.computeIfAbsent(name, (any) -> new ArrayDeque<>());
-			first = queue.isEmpty();
-			taken = !queue.stream().allMatch(KvLocks::isLeaving);
+			Deque<Contender> queue = this.queues.computeIfAbsent(target.name(), (any) -> new ArrayDeque<>());
+			taken = target.kind() == Target.Kind.LOCK && !queue.stream().allMatch(KvLocks::isLeaving);
 			queue.add(contender);
 		}
-		if (first) {
-			contender.start();
-		}
-		else if (taken && !waits) {
+		if (taken && !waits) {
 			contender.expire();
 		}
+		else {
+			startNext(target.name());
+		}
 		return contender;
+	}
+
+	/**
+	 * A request for a lock starts when all earlier ones have ended. The other kinds can
+	 * have several holders, so they start when no earlier request waits. They also let
+	 * earlier ones leave first, so that what was released is free for the next request.
+	 */
+	private void startNext(String name) {
+		List<Contender> next = new ArrayList<>();
+		synchronized (this.queues) {
+			boolean first = true;
+			boolean waiting = false;
+			for (Contender contender : this.queues.getOrDefault(name, new ArrayDeque<>(0))) {
+				if (isLeaving(contender) || (!first && contender.target().kind() == Target.Kind.LOCK)) {
+					break;
+				}
+				if (!waiting || !contender.waits()) {
+					next.add(contender);
+				}
+				first = false;
+				waiting |= contender.waits() && !contender.admitted().isDone();
+			}
+		}
+		next.forEach(Contender::start);
 	}
 
 	private void observe(Contender contender) {
@@ -243,27 +305,22 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private void leave(Contender contender) {
-		Contender next;
+		String name = contender.target().name();
 		synchronized (this.queues) {
-			Deque<Contender> queue = this.queues.get(contender.name());
-			if (queue == null) {
+			Deque<Contender> queue = this.queues.get(name);
+			if (queue == null || !queue.remove(contender)) {
 				return;
 			}
-			boolean first = queue.peek() == contender;
-			queue.remove(contender);
-			next = first ? queue.peek() : null;
 			if (queue.isEmpty()) {
-				this.queues.remove(contender.name());
+				this.queues.remove(name);
 			}
 		}
-		if (next != null) {
-			next.start();
-		}
+		startNext(name);
 	}
 
 	/** Waits without reacting to interrupts. */
 	KvHold acquireUninterruptibly(String name) {
-		return requireNonNull(joined(join(name, true)));
+		return requireNonNull(joined(join(lockOf(name), true)));
 	}
 
 	private static @Nullable KvHold joined(Contender contender) {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -99,8 +101,17 @@ final class Sessions {
 		session.end();
 	}
 
-	/** Revokes the unused leases. */
-	void endIdle() {
+	/**
+	 * Revokes the unused leases when all holders were notified of their loss, or after
+	 * the request timeout.
+	 */
+	CompletableFuture<?> endIdleAfter(Stream<CompletableFuture<?>> notified) {
+		return CompletableFuture.allOf(notified.toArray(CompletableFuture<?>[]::new))
+			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS)
+			.thenRun(this::endIdle);
+	}
+
+	private void endIdle() {
 		for (Session known = poll(); known != null; known = poll()) {
 			known.end();
 		}

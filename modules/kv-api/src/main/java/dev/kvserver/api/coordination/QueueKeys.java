@@ -61,19 +61,20 @@ public final class QueueKeys {
 	}
 
 	/**
-	 * Reads the newest key that was created before a revision.
+	 * Reads the newest keys that were created before a revision.
 	 * @param prefix see {@link #prefix}
 	 * @param createRevision the revision, above 0
+	 * @param limit the maximum number of keys, above 0
 	 * @return the request
 	 */
-	static RangeRequest newestBefore(ByteString prefix, long createRevision) {
+	static RangeRequest newestBefore(ByteString prefix, long createRevision, int limit) {
 		return RangeRequest.newBuilder()
 			.setKey(prefix)
 			.setRangeEnd(end(prefix))
 			.setMaxCreateRevision(createRevision - 1)
 			.setSortTarget(RangeRequest.SortTarget.CREATE)
 			.setSortOrder(RangeRequest.SortOrder.DESCEND)
-			.setLimit(1)
+			.setLimit(limit)
 			.build();
 	}
 

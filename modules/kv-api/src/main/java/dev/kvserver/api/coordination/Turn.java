@@ -1,6 +1,8 @@
 package dev.kvserver.api.coordination;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
@@ -13,8 +15,10 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until the own key is the oldest one with its prefix. Only the newest of the older
- * keys is watched, so a release wakes up one waiter and not all of them. Thread-safe.
+ * Waits until fewer keys with a prefix are older than the own key than there are permits;
+ * with one permit, until there is none. As many of the newest older keys as there are
+ * permits are watched, since one of these has to go first. So the release of a lock wakes
+ * up one waiter and not all of them. Thread-safe.
  */
 public final class Turn {
 
@@ -24,17 +28,31 @@ public final class Turn {
 
 	private final long createRevision;
 
+	private final int permits;
+
 	private final CompletableFuture<Void> done = new CompletableFuture<>();
 
 	private volatile @Nullable Deletion awaited;
 
 	/**
-	 * Creates an instance without sending a request.
+	 * Creates an instance for one permit without sending a request.
 	 * @param store the store
 	 * @param prefix the prefix of all keys of the queue
 	 * @param createRevision the revision that created the own key
 	 */
 	public Turn(KvStore store, ByteString prefix, long createRevision) {
+		this(store, prefix, createRevision, 1);
+	}
+
+	/**
+	 * Creates an instance without sending a request.
+	 * @param store the store
+	 * @param prefix the prefix of the keys to wait for
+	 * @param createRevision the revision that created the own key
+	 * @param permits the number of holders at a time, above 0
+	 */
+	public Turn(KvStore store, ByteString prefix, long createRevision, int permits) {
+		this.permits = permits;
 		this.store = store;
 		this.prefix = prefix;
 		this.createRevision = createRevision;
@@ -66,7 +84,8 @@ public final class Turn {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void findOlder() {
 		if (!this.done.isDone()) {
-			this.store.range(QueueKeys.newestBefore(this.prefix, this.createRevision)).whenComplete(this::found);
+			this.store.range(QueueKeys.newestBefore(this.prefix, this.createRevision, this.permits))
+				.whenComplete(this::found);
 		}
 	}
 
@@ -74,29 +93,44 @@ public final class Turn {
 		if (older == null) {
 			this.done.completeExceptionally((failure != null) ? failure : EtcdError.STOPPED.exception());
 		}
-		else if (older.getKvsCount() == 0) {
+		else if (older.getKvsCount() < this.permits) {
 			this.done.complete(null);
 		}
 		else {
-			Deletion deletion = new Deletion();
+			Deletion deletion = new Deletion(
+					older.getKvsList().stream().map(KeyValue::getKey).collect(Collectors.toSet()));
 			this.awaited = deletion;
-			deletion.await(older.getKvs(0), older.getHeader().getRevision());
+			deletion.await(older.getHeader().getRevision());
 			if (this.done.isDone()) {
 				deletion.end();
 			}
 		}
 	}
 
-	/** Waits for the deletion of one key. */
+	/** Waits for the deletion of one of several keys. */
 	private final class Deletion implements KvStore.WatchListener {
+
+		private final Set<ByteString> keys;
 
 		private volatile boolean over;
 
 		private volatile KvStore.@Nullable Watch watch;
 
-		void await(KeyValue key, long revision) {
-			this.watch = Turn.this.store
-				.watch(WatchCreateRequest.newBuilder().setKey(key.getKey()).setStartRevision(revision).build(), this);
+		Deletion(Set<ByteString> keys) {
+			this.keys = keys;
+		}
+
+		void await(long revision) {
+			WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setStartRevision(revision);
+			if (this.keys.size() == 1) {
+				request.setKey(this.keys.iterator().next());
+			}
+			else {
+				request.setKey(Turn.this.prefix)
+					.setRangeEnd(QueueKeys.end(Turn.this.prefix))
+					.addFilters(WatchCreateRequest.FilterType.NOPUT);
+			}
+			this.watch = Turn.this.store.watch(request.build(), this);
 			if (this.over) {
 				end();
 			}
@@ -135,15 +169,15 @@ public final class Turn {
 			}
 		}
 
-	}
-
-	private static boolean hasDelete(WatchResponse response) {
-		for (int i = 0; i < response.getEventsCount(); i++) {
-			if (response.getEvents(i).getType() == Event.EventType.DELETE) {
-				return true;
+		private boolean hasDelete(WatchResponse response) {
+			for (Event event : response.getEventsList()) {
+				if (event.getType() == Event.EventType.DELETE && this.keys.contains(event.getKv().getKey())) {
+					return true;
+				}
 			}
+			return false;
 		}
-		return false;
+
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.kvserver.conformance.clients;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -14,6 +15,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvReadWriteLock;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
@@ -74,6 +76,42 @@ class KvCoordinationCasesTests {
 				assertThat(fourth.get(30, TimeUnit.SECONDS).token()).isGreaterThan(first.token());
 			}
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void readWriteLockIsSharedWithTheRecipeOfGo(boolean real) throws Exception {
+		try (ServerUnderTest server = start(real);
+				GrpcKvStore store = store(server);
+				KvClient client = KvClient.builder(store).build()) {
+			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
+			KvReadWriteLock lock = new KvLocks(client).readWriteLock("rw");
+			KvHold reading = lock.acquireRead();
+			CompletableFuture<KvHold> writing;
+			try (CommandLine.Running reader = rwMutex("read", server)) {
+				reader.readUntil("held");
+				reading.close();
+				assertThat(lock.tryAcquireWrite()).isNull();
+				writing = lock.acquireWriteAsync();
+				etcdctl.awaitKeys("rw/write/", 1);
+				reader.interrupt();
+			}
+			KvHold written = writing.get(30, TimeUnit.SECONDS);
+			try (CommandLine.Running writer = rwMutex("write", server)) {
+				etcdctl.awaitKeys("rw/write/", 2);
+				written.close();
+				writer.readUntil("held");
+				assertThat(lock.tryAcquireRead()).isNull();
+				CompletableFuture<KvHold> later = lock.acquireReadAsync();
+				writer.interrupt();
+				assertThat(later.get(30, TimeUnit.SECONDS).token()).isGreaterThan(written.token());
+			}
+		}
+	}
+
+	private static CommandLine.Running rwMutex(String mode, ServerUnderTest server) {
+		Path program = Path.of(System.getProperty("basedir", "."), "etcd", "bin", "rwmutex").toAbsolutePath();
+		return CommandLine.start(List.of(program.toString(), mode, "127.0.0.1:" + server.port(), "rw"));
 	}
 
 	@ParameterizedTest

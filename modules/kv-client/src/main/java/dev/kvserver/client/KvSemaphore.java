@@ -1,0 +1,68 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number of holders in all instances. Get it from {@link KvLocks#semaphore}.
+ * Permits are granted in the same order as locks, and return in the same way if their
+ * holder dies. Thread-safe.
+ * <p>
+ * While permits are held or requested, a request with another number of permits fails
+ * with a {@link dev.kvserver.api.KvException}.
+ */
+public final class KvSemaphore {
+
+	private final KvLocks locks;
+
+	private final Target permit;
+
+	KvSemaphore(KvLocks locks, Target permit) {
+		this.locks = locks;
+		this.permit = permit;
+	}
+
+	/**
+	 * Acquires a permit. Waits until that is possible, and until the server can be
+	 * reached.
+	 * @return the hold; close it to release it
+	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 */
+	public KvHold acquire() throws InterruptedException {
+		return this.locks.acquire(this.permit);
+	}
+
+	/**
+	 * Acquires a permit without blocking. Cancelling the future leaves the queue.
+	 * @return the hold; close it to release it. Fails if the server returns an error, or
+	 * if the client is closed
+	 */
+	public CompletableFuture<KvHold> acquireAsync() {
+		return this.locks.acquireAsync(this.permit);
+	}
+
+	/**
+	 * Acquires a permit if that needs no waiting.
+	 * @return the hold, or {@code null} if all permits are held or requested
+	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
+	 * error
+	 */
+	public @Nullable KvHold tryAcquire() {
+		return this.locks.tryAcquire(this.permit);
+	}
+
+	/**
+	 * Acquires a permit within some time.
+	 * @param wait how long to wait for other holders; 0 or less not to wait
+	 * @return the hold, or {@code null} if the time has passed
+	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
+	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
+	 * returns an error
+	 */
+	public @Nullable KvHold tryAcquire(Duration wait) throws InterruptedException {
+		return this.locks.tryAcquire(this.permit, wait);
+	}
+
+}
