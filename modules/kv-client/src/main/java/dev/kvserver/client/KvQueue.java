@@ -1,0 +1,225 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.coordination.QueueKeys;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A queue of work for the workers of all instances. Get it from {@link KvQueues}. An item
+ * has one worker at a time, and stays in the queue until it is acknowledged. So it is
+ * processed at least once:
+ *
+ * <pre>{@code
+ * try (KvClaim<Mail> claim = mails.take()) {
+ *     send(claim.value());
+ *     claim.acknowledge();
+ * }
+ * }</pre>
+ *
+ * Items are claimed in the order in which they were added. One that cannot be decoded, or
+ * that was claimed too often, is logged and moved to the {@link #failed()} ones.
+ * <p>
+ * Thread-safe. Methods block, and fail with a {@link KvException}. Of the workers that
+ * wait with the same object, only the first one watches the queue.
+ *
+ * @param <T> the type of the items
+ */
+public final class KvQueue<T> {
+
+	private static final Logger logger = LoggerFactory.getLogger(KvQueue.class);
+
+	private final KvClient client;
+
+	private final QueueItems items;
+
+	/** Those of all queues that wait, or whose claim has not ended. */
+	private final Set<Taker> takers;
+
+	private final KvCodec<T> codec;
+
+	private final int attemptsMax;
+
+	/** The takers that have found no item, in order. */
+	private final Deque<Taker> idle = new ConcurrentLinkedDeque<>();
+
+	KvQueue(KvClient client, QueueItems items, Set<Taker> takers, KvCodec<T> codec, int attemptsMax) {
+		this.client = client;
+		this.items = items;
+		this.takers = takers;
+		this.codec = codec;
+		this.attemptsMax = attemptsMax;
+	}
+
+	/**
+	 * Adds an item at the end, and returns when that is durable.
+	 * @param item the item
+	 * @return its id, which is unique in this queue
+	 * @throws KvException if a request fails. If the outcome is unknown, the item is
+	 * added once or not at all
+	 */
+	public String add(T item) {
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")));
+	}
+
+	/**
+	 * Claims the first free item. Waits until there is one, and until the server can be
+	 * reached.
+	 * @return the claim; acknowledge or close it
+	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
+	 */
+	public KvClaim<T> take() throws InterruptedException {
+		return requireNonNull(claim(new Taker(this.client)));
+	}
+
+	/**
+	 * Claims the first free item within some time.
+	 * @param wait how long to wait for an item; 0 or less not to wait
+	 * @return the claim, or {@code null} if no item was free in time
+	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
+	 * @throws KvException if the server cannot be reached in time, or returns an error
+	 */
+	public @Nullable KvClaim<T> poll(Duration wait) throws InterruptedException {
+		Taker taker = new Taker(this.client);
+		Runnable cancel = taker.expireIn(wait);
+		try {
+			return claim(taker);
+		}
+		finally {
+			cancel.run();
+		}
+	}
+
+	private @Nullable KvClaim<T> claim(Taker taker) throws InterruptedException {
+		// An item that was returned by this client is free for its next request.
+		for (Taker other : this.takers) {
+			if (other.isLeaving()) {
+				other.ended().join();
+			}
+		}
+		this.takers.add(taker);
+		try {
+			return search(taker);
+		}
+		finally {
+			Responses.onDone(taker.ended(), (nothing, never) -> this.takers.remove(taker));
+			Taker next = this.idle.remove(taker) ? this.idle.peek() : null;
+			if (next != null) {
+				next.wake();
+			}
+		}
+	}
+
+	private @Nullable KvClaim<T> search(Taker taker) throws InterruptedException {
+		KvClient.Parts parts = this.client.parts();
+		Backoff backoff = new Backoff(parts.firstBackoff(), parts.longestBackoff(), System.identityHashCode(taker));
+		while (true) {
+			taker.check();
+			try {
+				QueueItems.Search search = this.items.claim();
+				QueueItems.Claimed claimed = search.claimed();
+				KvClaim<T> claim = (claimed != null) ? accept(taker, claimed) : null;
+				if (claim != null || (claimed == null && !awaitItem(taker, search.revision()))) {
+					return claim;
+				}
+				backoff.reset();
+			}
+			catch (KvException ex) {
+				taker.check();
+				if (taker.isLate() || !CallFailures.isPassing(ex)) {
+					throw ex;
+				}
+				Runnable cancel = parts.timer().schedule(taker::wake, backoff.next());
+				taker.sleep();
+				cancel.run();
+			}
+		}
+	}
+
+	/** Returns {@code null} if the item has failed. */
+	private @Nullable KvClaim<T> accept(Taker taker, QueueItems.Claimed claimed) throws InterruptedException {
+		KvEntry item = claimed.item();
+		String id = claimed.id().toStringUtf8();
+		taker.claimed(claimed.hold(), claimed.ended());
+		KvClaim<T> claim = null;
+		try {
+			taker.check();
+			if (item.version() > this.attemptsMax) {
+				fail(claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
+			}
+			else {
+				claim = new KvClaim<>(claimed.hold(), id, new KvValue<>(id, item, this.codec).value(), item.version(),
+						QueueKeys.delete(item.key()));
+			}
+		}
+		catch (KvDecodeException ex) {
+			fail(claimed, String.valueOf(ex.getMessage()));
+		}
+		finally {
+			if (claim == null) {
+				claimed.hold().close();
+			}
+		}
+		return claim;
+	}
+
+	private void fail(QueueItems.Claimed claimed, String reason) throws InterruptedException {
+		if (this.items.fail(claimed)) {
+			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
+					this.items.failedPrefix(), claimed.id().toStringUtf8(), reason);
+		}
+	}
+
+	/** Returns whether to search again, since there may be a free item. */
+	private boolean awaitItem(Taker taker, long revision) throws InterruptedException {
+		if (taker.isLate()) {
+			return false;
+		}
+		if (!this.idle.contains(taker)) {
+			this.idle.add(taker);
+		}
+		KvWatch watch = (this.idle.peek() == taker) ? this.items.watch(revision, taker) : null;
+		try (watch) {
+			taker.sleep();
+		}
+		taker.check();
+		return !taker.isLate();
+	}
+
+	/**
+	 * Counts the items.
+	 * @return the number of free and claimed items, without the failed ones
+	 */
+	public long size() {
+		return this.items.size();
+	}
+
+	/**
+	 * The items that were given up. They are kept until they are deleted or retried.
+	 * @return the items by their ids
+	 */
+	public KvValues<T> failed() {
+		return this.client.values(this.items.failedPrefix(), this.codec);
+	}
+
+	/**
+	 * Returns all failed items to the queue, with their ids and without any attempts.
+	 * @return their number
+	 */
+	public long retryFailed() {
+		long count = 0;
+		for (KvValue<T> item : (Iterable<KvValue<T>>) failed().list()::iterator) {
+			count += this.items.retry(item.entry()) ? 1 : 0;
+		}
+		return count;
+	}
+
+}

@@ -1,0 +1,348 @@
+package dev.kvserver.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a {@link KvQueue}. Thread-safe.
+ *
+ * <pre>
+ *   queued/&lt;id&gt;          the value; its version is 1 + the number of claims
+ *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
+ *   failed/&lt;id&gt;          the value of an item that was given up
+ * </pre>
+ *
+ * A claimed item stays where it is, so nobody has to put it back when a lease expires. To
+ * take one, a worker reads the claims and the first items. It then sends several free
+ * items in one transaction, which claims the first of them that is still free. So workers
+ * that have read the same keys do not compete for the same item.
+ * <p>
+ * etcd visits all keys of a range to count them, whatever the limit is. So a long queue
+ * is read in windows, and as a whole only if the window has no free item.
+ */
+final class QueueItems {
+
+	/** Each one is a level of nesting, of which etcd accepts about 40. */
+	private static final int CANDIDATES_MAX = 16;
+
+	/** Few enough that the workers of several instances find a free candidate. */
+	private static final int CLAIMING_MAX = 4;
+
+	private static final int WINDOW_ITEMS = 512;
+
+	private final KvClient client;
+
+	private final Sessions sessions;
+
+	private final String name;
+
+	private final String prefix;
+
+	private final ByteString items;
+
+	private final ByteString claims;
+
+	private final Semaphore claiming = new Semaphore(CLAIMING_MAX, true);
+
+	private volatile @Nullable Window window;
+
+	/** The number of claims in the last read. */
+	private volatile long claimCount;
+
+	QueueItems(KvClient client, Sessions sessions, String name, String prefix) {
+		this.client = client;
+		this.sessions = sessions;
+		this.name = name;
+		this.prefix = prefix;
+		this.items = Keys.of(prefix + "queued/");
+		this.claims = Keys.of(prefix + "claims/");
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	String failedPrefix() {
+		return this.prefix + "failed/";
+	}
+
+	ByteString key(ByteString id) {
+		return this.items.concat(id);
+	}
+
+	/**
+	 * Ids start with the current revision. That orders them without a clock, and without
+	 * a key for which producers would compete.
+	 */
+	String add(ByteString value) {
+		long revision = this.client.range(QueueKeys.one(this.items)).getHeader().getRevision();
+		String id = "%016x-%016x".formatted(revision, ThreadLocalRandom.current().nextLong());
+		this.client.put(key(Keys.of(id)).toStringUtf8(), value);
+		return id;
+	}
+
+	long size() {
+		return this.client.range(keys(this.items).setCountOnly(true).build()).getCount();
+	}
+
+	/** Claims the first free item, if there is one. */
+	Search claim() throws InterruptedException {
+		while (true) {
+			if (!this.claiming.tryAcquire(TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()),
+					TimeUnit.NANOSECONDS)) {
+				throw new KvTimeoutException("No response in time to other workers of the queue '" + this.name + "'");
+			}
+			try {
+				Window within = this.window;
+				Page page = read(within);
+				if (!page.free().isEmpty()) {
+					Claimed claimed = claimOneOf(page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
+					if (claimed != null) {
+						return new Search(claimed, page.revision());
+					}
+				}
+				else if (within == null && !page.more()) {
+					return new Search(null, page.revision());
+				}
+				else if (!page.more()) {
+					this.window = null;
+				}
+			}
+			finally {
+				this.claiming.release();
+			}
+		}
+	}
+
+	private Page read(@Nullable Window within) throws InterruptedException {
+		long limit = this.claimCount + ((within != null) ? CANDIDATES_MAX : WINDOW_ITEMS);
+		RangeRequest.Builder readClaims = keys(this.claims);
+		RangeRequest.Builder readItems = keys(this.items).setLimit(limit);
+		if (within != null) {
+			readClaims.setKey(this.claims.concat(within.first()));
+			readItems.setKey(key(within.first())).setRangeEnd(key(within.end()));
+		}
+		TxnResponse response = await(this.client.background()
+			.txnAsync(TxnRequest.newBuilder()
+				.addSuccess(QueueKeys.get(readClaims.build()))
+				.addSuccess(QueueKeys.get(readItems.build()))
+				.build()));
+		RangeResponse held = response.getResponses(0).getResponseRange();
+		RangeResponse first = response.getResponses(1).getResponseRange();
+		Set<ByteString> claimed = held.getKvsList()
+			.stream()
+			.flatMap((claim) -> idsOfClaim(claim.getKey()))
+			.collect(Collectors.toSet());
+		List<ByteString> ids = first.getKvsList()
+			.stream()
+			.map((item) -> item.getKey().substring(this.items.size()))
+			.toList();
+		List<ByteString> free = ids.stream().filter((id) -> !claimed.contains(id)).toList();
+		this.claimCount = held.getKvsCount();
+		if (within == null && free.size() > CANDIDATES_MAX) {
+			this.window = new Window(ids.get(0), ids.get(ids.size() - 1));
+		}
+		return new Page(free, first.getMore(), response.getHeader().getRevision());
+	}
+
+	private static RangeRequest.Builder keys(ByteString prefix) {
+		return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(QueueKeys.end(prefix)).setKeysOnly(true);
+	}
+
+	/** Several if another client has added an id with a slash: a/b also claims a. */
+	private Stream<ByteString> idsOfClaim(ByteString key) {
+		return IntStream.range(this.claims.size(), key.size())
+			.filter((index) -> key.byteAt(index) == '/')
+			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
+	}
+
+	private @Nullable Claimed claimOneOf(List<ByteString> ids) throws InterruptedException {
+		Session session = takeSession();
+		TxnResponse response;
+		try {
+			response = await(this.client.background().txnAsync(claimRequest(ids, session.id())));
+		}
+		catch (InterruptedException | RuntimeException ex) {
+			// The claim may exist. It is deleted with its lease.
+			session.end();
+			if (CallFailures.is(ex, EtcdError.LEASE_NOT_FOUND)) {
+				return null;
+			}
+			throw ex;
+		}
+		long token = response.getHeader().getRevision();
+		for (ByteString id : ids) {
+			if (response.getSucceeded()) {
+				CompletableFuture<Void> ended = new CompletableFuture<>();
+				Hold hold = new Hold(this.client.background(), this.sessions, session, this.name,
+						QueueKeys.key(claimsOf(id), session.id()), token, () -> ended.complete(null));
+				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponsePut().getPrevKv()), hold, ended);
+			}
+			response = response.getResponses(0).getResponseTxn();
+		}
+		this.sessions.giveBack(session);
+		return null;
+	}
+
+	private Session takeSession() throws InterruptedException {
+		CompletableFuture<Session> session = this.sessions.take(this.client.background());
+		try {
+			return await(session);
+		}
+		catch (InterruptedException ex) {
+			Responses.onDone(session, (unused, failure) -> {
+				if (unused != null) {
+					unused.end();
+				}
+			});
+			throw ex;
+		}
+	}
+
+	/** If the first item is free, then claim it, else if the second one is free... */
+	private TxnRequest claimRequest(List<ByteString> ids, long lease) {
+		if (ids.isEmpty()) {
+			return TxnRequest.getDefaultInstance();
+		}
+		ByteString item = key(ids.get(0));
+		ByteString claimsOfItem = claimsOf(ids.get(0));
+		PutRequest.Builder count = PutRequest.newBuilder()
+			.setKey(item)
+			.setIgnoreValue(true)
+			.setIgnoreLease(true)
+			.setPrevKv(true);
+		return TxnRequest.newBuilder()
+			.addCompare(QueueKeys.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
+			.addCompare(QueueKeys.none(claimsOfItem))
+			.addSuccess(RequestOp.newBuilder().setRequestPut(count))
+			.addSuccess(QueueKeys.put(QueueKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
+			.addFailure(RequestOp.newBuilder().setRequestTxn(claimRequest(ids.subList(1, ids.size()), lease)))
+			.build();
+	}
+
+	private ByteString claimsOf(ByteString id) {
+		return QueueKeys.prefix(this.claims.concat(id));
+	}
+
+	/**
+	 * Moves a claimed item to the failed ones; returns whether it was still claimed. One
+	 * transaction could be too large, but this put has the size of the one that added it.
+	 */
+	boolean fail(Claimed claimed) throws InterruptedException {
+		await(this.client.background()
+			.put(PutRequest.newBuilder()
+				.setKey(Keys.of(failedPrefix()).concat(claimed.id()))
+				.setValue(claimed.item().value())
+				.build()));
+		return await(claimed.hold().releaseWith(List.of(QueueKeys.delete(claimed.item().key()))));
+	}
+
+	/**
+	 * Moves a failed item back; returns whether it was unchanged, and had left the queue.
+	 */
+	boolean retry(KvEntry failed) {
+		ByteString id = failed.key().substring(Keys.of(failedPrefix()).size());
+		return this.client
+			.txn(TxnRequest.newBuilder()
+				.addCompare(Requests.hasRevision(failed.key(), failed.modRevision()))
+				.addCompare(QueueKeys.createdAt(key(id), 0))
+				.addSuccess(QueueKeys.put(key(id), failed.value(), 0))
+				.addSuccess(QueueKeys.delete(failed.key()))
+				.build())
+			.getSucceeded();
+	}
+
+	/** Wakes up a taker whenever an item may have become free after a revision. */
+	KvWatch watch(long revision, Taker taker) {
+		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).fromRevision(revision + 1);
+		return this.client.background().watch(request, new KvWatchListener() {
+
+			@Override
+			public void onEvents(List<KvEvent> events) {
+				if (freesItem(events)) {
+					taker.wake();
+				}
+			}
+
+			@Override
+			public long onCompacted(long compactRevision) {
+				taker.wake();
+				return compactRevision;
+			}
+
+			@Override
+			public void onFailed(RuntimeException cause) {
+				taker.fail(cause);
+			}
+
+		});
+	}
+
+	/** Claims and acknowledgements of other workers do not. */
+	private boolean freesItem(List<KvEvent> events) {
+		List<ByteString> freed = new ArrayList<>();
+		List<ByteString> deleted = new ArrayList<>();
+		for (KvEvent event : events) {
+			if (event.key().startsWith(this.claims) && event.isDelete()) {
+				idsOfClaim(event.key()).map(this::key).forEach(freed::add);
+			}
+			else if (event.key().startsWith(this.items) && event.entry().version() == 1) {
+				return true;
+			}
+			else if (event.isDelete()) {
+				deleted.add(event.key());
+			}
+		}
+		return !Set.copyOf(deleted).containsAll(freed);
+	}
+
+	private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+		try {
+			return future.get();
+		}
+		catch (ExecutionException ex) {
+			throw CallFailures.unwrap(ex);
+		}
+	}
+
+	/** The ids from the first to the exclusive end. */
+	private record Window(ByteString first, ByteString end) {
+	}
+
+	/**
+	 * The ids without a claim among the first items, and whether there are more items.
+	 */
+	private record Page(List<ByteString> free, boolean more, long revision) {
+	}
+
+	/** A claim, or {@code null} if no item was free at the revision. */
+	record Search(@Nullable Claimed claimed, long revision) {
+	}
+
+	/** An item as it was before its claim, so that its version is the attempt. */
+	record Claimed(ByteString id, KvEntry item, Hold hold, CompletableFuture<Void> ended) {
+	}
+
+}

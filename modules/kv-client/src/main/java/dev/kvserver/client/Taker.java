@@ -1,0 +1,104 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that takes an item from a {@link KvQueue}, from its call to the end of its
+ * claim. Other threads wake it up or stop it.
+ */
+final class Taker {
+
+	private final KvClient client;
+
+	private final Semaphore signals = new Semaphore(0);
+
+	private volatile boolean late;
+
+	private volatile boolean stopped;
+
+	private volatile @Nullable RuntimeException failure;
+
+	private volatile @Nullable Hold hold;
+
+	/** Done when the hold has ended, and the server has responded to its release. */
+	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+
+	Taker(KvClient client) {
+		this.client = client;
+	}
+
+	/** Blocks until the next signal, unless there was one since the last call. */
+	void sleep() throws InterruptedException {
+		this.signals.acquire();
+		this.signals.drainPermits();
+	}
+
+	void wake() {
+		this.signals.release();
+	}
+
+	/** Limits the time to wait, which may be 0 or less. Returns how to cancel that. */
+	Runnable expireIn(Duration wait) {
+		this.late = wait.isNegative() || wait.isZero();
+		return this.late ? () -> {
+		} : this.client.timer().schedule(this::expire, wait);
+	}
+
+	private void expire() {
+		this.late = true;
+		wake();
+	}
+
+	boolean isLate() {
+		return this.late;
+	}
+
+	void fail(RuntimeException cause) {
+		this.failure = cause;
+		wake();
+	}
+
+	/** Throws if the thread has to give up. */
+	void check() {
+		RuntimeException cause = this.failure;
+		if (this.stopped) {
+			throw new CancellationException("All claims were released");
+		}
+		if (this.client.isClosed()) {
+			throw new IllegalStateException("The client is closed");
+		}
+		if (cause != null) {
+			throw cause;
+		}
+	}
+
+	/** Remembers a claim. Call {@link #check()} afterwards. */
+	void claimed(Hold claim, CompletableFuture<Void> end) {
+		this.ended = end;
+		this.hold = claim;
+	}
+
+	CompletableFuture<Void> ended() {
+		return this.ended;
+	}
+
+	/** Whether the claim was closed, or acknowledged. */
+	boolean isLeaving() {
+		Hold claim = this.hold;
+		return claim != null && claim.isClosed();
+	}
+
+	/** Ends the wait or the claim. Completes when the actions of the worker have run. */
+	CompletableFuture<?> stop() {
+		this.stopped = true;
+		wake();
+		Hold claim = this.hold;
+		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
+	}
+
+}
