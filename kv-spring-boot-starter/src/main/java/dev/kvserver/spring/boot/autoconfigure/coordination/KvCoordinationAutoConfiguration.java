@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCounters;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvQueues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
@@ -31,8 +33,8 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for locks, and for methods annotated
- * with {@link dev.kvserver.spring.boot.leader.KvLeaderOnly}.
+ * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
+ * for methods annotated with {@link dev.kvserver.spring.boot.leader.KvLeaderOnly}.
  */
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnBean(KvClient.class)
@@ -50,10 +52,33 @@ public final class KvCoordinationAutoConfiguration {
 
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-	@ConditionalOnMissingBean
+	@ConditionalOnMissingBean(name = "kvLockLifecycle")
 	@ConditionalOnSingleCandidate(KvLocks.class)
 	LockLifecycle kvLockLifecycle(KvLocks locks) {
-		return new LockLifecycle(locks);
+		return new LockLifecycle(locks::releaseAll);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvCounters kvCounters(KvClient client) {
+		return new KvCounters(client, "counters/");
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvQueues kvQueues(KvClient client, KvLockProperties properties) {
+		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
+		return new KvQueues(client, "queues/", properties.getTimeToLive());
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvQueueLifecycle")
+	@ConditionalOnSingleCandidate(KvQueues.class)
+	LockLifecycle kvQueueLifecycle(KvQueues queues) {
+		return new LockLifecycle(queues::releaseAll);
 	}
 
 	@Bean
@@ -92,7 +117,7 @@ public final class KvCoordinationAutoConfiguration {
 
 	}
 
-	private static void checkPositive(String property, Duration value) {
+	static void checkPositive(String property, Duration value) {
 		if (value.isNegative() || value.isZero()) {
 			throw new InvalidConfigurationPropertyValueException(property, value, "It must be above 0.");
 		}

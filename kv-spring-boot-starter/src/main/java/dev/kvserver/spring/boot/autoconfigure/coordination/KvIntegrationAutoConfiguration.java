@@ -1,5 +1,8 @@
 package dev.kvserver.spring.boot.autoconfigure.coordination;
 
+import java.time.Duration;
+
+import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.springframework.beans.factory.ObjectProvider;
@@ -9,20 +12,24 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.context.IntegrationContextUtils;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.metadata.MetadataStore;
 import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the locks and leaders of Spring
- * Integration.
+ * {@link EnableAutoConfiguration Auto-configuration} for the locks, leaders and metadata
+ * of Spring Integration.
  */
 @AutoConfiguration(after = KvCoordinationAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnBean(KvLeadership.class)
+@EnableConfigurationProperties(KvMetadataProperties.class)
 public final class KvIntegrationAutoConfiguration {
 
 	@Bean
@@ -30,6 +37,17 @@ public final class KvIntegrationAutoConfiguration {
 	@ConditionalOnSingleCandidate(KvLocks.class)
 	KvLockRegistry kvLockRegistry(KvLocks locks) {
 		return new KvLockRegistry(locks);
+	}
+
+	@Bean(IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
+	@ConditionalOnMissingBean(value = MetadataStore.class, name = IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvMetadataStore metadataStore(KvClient client, KvMetadataProperties properties) {
+		Duration timeToLive = properties.getTimeToLive();
+		if (timeToLive != null) {
+			KvCoordinationAutoConfiguration.checkPositive("kv.metadata.time-to-live", timeToLive);
+		}
+		return new KvMetadataStore(client, properties.getPrefix(), timeToLive);
 	}
 
 	@Bean

@@ -14,13 +14,14 @@ import org.springframework.boot.convert.DurationUnit;
 public class KvLockProperties implements KvPropertyGroup {
 
 	/**
-	 * Prefix of the keys of all locks.
+	 * Prefix of the keys of all locks and semaphores.
 	 */
 	private String prefix = "locks/";
 
 	/**
-	 * Time after which a lock is released if its holder has failed. A holder that cannot
-	 * reach the server loses the lock a tenth of this time earlier.
+	 * Time after which a lock, a permit or the claim of a queue's item is released if its
+	 * holder has failed. A holder that cannot reach the server loses it a tenth of this
+	 * time earlier.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration timeToLive = Duration.ofSeconds(10);

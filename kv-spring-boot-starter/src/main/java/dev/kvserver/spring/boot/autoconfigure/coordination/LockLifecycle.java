@@ -1,24 +1,22 @@
 package dev.kvserver.spring.boot.autoconfigure.coordination;
 
-import dev.kvserver.client.KvLocks;
-
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Releases all locks when the context is stopped, or paused between tests: after the
- * beans that may hold them, and before the embedded server stops.
+ * Releases all locks or claims when the context is stopped, or paused between tests:
+ * after the beans that may hold them, and before the embedded server stops.
  */
 final class LockLifecycle implements SmartLifecycle {
 
 	/** Above the default phase of the server's port, which is closed later. */
 	private static final int PHASE = Integer.MIN_VALUE + 2048;
 
-	private final KvLocks locks;
+	private final Runnable releaseAll;
 
 	private volatile boolean running;
 
-	LockLifecycle(KvLocks locks) {
-		this.locks = locks;
+	LockLifecycle(Runnable releaseAll) {
+		this.releaseAll = releaseAll;
 	}
 
 	@Override
@@ -29,7 +27,7 @@ final class LockLifecycle implements SmartLifecycle {
 	@Override
 	public void stop() {
 		this.running = false;
-		this.locks.releaseAll();
+		this.releaseAll.run();
 	}
 
 	@Override
