@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +28,22 @@ import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
  * Writes a history as the reports of etcd's robustness tests, which its validator reads.
- * Leases are left out, since their end is an operation that no client has requested.
+ * Leases are left out, since their end is an operation that no client has requested. The
+ * revisions of the {@link PrimitiveHistory} are left out too, and the others are
+ * renumbered, since the validator accepts no gaps.
  */
 final class EtcdReport {
 
 	private static final Gson GSON = new Gson();
 
-	private EtcdReport() {
+	/** The revisions that are left out, in order. */
+	private final long[] omitted;
+
+	private EtcdReport(List<Event> events) {
+		this.omitted = events.stream()
+			.filter(PrimitiveHistory::includes)
+			.mapToLong((event) -> event.getKv().getModRevision())
+			.toArray();
 	}
 
 	/**
@@ -42,13 +52,14 @@ final class EtcdReport {
 	 * @param history the history
 	 */
 	static void write(Path directory, RecordedHistory history) {
+		EtcdReport report = new EtcdReport(history.events());
 		try {
 			Path client = Files.createDirectories(directory.resolve("client-1"));
 			try (Writer watch = Files.newBufferedWriter(client.resolve("watch.json"))) {
-				GSON.toJson(watch(history.events()), watch);
+				GSON.toJson(report.watch(history.events()), watch);
 			}
 			try (Writer operations = Files.newBufferedWriter(client.resolve("operations.json"))) {
-				for (Map<String, ?> operation : operations(history)) {
+				for (Map<String, ?> operation : report.operations(history)) {
 					GSON.toJson(operation, operations);
 				}
 			}
@@ -58,21 +69,30 @@ final class EtcdReport {
 		}
 	}
 
-	private static Map<String, ?> watch(List<Event> events) {
+	private long renumbered(long revision) {
+		int index = Arrays.binarySearch(this.omitted, revision);
+		return revision - ((index >= 0) ? index + 1 : -index - 1);
+	}
+
+	private Map<String, ?> watch(List<Event> events) {
 		Map<Long, List<Map<String, ?>>> responses = new TreeMap<>();
 		for (Event event : events) {
+			if (PrimitiveHistory.includes(event)) {
+				continue;
+			}
 			KeyValue found = event.getKv();
+			long revision = renumbered(found.getModRevision());
 			boolean put = event.getType() == EventType.PUT;
-			responses.computeIfAbsent(found.getModRevision(), (any) -> new ArrayList<>())
+			responses.computeIfAbsent(revision, (any) -> new ArrayList<>())
 				.add(Map.of("Type", put ? "put-operation" : "delete-operation", "Key", found.getKey().toStringUtf8(),
-						"Value", value(found.getValue()), "Revision", found.getModRevision(), "IsCreate",
+						"Value", value(found.getValue()), "Revision", revision, "IsCreate",
 						put && found.getVersion() == 1));
 		}
 		return Map.of("Request", Map.of("Key", "", "Revision", 2, "WithPrefix", true), "Responses",
 				map(responses.entrySet(), (entry) -> Map.of("Events", entry.getValue(), "Revision", entry.getKey())));
 	}
 
-	private static List<Map<String, ?>> operations(RecordedHistory history) {
+	private List<Map<String, ?>> operations(RecordedHistory history) {
 		List<Operation> sorted = new ArrayList<>(history.operations());
 		sorted.sort(Comparator.comparingLong(Operation::calledNanos));
 		long start = sorted.get(0).calledNanos() - 1;
@@ -87,7 +107,8 @@ final class EtcdReport {
 					? revisions.get(RecordedHistory.value(request)) : null;
 			if (operation.response() != null) {
 				operations.add(operation(operation.client(), called, operation.returnedNanos() - start,
-						request(operation.request()), response(operation.response(), operation.revision())));
+						request(operation.request()),
+						response(operation.response(), renumbered(operation.revision()))));
 			}
 			else if (revision != null) {
 				// The write was applied, possibly long after the client's timeout.
@@ -112,11 +133,11 @@ final class EtcdReport {
 	}
 
 	/** The response of an operation that no client has received. */
-	private static Map<String, ?> persisted(long revision) {
-		return Map.of("Persisted", true, "PersistedRevision", revision);
+	private Map<String, ?> persisted(long revision) {
+		return Map.of("Persisted", true, "PersistedRevision", renumbered(revision));
 	}
 
-	private static Map<String, ?> request(Message message) {
+	private Map<String, ?> request(Message message) {
 		if (message instanceof RangeRequest request) {
 			return Map.of("Type", "range", "Range", range(request));
 		}
@@ -125,7 +146,7 @@ final class EtcdReport {
 				Map.of("Conditions",
 						map(request.getCompareList(),
 								(compare) -> Map.of("Key", compare.getKey().toStringUtf8(), "ExpectedRevision",
-										compare.getModRevision())),
+										renumbered(compare.getModRevision()))),
 						"OperationsOnSuccess", map(request.getSuccessList(), EtcdReport::operation),
 						"OperationsOnFailure", map(request.getFailureList(), EtcdReport::operation)));
 	}
@@ -149,25 +170,26 @@ final class EtcdReport {
 		return Map.of("Type", "delete-operation", "Delete", Map.of("Key", key.toStringUtf8()));
 	}
 
-	private static Map<String, ?> response(Message message, long revision) {
+	private Map<String, ?> response(Message message, long revision) {
 		if (message instanceof RangeResponse response) {
 			return Map.of("Range", result(response), "Revision", revision);
 		}
 		TxnResponse response = (TxnResponse) message;
-		return Map.of("Txn", Map.of("Failure", !response.getSucceeded(), "Results",
-				map(response.getResponsesList(), EtcdReport::result)), "Revision", revision);
+		return Map.of("Txn",
+				Map.of("Failure", !response.getSucceeded(), "Results", map(response.getResponsesList(), this::result)),
+				"Revision", revision);
 	}
 
-	private static Map<String, ?> result(ResponseOp response) {
+	private Map<String, ?> result(ResponseOp response) {
 		return response.hasResponseRange() ? result(response.getResponseRange())
 				: Map.of("Deleted", response.getResponseDeleteRange().getDeleted());
 	}
 
-	private static Map<String, ?> result(RangeResponse response) {
+	private Map<String, ?> result(RangeResponse response) {
 		return Map.of("KVs",
 				map(response.getKvsList(),
 						(found) -> Map.of("Key", found.getKey().toStringUtf8(), "Value", value(found.getValue()),
-								"ModRevision", found.getModRevision(), "Version", found.getVersion())),
+								"ModRevision", renumbered(found.getModRevision()), "Version", found.getVersion())),
 				"Count", response.getCount());
 	}
 

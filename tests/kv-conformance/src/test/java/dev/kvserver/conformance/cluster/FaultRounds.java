@@ -33,7 +33,7 @@ import static dev.kvserver.testing.Waiting.await;
 /**
  * Applies faults to a new cluster while clients use it, and checks that a majority serves
  * during each fault, that no member's revision goes back, and that all members have the
- * same data afterwards.
+ * same data afterwards. It also checks the {@link PrimitiveHistory}.
  */
 final class FaultRounds implements AutoCloseable {
 
@@ -63,6 +63,8 @@ final class FaultRounds implements AutoCloseable {
 
 	private final List<Follower> followers = new ArrayList<>();
 
+	private final PrimitiveLoad primitives;
+
 	private volatile boolean over;
 
 	/**
@@ -75,10 +77,12 @@ final class FaultRounds implements AutoCloseable {
 		this.cluster = new ProcessCluster(members);
 		this.dice = dice;
 		this.faults = faults;
+		this.primitives = new PrimitiveLoad(this.cluster, new Dice(dice.below(1 << 30)), () -> this.over);
 	}
 
 	/**
-	 * Runs a round for each fault, and verifies everything but the linearizability.
+	 * Runs a round for each fault, and verifies everything but the linearizability of the
+	 * keys.
 	 * @return the history
 	 */
 	RecordedHistory run() {
@@ -112,8 +116,13 @@ final class FaultRounds implements AutoCloseable {
 		finally {
 			this.over = true;
 			threads.shutdown();
+			this.primitives.close();
 		}
 		List<Event> events = verifyMembers(first);
+		PrimitiveHistory shared = this.primitives.history();
+		shared.verify(events);
+		LOGGER.info("{} operations of the counter and {} permits are valid", shared.counts().size(),
+				shared.permits().size());
 		if (this.faults.contains(Fault.CLOCK_JUMP)) {
 			// The library only deletes its shared memory then.
 			this.cluster.all().forEach((member) -> this.cluster.member(member).terminate());
@@ -139,6 +148,7 @@ final class FaultRounds implements AutoCloseable {
 		for (int member : this.cluster.all()) {
 			load.add(CompletableFuture.runAsync(() -> pollRevision(member), threads));
 		}
+		this.primitives.threads().forEach((work) -> load.add(CompletableFuture.runAsync(work, threads)));
 		return load;
 	}
 

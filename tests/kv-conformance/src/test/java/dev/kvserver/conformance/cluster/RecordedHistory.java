@@ -32,8 +32,8 @@ record RecordedHistory(List<Operation> operations, List<Event> events) {
 
 	/**
 	 * Checks that the history is linearizable: the responses agree with the events, each
-	 * successful write exists exactly once, all other events are expired leases, and the
-	 * order of revisions agrees with real time.
+	 * successful write exists exactly once, all other events are expired leases or belong
+	 * to the {@link PrimitiveHistory}, and the order of revisions agrees with real time.
 	 * @throws AssertionError if the history is not linearizable
 	 */
 	void verify() {
@@ -131,7 +131,7 @@ record RecordedHistory(List<Operation> operations, List<Event> events) {
 				.add(event));
 		changes.forEach((revision, found) -> {
 			Event last = found.get(found.size() - 1);
-			if (found.size() > 1 || !isExpiry(last)) {
+			if (found.size() > 1 || !(isExpiry(last) || PrimitiveHistory.includes(last))) {
 				Operation write = writes.remove(last.getKv().getValue());
 				if (write == null || (write.response() != null && write.revision() != revision)
 						|| !explains((TxnRequest) write.request(), states.get((int) (revision - 1)), found)) {
