@@ -3,14 +3,17 @@ package dev.kvserver.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.coordination.Turn;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -18,6 +21,8 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import io.grpc.Status;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * A number that all instances change atomically. It is one key with decimal text, and 0
@@ -29,14 +34,15 @@ import io.grpc.Status;
 public final class KvCounter {
 
 	// etcd cannot add, so a write compares the last known value. An instance that writes
-	// without a break always knows it, and another one would never win. So one that keeps
-	// losing writes the unchanged value. The winner sees that in the key's version, and
-	// pauses, each time twice as long, until somebody else has won.
+	// without a break always knows it, and a slower one would never win. So one that
+	// keeps
+	// losing reserves the next write with a key, whose deletion the others wait for. The
+	// key has a short lease that is not renewed. It only serves fairness: the comparison
+	// of the value alone makes each write correct.
 
-	/** The first conflict only shows that the known value was old. */
-	private static final int CONFLICTS_BEFORE_SIGNAL = 2;
+	private static final int CONFLICTS_BEFORE_RESERVING = 4;
 
-	private static final int PAUSES_PER_TIMEOUT = 10;
+	private static final Duration RESERVATION_TIME_TO_LIVE = Duration.ofSeconds(2);
 
 	private final KvClient client;
 
@@ -44,12 +50,16 @@ public final class KvCounter {
 
 	private final ByteString key;
 
+	private final ByteString reservationPrefix;
+
+	private final ByteString reservation;
+
 	private final long timeoutNanos;
 
 	/** Not yet in a write, in order. Guarded by this. */
 	private final List<Addition> waiting = new ArrayList<>();
 
-	/** Whether a write or a pause is in progress. Guarded by this. */
+	/** Whether a write, or what it waits for, is in progress. Guarded by this. */
 	private boolean busy;
 
 	/** Has version 0 if the key does not exist. Only used by the current write. */
@@ -58,13 +68,18 @@ public final class KvCounter {
 	/** The writes that have lost in a row. Only used by the current write. */
 	private int conflicts;
 
-	/** The last pause since a conflict. Only used by the current write. */
-	private long pauseNanos;
+	/** The lease for a reservation, 0 for none. Only used by the current write. */
+	private long lease;
+
+	/** Whether the reservation has that lease. Only used by the current write. */
+	private boolean reserved;
 
 	KvCounter(KvClient client, String key) {
 		this.client = client;
 		this.timer = client.timer();
 		this.key = Keys.of(key);
+		this.reservationPrefix = QueueKeys.prefix(Keys.after(this.key));
+		this.reservation = this.reservationPrefix.concat(Keys.of("next"));
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(client.requestTimeout());
 	}
 
@@ -131,24 +146,28 @@ public final class KvCounter {
 
 	private void write() {
 		List<Addition> batch;
+		long unused = 0;
 		synchronized (this) {
 			batch = this.waiting.stream().filter((addition) -> !addition.result().isDone()).toList();
 			this.waiting.clear();
-			this.busy = !batch.isEmpty();
+			if (batch.isEmpty()) {
+				unused = forgetConflicts();
+				this.busy = false;
+			}
 		}
 		if (batch.isEmpty()) {
+			revoke(unused);
 			return;
 		}
-		long sent = this.timer.nanoTime();
 		Responses.onDone(send(batch), (response, failure) -> {
-			if (failure != null) {
-				fail(batch, CallFailures.unwrap(failure));
+			if (response == null) {
+				refused(batch, CallFailures.unwrap(requireNonNull(failure)));
 			}
-			else if (response != null && response.getSucceeded()) {
-				won(batch, response.getResponses(0).getResponsePut().getPrevKv(), this.timer.nanoTime() - sent);
+			else if (response.getSucceeded()) {
+				won(batch);
 			}
-			else if (response != null) {
-				lost(batch, response.getResponses(response.getResponsesCount() - 1).getResponseRange());
+			else {
+				lost(batch, response);
 			}
 		});
 	}
@@ -164,18 +183,24 @@ public final class KvCounter {
 			.setTarget(Compare.CompareTarget.VALUE)
 			.setValue(this.known.getValue())
 			.build();
-		PutRequest.Builder put = PutRequest.newBuilder().setKey(this.key);
+		PutRequest.Builder put = PutRequest.newBuilder().setKey(this.key).setValue(sum(batch)).setIgnoreLease(exists);
 		TxnRequest.Builder txn = TxnRequest.newBuilder()
 			.addCompare(exists ? unchanged : absent)
-			.addSuccess(RequestOp.newBuilder()
-				.setRequestPut(put.clone().setValue(sum(batch)).setIgnoreLease(exists).setPrevKv(true)));
-		if (this.conflicts >= CONFLICTS_BEFORE_SIGNAL) {
-			RequestOp.Builder signal = RequestOp.newBuilder()
-				.setRequestPut(put.setIgnoreValue(true).setIgnoreLease(true));
-			txn.addFailure(RequestOp.newBuilder()
-				.setRequestTxn(TxnRequest.newBuilder().addCompare(absent).addFailure(signal)));
+			.addSuccess(RequestOp.newBuilder().setRequestPut(put));
+		Compare unreserved = QueueKeys.createdAt(this.reservation, 0);
+		if (this.reserved) {
+			txn.addSuccess(QueueKeys.delete(this.reservation));
 		}
-		txn.addFailure(QueueKeys.get(QueueKeys.one(this.key)));
+		else {
+			txn.addCompare(unreserved);
+		}
+		if (this.lease != 0) {
+			RequestOp reserve = QueueKeys.put(this.reservation, ByteString.EMPTY, this.lease);
+			txn.addFailure(RequestOp.newBuilder()
+				.setRequestTxn(TxnRequest.newBuilder().addCompare(unreserved).addSuccess(reserve)));
+		}
+		txn.addFailure(QueueKeys.get(QueueKeys.one(this.reservation)))
+			.addFailure(QueueKeys.get(QueueKeys.one(this.key)));
 		return Responses.cleanUp(() -> this.client.background().txnAsync(txn.build()));
 	}
 
@@ -188,19 +213,11 @@ public final class KvCounter {
 	}
 
 	/** The next write starts first, since dependent stages may wait for it. */
-	private void won(List<Addition> batch, KeyValue previous, long tookNanos) {
+	private void won(List<Addition> batch) {
 		long value = parse(this.known);
-		boolean signalled = previous.getVersion() > this.known.getVersion();
-		this.known = KeyValue.newBuilder().setValue(sum(batch)).setVersion(previous.getVersion() + 1).build();
-		this.conflicts = 0;
-		if (signalled && tookNanos > 0) {
-			this.pauseNanos = Math.min(2 * Math.max(this.pauseNanos, tookNanos),
-					this.timeoutNanos / PAUSES_PER_TIMEOUT);
-			pause();
-		}
-		else {
-			write();
-		}
+		this.known = KeyValue.newBuilder().setValue(sum(batch)).setVersion(1).build();
+		revoke(forgetConflicts());
+		write();
 		for (Addition addition : batch) {
 			if (addition.fits(value)) {
 				value += addition.delta();
@@ -217,33 +234,50 @@ public final class KvCounter {
 			.formatted(this.key.toStringUtf8(), value, delta), null);
 	}
 
-	/** The timer of a closed client runs nothing, so closing also ends the pause. */
-	private void pause() {
-		CompletableFuture<Void> over = new CompletableFuture<>();
-		Supplier<CompletableFuture<?>> end = () -> CompletableFuture.completedFuture(over.complete(null));
-		this.client.closeActions().add(end);
-		Responses.onDone(over, (nothing, failure) -> {
-			this.client.closeActions().remove(end);
-			write();
-		});
-		this.timer.schedule(() -> over.complete(null), Duration.ofNanos(this.pauseNanos));
-		if (this.client.isClosed()) {
-			over.complete(null);
+	private void lost(List<Addition> batch, TxnResponse response) {
+		KeyValue holder = found(response, response.getResponsesCount() - 2);
+		KeyValue current = found(response, response.getResponsesCount() - 1);
+		try {
+			parse(current);
+		}
+		catch (KvDecodeException ex) {
+			refused(batch, ex);
+			return;
+		}
+		this.known = current;
+		this.reserved = this.lease != 0 && holder.getLease() == this.lease;
+		if (holder.getVersion() > 0 && !this.reserved) {
+			repeat(batch, awaitReservation(holder));
+		}
+		else if (++this.conflicts >= CONFLICTS_BEFORE_RESERVING && this.lease == 0) {
+			repeat(batch, grantLease());
+		}
+		else {
+			repeat(batch, CompletableFuture.completedFuture(null));
 		}
 	}
 
-	private void lost(List<Addition> batch, RangeResponse current) {
-		KeyValue found = (current.getKvsCount() > 0) ? current.getKvs(0) : KeyValue.getDefaultInstance();
-		try {
-			parse(found);
-		}
-		catch (KvDecodeException ex) {
-			fail(batch, ex);
-			return;
-		}
-		this.known = found;
-		this.conflicts++;
-		this.pauseNanos = 0;
+	private static KeyValue found(TxnResponse response, int index) {
+		RangeResponse read = response.getResponses(index).getResponseRange();
+		return (read.getKvsCount() > 0) ? read.getKvs(0) : KeyValue.getDefaultInstance();
+	}
+
+	private CompletableFuture<?> awaitReservation(KeyValue holder) {
+		Turn turn = new Turn(this.client.parts().store(), this.reservationPrefix, holder.getCreateRevision() + 1);
+		return new Responses(RESERVATION_TIME_TO_LIVE, false).withTimeout(Responses.cleanUp(turn::await))
+			.whenComplete((nothing, failure) -> turn.giveUp(new CancellationException()));
+	}
+
+	private CompletableFuture<?> grantLease() {
+		KvClient.Parts parts = this.client.parts();
+		return parts.responses()
+			.withTimeout(
+					Responses.cleanUp(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
+			.thenAccept((granted) -> this.lease = granted.getID());
+	}
+
+	/** Writes again after a step, which may fail. The last write had no effect. */
+	private void repeat(List<Addition> batch, CompletableFuture<?> step) {
 		long now = this.timer.nanoTime();
 		int late = (int) batch.stream()
 			.takeWhile((addition) -> now - addition.sinceNanos() > this.timeoutNanos)
@@ -251,7 +285,7 @@ public final class KvCounter {
 		synchronized (this) {
 			this.waiting.addAll(0, batch.subList(late, batch.size()));
 		}
-		write();
+		Responses.onDone(step, (result, failure) -> write());
 		for (Addition addition : batch.subList(0, late)) {
 			addition.result()
 				.completeExceptionally(new KvConflictException("Nothing was added to the counter '"
@@ -259,9 +293,31 @@ public final class KvCounter {
 		}
 	}
 
-	private void fail(List<Addition> batch, RuntimeException failure) {
+	private void refused(List<Addition> batch, RuntimeException failure) {
+		revoke(forgetConflicts());
+		if (CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+			repeat(batch, CompletableFuture.completedFuture(null));
+			return;
+		}
 		write();
 		batch.forEach((addition) -> addition.result().completeExceptionally(failure));
+	}
+
+	/** Returns the lease that is no longer needed, or 0. */
+	private long forgetConflicts() {
+		long unused = this.lease;
+		this.lease = 0;
+		this.reserved = false;
+		this.conflicts = 0;
+		return unused;
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // it also expires by itself
+	private void revoke(long unused) {
+		if (unused != 0) {
+			LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(unused).build();
+			Responses.cleanUp(() -> this.client.parts().store().leaseRevoke(request));
+		}
 	}
 
 	private static long parse(KeyValue pair) {

@@ -1,9 +1,9 @@
 package dev.kvserver.client;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.client.TwoInstances.get;
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -92,22 +93,24 @@ class KvCounterTests {
 		assertThat(stored().version()).isEqualTo(2);
 	}
 
-	/** Unless the fast instance pauses, it writes before each write of the slow one. */
+	/** Before each write of the slow instance, the fast one writes if it can. */
 	@Test
-	void fastInstancePausesForOneThatKeepsLosing() throws Exception {
-		VirtualTimer timer = new VirtualTimer();
-		KvClient fastClient = before(() -> timer.advance(Duration.ofMillis(1)), timer);
-		KvCounter fast = new KvCounters(fastClient, "counters/").counter("a");
+	void instanceThatKeepsLosingReservesTheNextWrite() throws Exception {
+		List<CompletableFuture<Long>> heldBack = new CopyOnWriteArrayList<>();
 		KvCounter slow = new KvCounters(before(() -> {
-			if (timer.waiting() == 0) {
-				fast.incrementAndGet();
+			if (this.client.getAll("counters/").size() < 2) {
+				this.far.incrementAndGet();
+			}
+			else {
+				int watches = this.instances.line.watches();
+				CompletableFuture<Long> fast = this.near.addAndGetAsync(1);
+				heldBack.add(fast);
+				await().until(() -> this.instances.line.watches() > watches || fast.isDone());
 			}
 		}, new VirtualTimer()), "counters/").counter("a");
-		assertThat(get(this.instances.start(() -> slow.addAndGet(100)))).isEqualTo(104);
-		CompletableFuture<Long> paused = fast.addAndGetAsync(1);
-		assertThat(this.far.get()).isEqualTo(104);
-		fastClient.close();
-		assertThat(paused).isCompletedExceptionally();
+		assertThat(get(this.instances.start(() -> slow.addAndGet(1_000)))).isGreaterThanOrEqualTo(1_005);
+		assertThat(get(heldBack.get(heldBack.size() - 1))).isPositive();
+		this.instances.awaitKeys("counters/", 1);
 	}
 
 	@Test

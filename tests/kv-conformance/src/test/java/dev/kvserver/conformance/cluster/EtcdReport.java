@@ -43,6 +43,7 @@ final class EtcdReport {
 		this.omitted = events.stream()
 			.filter(PrimitiveHistory::includes)
 			.mapToLong((event) -> event.getKv().getModRevision())
+			.distinct()
 			.toArray();
 	}
 

@@ -40,7 +40,8 @@ record PrimitiveHistory(List<Count> counts, List<Permit> permits) {
 	 * @throws AssertionError if that is not so
 	 */
 	void verify(List<Event> events) {
-		verifyCounter(eventsOf(COUNTER, events));
+		ByteString counter = ByteString.copyFromUtf8(PREFIX + COUNTER);
+		verifyCounter(events.stream().filter((event) -> event.getKv().getKey().equals(counter)).toList());
 		verifySemaphore(eventsOf(SEMAPHORE, events));
 	}
 

@@ -131,7 +131,7 @@ record RecordedHistory(List<Operation> operations, List<Event> events) {
 				.add(event));
 		changes.forEach((revision, found) -> {
 			Event last = found.get(found.size() - 1);
-			if (found.size() > 1 || !(isExpiry(last) || PrimitiveHistory.includes(last))) {
+			if (!found.stream().allMatch(PrimitiveHistory::includes) && (found.size() > 1 || !isExpiry(last))) {
 				Operation write = writes.remove(last.getKv().getValue());
 				if (write == null || (write.response() != null && write.revision() != revision)
 						|| !explains((TxnRequest) write.request(), states.get((int) (revision - 1)), found)) {
