@@ -55,10 +55,10 @@ kv:
       # With a data directory, the data survives a restart, and writes are synced to disk before they are acknowledged.
       # On the command line: --kv.server.store.data-dir=data
       # data-dir: data
-      quota: 2GB                      # above it, writes are rejected until the data is compacted and the alarm disarmed
+      quota: 2GB                      # if keys and current values need more, writes are rejected until some are deleted
     compaction:
       mode: periodic                  # keeps the history of a period of time, or with 'revision' a number of revisions
-      retention: 0                    # for example '1h'. Automatic compaction is disabled when 0
+      retention: 1h                   # less if space runs short. Automatic compaction is disabled when 0
     grpc:
       max-request-size: 1536KB
       max-txn-ops: 128

@@ -22,7 +22,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.options.CompactionOptions;
-import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FlushPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
@@ -180,7 +179,7 @@ class DurabilityOptionsTests {
 	@Test
 	void compactionPausesBetweenItsSteps() {
 		KvServerOptions options = options()
-			.compaction(new CompactionOptions(new CompactionPolicy.None(), 2, Duration.ofSeconds(1)))
+			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(2).withPause(Duration.ofSeconds(1)))
 			.build();
 		try (KvServer server = KvServer.open(options)) {
 			for (int i = 0; i < 7; i++) {
@@ -202,7 +201,7 @@ class DurabilityOptionsTests {
 	@Test
 	void closeFailsWaitingPhysicalCompaction() {
 		KvServerOptions options = options()
-			.compaction(new CompactionOptions(new CompactionPolicy.None(), 1, Duration.ofHours(1)))
+			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(1).withPause(Duration.ofHours(1)))
 			.build();
 		CompletableFuture<CompactionResponse> compacted;
 		try (KvServer server = KvServer.open(options)) {

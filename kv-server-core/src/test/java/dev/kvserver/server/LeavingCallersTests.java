@@ -1,6 +1,5 @@
 package dev.kvserver.server;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,7 +19,6 @@ import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.options.CompactionOptions;
-import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import io.grpc.CallOptions;
@@ -51,7 +49,7 @@ class LeavingCallersTests {
 
 	private final KvServerOptions options = KvServerOptions.builder()
 		.port(Loopback.PORT)
-		.compaction(new CompactionOptions(new CompactionPolicy.None(), 10, Duration.ZERO))
+		.compaction(CompactionOptions.DEFAULTS.withBatchLimit(10))
 		.build();
 
 	private final Engine engine = Engine.open(this.options, new DataOpener(DiskOptions.DEFAULT, null), () -> {

@@ -18,7 +18,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -36,6 +35,7 @@ import io.grpc.stub.BlockingClientCall;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -101,14 +101,11 @@ class SmallHeapTests {
 			.withMessageContaining("RangeStream");
 		requestTooMuch(KVGrpc.newFutureStub(channel), flag);
 		assertThat(put(flag)).isEqualTo(507);
-		long revision = etcd.deleteRange(DeleteRangeRequest.newBuilder().setKey(FILL).setRangeEnd(FILL_END).build())
-			.getHeader()
-			.getRevision();
-		CompactionRequest compaction = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
-		assertThat(etcd.compact(compaction).hasHeader()).isTrue();
-		assertThat(put(flag)).isEqualTo(200);
+		DeleteRangeRequest all = DeleteRangeRequest.newBuilder().setKey(FILL).setRangeEnd(FILL_END).build();
+		assertThat(etcd.deleteRange(all).getDeleted()).isPositive();
+		await("the server's own compaction").until(() -> put(flag) == 200);
 		watchLargeKeys(channel, flag);
-		assertThat(put(flag)).isEqualTo(200);
+		await("an accepted write").until(() -> put(flag) == 200);
 	}
 
 	/** Sends requests with responses that are larger than the heap. */

@@ -52,7 +52,8 @@ public record KvServerStatus(String name, String version, long clusterId, long m
 	/**
 	 * The size of the data in bytes.
 	 *
-	 * @param size the allocated size, to which the quota applies
+	 * @param size the allocated size, to which the quota applies unless history is
+	 * compacted early
 	 * @param inUse an estimate of the part that is in use
 	 * @param quota the quota; {@code Long.MAX_VALUE} for none
 	 */

@@ -9,6 +9,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,27 @@ class MemberQuotaTests {
 				.isThrownBy(() -> writer.store().put("refused", ByteString.EMPTY, TIMEOUT))
 				.satisfies((ex) -> assertThat(ex.error()).isEqualTo(EtcdError.NO_SPACE));
 			await("the same data").until(() -> cluster.get(small).status().revision() == writer.status().revision());
+		}
+	}
+
+	@Test
+	void memberWithLessRoomCompactsTheHistoryOfAll(@TempDir Path directory) {
+		try (ServerCluster cluster = new ServerCluster(directory, 0)) {
+			int large = cluster.add();
+			int small = cluster.add();
+			cluster.start(large);
+			cluster.customize((options) -> options.store(StoreOptions.DEFAULTS.withQuotaBytes(QUOTA_BYTES))
+				.compaction(CompactionOptions.DEFAULTS.withEarly(true))
+				.dataDirectory(cluster.directory(small)));
+			cluster.start(small);
+			cluster.leader();
+			KvServer writer = cluster.get(large);
+			await("writes of twice the quota").ignoreExceptions()
+				.until(() -> writer.store().put("key", ByteString.copyFrom(new byte[QUOTA_BYTES / 5]), TIMEOUT) > 10);
+
+			await("a compaction").until(() -> writer.status().compactRevision() > 0);
+			await("a smaller database").until(() -> cluster.get(small).status().space().size() < QUOTA_BYTES);
+			assertThat(writer.status().alarms()).isEmpty();
 		}
 	}
 

@@ -89,8 +89,7 @@ public final class Engine implements AutoCloseable {
 				consensus.leadership()::term);
 		this.leaseTimes = new LeaseTimes(this.state.lessor(), options.clock(), consensus);
 		this.watches = startWatches(options, store, this.headers, this.data.memberId(), resources);
-		this.space = SpaceLimits.of(options.store(), this.data, opener.segmentBytes(), this.state.alarms(), consensus,
-				resources.heap());
+		this.space = SpaceLimits.of(options, this.data, opener.segmentBytes(), this.state, consensus, resources.heap());
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
 				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.access());
 
@@ -107,7 +106,7 @@ public final class Engine implements AutoCloseable {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, resources);
-			engine.replication.start(engine.watches, engine.quota());
+			engine.replication.start(engine.watches, engine.space);
 			return engine;
 		}
 		catch (StorageException ex) {

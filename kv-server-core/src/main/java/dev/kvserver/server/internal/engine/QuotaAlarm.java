@@ -4,18 +4,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
-import dev.kvserver.proto.etcdserverpb.AlarmResponse;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
-import dev.kvserver.server.internal.replication.log.FutureCompletion;
+import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
 /**
  * Raises the NOSPACE alarm when the quota is exceeded, or when a member of a cluster has
- * no space or memory left. All members then reject writes until clients disarm the alarm.
+ * no space or memory left. All members then reject writes until the alarm is disarmed.
  * Any thread; does not block.
  */
 final class QuotaAlarm implements Runnable {
@@ -28,10 +27,17 @@ final class QuotaAlarm implements Runnable {
 
 	private final long memberId;
 
-	/** Whether the alarm was proposed and not applied yet. */
-	private final AtomicBoolean raising = new AtomicBoolean();
+	/** Whether {@link #disarm()} is called when there is space again. */
+	private final boolean selfEnding;
 
-	QuotaAlarm(AlarmStore alarms, Proposer proposer, long memberId) {
+	/** Whether a change of the alarm was proposed and not applied yet. */
+	private final AtomicBoolean changing = new AtomicBoolean();
+
+	/** Whether a lack of space has raised the alarm, and not a client. */
+	private volatile boolean own;
+
+	QuotaAlarm(AlarmStore alarms, Proposer proposer, long memberId, boolean selfEnding) {
+		this.selfEnding = selfEnding;
 		this.alarms = alarms;
 		this.proposer = proposer;
 		this.memberId = memberId;
@@ -44,18 +50,45 @@ final class QuotaAlarm implements Runnable {
 
 	@Override
 	public void run() {
-		if (!this.alarms.isStored(AlarmType.NOSPACE) && this.raising.compareAndSet(false, true)) {
-			logger.warn(
-					"There is no space left. A NOSPACE alarm is raised, and writes are rejected until it is disarmed");
-			AlarmRequest raise = AlarmRequest.newBuilder()
-				.setAction(AlarmRequest.AlarmAction.ACTIVATE)
-				.setMemberID(this.memberId)
-				.setAlarm(AlarmType.NOSPACE)
-				.build();
-			FutureCompletion<AlarmResponse> raised = new FutureCompletion<>(AlarmResponse.class);
-			this.proposer.propose(InternalRaftRequest.newBuilder().setAlarm(raise).build(), raised);
-			raised.onDone(() -> this.raising.set(false));
+		if (!this.alarms.isStored(AlarmType.NOSPACE) && this.changing.compareAndSet(false, true)) {
+			logger.warn("There is no space left. A NOSPACE alarm is raised, and writes are rejected until {}",
+					this.selfEnding ? "keys are deleted, or 'kv.server.store.quota', the heap or the disk is larger"
+							: "it is disarmed");
+			this.own = true;
+			propose(AlarmRequest.AlarmAction.ACTIVATE);
 		}
+	}
+
+	/** Takes over an alarm from before the start. Called when the state is up to date. */
+	void adopt() {
+		if (this.alarms.isStored(member())) {
+			this.own = true;
+		}
+		if (this.alarms.isStored(AlarmType.NOSPACE)) {
+			logger.warn("The alarm NOSPACE is active. It ends when the member that has raised it has space again. "
+					+ "If it stays, delete keys or increase 'kv.server.store.quota', the heap or the disk, "
+					+ "and run 'etcdctl alarm disarm'");
+		}
+	}
+
+	/** Ends the alarm of this member, unless a client has raised it. */
+	void disarm() {
+		if (this.own && this.alarms.isStored(member()) && this.changing.compareAndSet(false, true)) {
+			logger.info("There is space again. The NOSPACE alarm is disarmed");
+			propose(AlarmRequest.AlarmAction.DEACTIVATE);
+		}
+	}
+
+	private void propose(AlarmRequest.AlarmAction action) {
+		AlarmRequest request = AlarmRequest.newBuilder()
+			.setAction(action)
+			.setMemberID(this.memberId)
+			.setAlarm(AlarmType.NOSPACE)
+			.build();
+		this.proposer.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), Completion.of((response) -> {
+			this.own = action == AlarmRequest.AlarmAction.ACTIVATE;
+			this.changing.set(false);
+		}, (failure) -> this.changing.set(false)));
 	}
 
 }

@@ -12,8 +12,9 @@ import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.CompactionPace;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
-import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
+import dev.kvserver.server.internal.replication.compact.EarlyCompactor;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
@@ -22,7 +23,11 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.HashComparison;
 import dev.kvserver.server.internal.service.rpc.LeaderCalls;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
+import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
@@ -40,7 +45,7 @@ final class Replication {
 
 	private final ReplicatedState state;
 
-	private final long memberId;
+	private final OpenedData data;
 
 	private final EngineResources resources;
 
@@ -79,7 +84,7 @@ final class Replication {
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
 		this.state = state;
-		this.memberId = data.memberId();
+		this.data = data;
 		this.resources = resources;
 		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
 		this.apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
@@ -112,15 +117,16 @@ final class Replication {
 	 * Starts to apply new entries. This member can become the leader from now on. A
 	 * single server has its declared users when this returns.
 	 * @param events receives the changes of keys
-	 * @param quota counts the writes of other members
+	 * @param space counts the writes of other members
 	 */
-	void start(EventSink events, SpaceQuota quota) {
+	void start(EventSink events, SpaceLimits space) {
 		// The replay repeats logins, but tokens do not survive a restart.
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
 		this.apply.publishTo(events);
-		this.apply.onSpaceUsed(quota::stored);
+		this.apply.onSpaceUsed(space.quota()::stored);
+		LoopThread spaceThread = this.options.compaction().early() ? compactEarly(events, space) : null;
 		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
 		if (this.declaredThread != null) {
 			this.declared.onWork(this.declaredThread::wakeUp);
@@ -135,13 +141,37 @@ final class Replication {
 		}
 		startCorruptionCheck();
 		startCompactor();
+		if (spaceThread != null) {
+			this.gate.awaitWithoutTimeout(ReadBarrier.Reader.of(space.alarm()::adopt, (stopped) -> {
+			}));
+			spaceThread.start();
+		}
+	}
+
+	/** Returns the thread, which is woken up by the write that makes it necessary. */
+	private LoopThread compactEarly(EventSink events, SpaceLimits space) {
+		MvccStore store = this.state.store();
+		HeapQuota heap = this.resources.heap();
+		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
+				new EarlyCompactor.Limits(space.quota().bytesMax(), heap.bytesMax(), heap::free),
+				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
+		LoopThread thread = this.resources.make("kv-space", new TurnAgent(compactor,
+				new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
+		this.apply.hurryWhile(compactor::isUrgent);
+		this.apply.publishTo((view, batches) -> {
+			events.published(view, batches);
+			if (compactor.hasWork()) {
+				thread.wakeUp();
+			}
+		});
+		return thread;
 	}
 
 	private void startCorruptionCheck() {
 		PeerOptions peers = this.options.cluster().peers();
 		if (peers != null && CorruptionCheck.isEnabled(peers)) {
 			LoopThread check = this.resources.make("kv-corrupt-check", new CorruptionCheck(peers, this.consensus,
-					this.state.store(), this.memberId, this.options.clock()));
+					this.state.store(), this.data.memberId(), this.options.clock()));
 			this.consensus.leadership().onChange(check::wakeUp);
 			check.start();
 		}
@@ -150,9 +180,16 @@ final class Replication {
 	private void startCompactor() {
 		CompactionPolicy policy = this.options.compaction().policy();
 		if (!(policy instanceof CompactionPolicy.None)) {
-			AutoCompactor compactor = new AutoCompactor(policy, () -> this.state.store().view().revision(),
-					this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
-			this.resources.make("kv-compactor", compactor).start();
+			MvccStore store = this.state.store();
+			CheckpointFile index = this.data.checkpoint();
+			RevisionTimes times = new RevisionTimes(this.options.clock(),
+					(index != null) ? new RevisionTimes.Location(index.disk(), index.directory()) : null,
+					store.view().revision());
+			LoopThread thread = this.resources.make("kv-compactor",
+					new AutoCompactor(policy, () -> store.view().revision(), times, this.consensus.proposer(),
+							this.consensus.leadership()::isLeading, this.options.clock()));
+			this.consensus.leadership().onChange(thread::wakeUp);
+			thread.start();
 		}
 	}
 

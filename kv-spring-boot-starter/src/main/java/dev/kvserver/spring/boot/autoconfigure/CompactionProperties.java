@@ -20,10 +20,11 @@ public class CompactionProperties {
 
 	/**
 	 * History to keep (etcd: --auto-compaction-retention). A duration or a number of
-	 * hours in mode 'periodic', a number of revisions in mode 'revision'. Automatic
-	 * compaction is disabled when 0.
+	 * hours in mode 'periodic', a number of revisions in mode 'revision'. Less is kept if
+	 * the quota or the heap runs short. Automatic compaction is disabled when 0, which is
+	 * the default of etcd.
 	 */
-	private String retention = "0";
+	private String retention = "1h";
 
 	/**
 	 * Maximum number of revisions to remove in one batch (etcd:
@@ -71,11 +72,12 @@ public class CompactionProperties {
 	}
 
 	CompactionOptions options() {
-		return OptionsMapper.of("kv.server.compaction", CompactionOptions.DEFAULTS)
+		CompactionOptions mapped = OptionsMapper.of("kv.server.compaction", CompactionOptions.DEFAULTS)
 			.set("retention", this.retention, (options, value) -> options.withPolicy(policy(value)))
 			.set("batch-limit", this.batchLimit, CompactionOptions::withBatchLimit)
 			.set("sleep-interval", this.sleepInterval, CompactionOptions::withPause)
 			.get();
+		return mapped.withEarly(!(mapped.policy() instanceof CompactionPolicy.None));
 	}
 
 	private CompactionPolicy policy(String retention) {

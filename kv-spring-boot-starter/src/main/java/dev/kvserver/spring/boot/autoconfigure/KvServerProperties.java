@@ -353,9 +353,9 @@ public class KvServerProperties implements KvPropertyGroup {
 		/**
 		 * Whether to store the remaining time of leases longer than five minutes every
 		 * five minutes, so that a restart does not renew them in full (etcd:
-		 * --feature-gates=LeaseCheckpoint=true).
+		 * --feature-gates=LeaseCheckpoint=true, disabled by default).
 		 */
-		private boolean checkpoint;
+		private boolean checkpoint = true;
 
 		/**
 		 * Whether to persist the remaining time of leases when 'kv.server.version' is

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.FlushPolicy;
@@ -210,8 +211,7 @@ class PropertiesOptionsTests {
 						(options) -> options.log().sync(), Map.of("store.fsync", "interval")),
 				new Case("compaction.sleep-interval", "9", Duration.ofMillis(9),
 						(options) -> options.compaction().pause()),
-				new Case("lease.checkpoint", "true", LeaseOptions.DEFAULTS.withCheckpoint(true),
-						KvServerOptions::lease),
+				new Case("lease.checkpoint", "false", LeaseOptions.DEFAULTS, KvServerOptions::lease),
 				new Case("lease.checkpoint-persist", "true",
 						LeaseOptions.DEFAULTS.withCheckpoint(true).withCheckpointPersist(true), KvServerOptions::lease,
 						Map.of("lease.checkpoint", "true")),
@@ -240,7 +240,24 @@ class PropertiesOptionsTests {
 
 	@Test
 	void defaultsOfThePropertiesAreThoseOfTheOptions() {
-		assertThat(options(Map.of())).isEqualTo(KvServerOptions.builder().build());
+		assertThat(options(Map.of("compaction.retention", "0", "lease.checkpoint", "false")))
+			.isEqualTo(KvServerOptions.builder().build());
+	}
+
+	@Test
+	void historyIsCompactedAndLeasesHaveCheckpointsByDefault() {
+		KvServerOptions options = options(Map.of());
+		assertThat(options.compaction())
+			.isEqualTo(CompactionOptions.DEFAULTS.withPolicy(new CompactionPolicy.Periodic(Duration.ofHours(1)))
+				.withEarly(true));
+		assertThat(options.lease().checkpoint()).isTrue();
+	}
+
+	@Test
+	void persistentCheckpointsRequireCheckpoints() {
+		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
+			.isThrownBy(() -> options(Map.of("lease.checkpoint", "false", "lease.checkpoint-persist", "true")))
+			.satisfies((ex) -> assertThat(ex.getName()).isEqualTo("kv.server.lease.checkpoint-persist"));
 	}
 
 	@Test
@@ -267,9 +284,9 @@ class PropertiesOptionsTests {
 			"compaction.retention, x", "compaction.retention, 1ms", "compaction.retention, 999999999999999999",
 			"compaction.retention, 876001", "compaction.batch-limit, 0", "compaction.sleep-interval, -1ms",
 			"compaction.sleep-interval, 2h", "store.batch-interval, 0ms", "store.batch-interval, 2h",
-			"store.batch-limit, 0", "snapshot.count, -1", "snapshot.max-wals, -1", "lease.checkpoint-persist, true",
-			"watch.progress-notify-interval, 0s", "warnings.apply-duration, 0s", "warnings.request-duration, 0s",
-			"lifecycle.shutdown-grace, -1s", "lifecycle.recovery-timeout, 0s" })
+			"store.batch-limit, 0", "snapshot.count, -1", "snapshot.max-wals, -1", "watch.progress-notify-interval, 0s",
+			"warnings.apply-duration, 0s", "warnings.request-duration, 0s", "lifecycle.shutdown-grace, -1s",
+			"lifecycle.recovery-timeout, 0s" })
 	void invalidValueIsReportedWithTheNameOfItsProperty(String property, String value) {
 		assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
 			.isThrownBy(() -> options(Map.of(property, value)))

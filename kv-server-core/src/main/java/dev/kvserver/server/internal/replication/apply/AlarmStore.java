@@ -77,6 +77,11 @@ public final class AlarmStore {
 		return false;
 	}
 
+	/** Whether a log entry has raised this alarm of a member. Any thread. */
+	public boolean isStored(AlarmMember alarm) {
+		return this.active.contains(alarm);
+	}
+
 	/**
 	 * Sets a temporary alarm of this member. It is reported like others, but clients
 	 * cannot disarm it. Requests must be rejected because of it before they are logged.

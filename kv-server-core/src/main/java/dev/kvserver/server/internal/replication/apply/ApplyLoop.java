@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.Message;
@@ -35,6 +36,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** Limits the memory of changes that are not written to the storage yet. */
 	private static final int CHANGES_PER_WRITE = 2_000;
 
+	/** The steps of a removal between two batches while space is short. */
+	private static final int URGENT_STEPS = 32;
+
 	/** Entries that the log has committed in this turn of the thread. */
 	private final Queue<List<LogEntry>> committed = new ArrayDeque<>();
 
@@ -60,6 +64,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private long unreportedCost;
 
 	private CompactionPace pace = CompactionPace.UNPAUSED;
+
+	private BooleanSupplier urgent = () -> false;
 
 	/** Callers of physical compactions that have not removed all revisions yet. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
@@ -111,6 +117,14 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.pace = pace;
 	}
 
+	/**
+	 * Sets when compacted revisions are removed without pauses and in more steps between
+	 * two batches, which slows down the writers. Called before the first entry.
+	 */
+	public void hurryWhile(BooleanSupplier urgent) {
+		this.urgent = urgent;
+	}
+
 	@Override
 	public void committed(List<LogEntry> batch) {
 		this.committed.add(batch);
@@ -122,8 +136,12 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (this.store.isCompacting() && this.pace.remainingNanos() == 0) {
-			compactSome();
+		if (this.store.isCompacting() && (this.pace.remainingNanos() == 0 || this.urgent.getAsBoolean())) {
+			int steps = 0;
+			do {
+				compactSome();
+			}
+			while (++steps < URGENT_STEPS && this.store.isCompacting() && this.urgent.getAsBoolean());
 			this.pace.startPause();
 			return 1;
 		}

@@ -1,8 +1,6 @@
 package dev.kvserver.server.internal.replication.compact;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -55,8 +53,10 @@ public final class AutoCompactor implements Agent {
 
 	private final long checkNanos;
 
-	/** Periodic: the revisions recorded in the last period, oldest first. */
-	private final Deque<Long> recorded = new ArrayDeque<>();
+	private final RevisionTimes times;
+
+	/** Periodic: the revision that the last check has found old enough, or 0. */
+	private long due;
 
 	private long nextCheckNanos;
 
@@ -70,25 +70,28 @@ public final class AutoCompactor implements Agent {
 	private volatile boolean failed;
 
 	/**
-	 * Creates the agent.
+	 * Creates the agent. Its thread has to be woken up when the leader changes.
 	 * @param policy which revisions to keep
 	 * @param revision returns the current revision
+	 * @param times periodic: records the revisions
 	 * @param proposer proposes the compactions
 	 * @param leading whether this member is the leader
 	 * @param clock the source of time
 	 */
-	public AutoCompactor(CompactionPolicy policy, LongSupplier revision, Proposer proposer, BooleanSupplier leading,
-			Clock clock) {
+	public AutoCompactor(CompactionPolicy policy, LongSupplier revision, RevisionTimes times, Proposer proposer,
+			BooleanSupplier leading, Clock clock) {
 		this.policy = policy;
 		this.revision = revision;
+		this.times = times;
 		this.proposer = proposer;
 		this.leading = leading;
 		this.clock = clock;
 		long now = clock.nanoTime();
 		if (policy instanceof CompactionPolicy.Periodic periodic) {
 			this.checkNanos = interval(periodic).toNanos() / CHECKS_PER_INTERVAL;
-			this.notBeforeNanos = now + periodic.retention().toNanos();
-			this.recorded.add(revision.getAsLong());
+			this.notBeforeNanos = now;
+			times.record(revision.getAsLong());
+			this.due = times.newestOfAge(periodic.retention());
 		}
 		else {
 			this.checkNanos = REVISIONS_INTERVAL.toNanos();
@@ -103,30 +106,26 @@ public final class AutoCompactor implements Agent {
 	@Override
 	public int doWork() {
 		long now = this.clock.nanoTime();
-		if (now - this.nextCheckNanos < 0) {
-			return 0;
+		boolean checking = now - this.nextCheckNanos >= 0;
+		if (checking) {
+			this.nextCheckNanos = now + this.checkNanos;
 		}
-		this.nextCheckNanos = now + this.checkNanos;
 		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
-			check(periodic, now);
+			if (checking) {
+				this.times.record(this.revision.getAsLong());
+				this.due = this.times.newestOfAge(periodic.retention());
+			}
+			if (((checking && this.failed) || now - this.notBeforeNanos >= 0) && this.due > this.compacted
+					&& this.leading.getAsBoolean()) {
+				this.notBeforeNanos = now + interval(periodic).toNanos();
+				compact(this.due);
+			}
 		}
-		else if (this.policy instanceof CompactionPolicy.Revisions revisions && this.leading.getAsBoolean()) {
+		else if (checking && this.policy instanceof CompactionPolicy.Revisions revisions
+				&& this.leading.getAsBoolean()) {
 			compact(this.revision.getAsLong() - revisions.retention());
 		}
-		return 1;
-	}
-
-	private void check(CompactionPolicy.Periodic periodic, long now) {
-		long oldest = this.recorded.getFirst();
-		if ((this.failed || now - this.notBeforeNanos >= 0) && oldest != this.compacted
-				&& this.leading.getAsBoolean()) {
-			this.notBeforeNanos = now + interval(periodic).toNanos();
-			compact(oldest);
-		}
-		this.recorded.add(this.revision.getAsLong());
-		if (this.recorded.size() > periodic.retention().toNanos() / this.checkNanos) {
-			this.recorded.remove();
-		}
+		return checking ? 1 : 0;
 	}
 
 	private void compact(long at) {

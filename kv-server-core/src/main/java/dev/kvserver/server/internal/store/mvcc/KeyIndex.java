@@ -312,6 +312,16 @@ public final class KeyIndex {
 		return (this.older.length > 0) ? bytes + ARRAY_BYTES + Long.BYTES * this.older.length : bytes;
 	}
 
+	/** The part of {@link #heapBytes()} that no compaction frees. */
+	int liveHeapBytes() {
+		return isLive() ? OBJECT_BYTES + ARRAY_BYTES + this.key.length + ((this.lease != 0) ? LEASE_BYTES : 0) : 0;
+	}
+
+	/** The part of {@link #storedBytes()} that no compaction frees. */
+	long liveStoredBytes() {
+		return isLive() ? latestStoredBytes() : 0;
+	}
+
 	int valueBytes() {
 		return isLive() ? this.dataBytes - this.key.length : 0;
 	}

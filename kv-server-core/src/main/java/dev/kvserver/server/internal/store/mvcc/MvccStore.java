@@ -78,7 +78,12 @@ public final class MvccStore implements AutoCloseable {
 	/** The size of all changes that are not removed, including the staged ones. */
 	private long stagedHistoryBytes;
 
-	private volatile long historyBytes;
+	/** The parts of these two sizes that no compaction frees. */
+	private long liveIndexBytes;
+
+	private long liveStoredBytes;
+
+	private volatile HistorySize historySize;
 
 	private volatile StoreView view;
 
@@ -107,7 +112,9 @@ public final class MvccStore implements AutoCloseable {
 		this.checkpointRevision = loaded.checkpointRevision();
 		this.indexBytes = loaded.index().sum(KeyIndex::heapBytes);
 		this.stagedHistoryBytes = loaded.index().sum(KeyIndex::storedBytes);
-		this.historyBytes = this.stagedHistoryBytes;
+		this.liveIndexBytes = loaded.index().sum(KeyIndex::liveHeapBytes);
+		this.liveStoredBytes = loaded.index().sum(KeyIndex::liveStoredBytes);
+		this.historySize = measureHistory();
 		this.heapBytes = this.indexBytes + storage.heapBytes();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
@@ -169,7 +176,20 @@ public final class MvccStore implements AutoCloseable {
 	 * @return the estimated number of bytes, at most {@link Storage#sizeBytes()}
 	 */
 	public long sizeInUseBytes() {
-		return this.storage.sizeInUseBytes(this.historyBytes);
+		HistorySize size = this.historySize;
+		return this.storage.sizeInUseBytes(size.liveBytes() + size.obsoleteBytes());
+	}
+
+	/** The sizes of current data and of history after the last commit. Any thread. */
+	public HistorySize historySize() {
+		return this.historySize;
+	}
+
+	private HistorySize measureHistory() {
+		long obsoleteBytes = this.stagedHistoryBytes - this.liveStoredBytes;
+		return new HistorySize(this.revision, this.compactRevision, this.compaction.isActive(), this.liveStoredBytes,
+				obsoleteBytes,
+				this.indexBytes - this.liveIndexBytes + Math.min(obsoleteBytes, this.storage.heapBytes()));
 	}
 
 	/** The latest published view. Any thread. */
@@ -333,7 +353,7 @@ public final class MvccStore implements AutoCloseable {
 		int changes = this.staged.size();
 		this.staged.clear();
 		this.heapBytes = this.indexBytes + this.storage.heapBytes();
-		this.historyBytes = this.stagedHistoryBytes;
+		this.historySize = measureHistory();
 		this.cache.published(published, changes);
 		this.replaced.retire();
 		this.compaction.published(next);
@@ -486,8 +506,12 @@ public final class MvccStore implements AutoCloseable {
 		this.indexChanged = true;
 		this.indexBytes += after.heapBytes();
 		this.stagedHistoryBytes += after.latestStoredBytes();
+		this.liveIndexBytes += after.liveHeapBytes();
+		this.liveStoredBytes += after.liveStoredBytes();
 		if (before != null) {
 			this.indexBytes -= before.heapBytes();
+			this.liveIndexBytes -= before.liveHeapBytes();
+			this.liveStoredBytes -= before.liveStoredBytes();
 			this.replaced.add(before, null);
 		}
 		this.batch.put(Bucket.KEY, Revision.encode(after.modRevision(), after.sub(), tombstone), stored);

@@ -44,6 +44,11 @@ public final class HeapQuota {
 		this.parts.add(bytes);
 	}
 
+	/** Returns the limit in bytes. */
+	public long bytesMax() {
+		return this.bytesMax;
+	}
+
 	private long bytes() {
 		long bytes = 0;
 		for (int i = 0; i < this.parts.size(); i++) {

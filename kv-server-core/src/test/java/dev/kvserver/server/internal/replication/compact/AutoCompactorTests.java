@@ -105,7 +105,8 @@ class AutoCompactorTests implements Proposer {
 	}
 
 	private AutoCompactor compactor(CompactionPolicy policy) {
-		return new AutoCompactor(policy, () -> this.revision, this, () -> this.leading, this.clock);
+		return new AutoCompactor(policy, () -> this.revision, new RevisionTimes(this.clock, null, this.revision), this,
+				() -> this.leading, this.clock);
 	}
 
 	/** Lets time pass, with one new revision per minute. */

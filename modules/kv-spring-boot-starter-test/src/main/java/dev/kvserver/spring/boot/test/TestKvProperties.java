@@ -6,6 +6,7 @@ import java.util.UUID;
 
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
+import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
@@ -25,6 +26,8 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 
 	static final String REPLACE = "kv.test.replace";
 
+	private static final String RETENTION = "kv.server.compaction.retention";
+
 	private static final String NAME = "kvTest";
 
 	@Override
@@ -35,6 +38,10 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 		if (members < 1 || (members > 1 && !replace)) {
 			throw new IllegalArgumentException("@AutoConfigureTestKv: members is " + members
 					+ " (expected: at least 1, and 1 with replace = NONE)");
+		}
+		if (environment.containsProperty(TRANSPORT) && !environment.containsProperty(RETENTION)) {
+			// Assertions on events read the history, however far a test moves the clock.
+			DefaultPropertiesPropertySource.addOrMerge(Map.of(RETENTION, "0"), environment.getPropertySources());
 		}
 		if (!replace) {
 			SafeDefaults.remove(environment.getPropertySources());

@@ -3,6 +3,7 @@ package dev.kvserver.spring.boot.test;
 import java.util.Map;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,11 @@ class AutoConfigureTestKvTests {
 	@Test
 	void inProcessNameIsUnique() {
 		assertThat(this.options.inProcessName()).isNotNull().isNotEqualTo("kv");
+	}
+
+	@Test
+	void historyIsKeptHoweverFarTheClockMoves() {
+		assertThat(this.options.compaction().policy()).isEqualTo(new CompactionPolicy.None());
 	}
 
 	@Test

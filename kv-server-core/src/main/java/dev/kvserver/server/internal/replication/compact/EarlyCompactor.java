@@ -1,0 +1,190 @@
+package dev.kvserver.server.internal.replication.compact;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.store.mvcc.HistorySize;
+import dev.kvserver.server.internal.support.loop.Agent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts before the retention has passed if the history fills the quota or the heap.
+ * <p>
+ * A threshold for the total size would compact without end once the current data is above
+ * it. So only history counts, and it can use half of the room that the current data
+ * leaves. The other half takes the writes that arrive until it is removed. The
+ * <em>pressure</em> is 1 at that point. The revision is marked at a pressure of a half,
+ * and a compaction at the mark keeps the newer half of the history for watchers.
+ * <p>
+ * Each member of a cluster checks its own limits and proposes compactions, since the
+ * leader may have more room.
+ */
+public final class EarlyCompactor implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(EarlyCompactor.class);
+
+	/** History can always use a 32nd of a limit, so that each compaction is worth it. */
+	private static final int SHARE_MIN = 32;
+
+	/** Members with equal limits leave the compaction to the leader. */
+	private static final double FOLLOWER_PRESSURE = 1.25;
+
+	/** History uses two thirds of the room. */
+	private static final double URGENT_PRESSURE = 2;
+
+	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	private final Supplier<HistorySize> size;
+
+	private final Limits limits;
+
+	private final Proposer proposer;
+
+	private final BooleanSupplier leading;
+
+	private final Clock clock;
+
+	private long nextWarningNanos;
+
+	/** The revision of the next compaction, if it is above the compact revision. */
+	private volatile long mark = -1;
+
+	private volatile boolean proposing;
+
+	private volatile long notBeforeNanos;
+
+	/**
+	 * Creates the agent. Its thread has to be woken up when {@link #hasWork()}.
+	 * @param size returns the current size
+	 * @param limits the limits of this member
+	 * @param proposer proposes the compactions
+	 * @param leading whether this member is the leader
+	 * @param clock the source of time
+	 */
+	public EarlyCompactor(Supplier<HistorySize> size, Limits limits, Proposer proposer, BooleanSupplier leading,
+			Clock clock) {
+		this.size = size;
+		this.limits = limits;
+		this.proposer = proposer;
+		this.leading = leading;
+		this.clock = clock;
+		this.nextWarningNanos = clock.nanoTime();
+		this.notBeforeNanos = this.nextWarningNanos;
+	}
+
+	/** Whether a revision has to be marked or compacted. Any thread; does not block. */
+	public boolean hasWork() {
+		return hasWork(this.size.get());
+	}
+
+	private boolean hasWork(HistorySize now) {
+		if (this.proposing || now.removing() || now.revision() <= now.compactRevision()) {
+			return false;
+		}
+		double due = this.leading.getAsBoolean() ? 1 : FOLLOWER_PRESSURE;
+		return pressure(now) >= ((this.mark > now.compactRevision()) ? due : 0.5);
+	}
+
+	/** Whether writes outrun the removal of history. Any thread; does not block. */
+	public boolean isUrgent() {
+		return pressure(this.size.get()) >= URGENT_PRESSURE;
+	}
+
+	private double pressure(HistorySize now) {
+		return Math.max(quotaPressure(now), heapPressure(now));
+	}
+
+	private double quotaPressure(HistorySize now) {
+		long quota = this.limits.quotaBytes();
+		return pressure(now.obsoleteBytes(), quota - now.liveBytes() - now.obsoleteBytes(), quota);
+	}
+
+	private double heapPressure(HistorySize now) {
+		return pressure(now.obsoleteHeapBytes(), this.limits.freeHeapBytes().getAsLong(), this.limits.heapBytes());
+	}
+
+	private static double pressure(long history, long free, long limit) {
+		return (double) history / Math.max(free, limit / SHARE_MIN + 1);
+	}
+
+	@Override
+	public int doWork() {
+		// Read before the size, which then includes the last compaction.
+		if (this.proposing || this.clock.nanoTime() - this.notBeforeNanos < 0) {
+			return 0;
+		}
+		HistorySize now = this.size.get();
+		if (!hasWork(now)) {
+			return 0;
+		}
+		long at = this.mark;
+		this.mark = now.revision();
+		if (at > now.compactRevision()) {
+			warn(now);
+			compact(at);
+		}
+		return 1;
+	}
+
+	private void warn(HistorySize now) {
+		long nanos = this.clock.nanoTime();
+		if (nanos - this.nextWarningNanos < 0) {
+			return;
+		}
+		this.nextWarningNanos = nanos + WARNING_NANOS;
+		boolean heap = heapPressure(now) > quotaPressure(now);
+		logger.warn(
+				"History is compacted before its retention has passed, since it needs {} KB of the {} KB that {}. "
+						+ "Watchers that are far behind have to read their keys again. To keep more history, "
+						+ "increase {}. If less is enough, lower 'kv.server.compaction.retention'",
+				(heap ? now.obsoleteHeapBytes() : now.obsoleteBytes()) >> 10,
+				(heap ? this.limits.heapBytes() : this.limits.quotaBytes()) >> 10,
+				heap ? "the store can use on the heap" : "the quota allows",
+				heap ? "the heap (-Xmx)" : "'kv.server.store.quota'");
+	}
+
+	private void compact(long at) {
+		this.proposing = true;
+		CompactionRequest request = CompactionRequest.newBuilder().setRevision(at).build();
+		this.proposer.propose(InternalRaftRequest.newBuilder().setCompaction(request).build(),
+				Completion.of((response) -> this.proposing = false, (failure) -> refused(at, failure)));
+	}
+
+	private void refused(long at, Throwable failure) {
+		if (!(failure instanceof EtcdException refusal && refusal.error() == EtcdError.COMPACTED)) {
+			logger.debug("Compaction at revision {} failed and will be retried", at, failure);
+			this.mark = at;
+			this.notBeforeNanos = this.clock.nanoTime() + RETRY_NANOS;
+		}
+		this.proposing = false;
+	}
+
+	/** The heap also gets short without writes, for example by watchers. */
+	@Override
+	public long idleNanos() {
+		return RETRY_NANOS;
+	}
+
+	/**
+	 * The limits of a member.
+	 *
+	 * @param quotaBytes the quota, {@code Long.MAX_VALUE} for none
+	 * @param heapBytes the heap that keys, leases and watchers can use
+	 * @param freeHeapBytes returns how much of that is left; called by any thread
+	 */
+	public record Limits(long quotaBytes, long heapBytes, LongSupplier freeHeapBytes) {
+	}
+
+}
