@@ -372,6 +372,13 @@
 			</modules>
 		</profile>
 		<profile>
+			<!-- Also builds the comparison with Redis and Hazelcast. -->
+			<id>comparison</id>
+			<modules>
+				<module>tests/kv-comparison</module>
+			</modules>
+		</profile>
+		<profile>
 			<!-- Error Prone and NullAway check the tests, too, which doubles the time to compile them. -->
 			<id>check-tests</id>
 			<properties>

@@ -149,9 +149,9 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 		return name.endsWith(".sleep") && this.file.path().endsWith("/dev/kvserver/testing/Waiting.java");
 	}
 
-	/** The load driver is a command line program: what it prints is its result. */
+	/** The load drivers are command line programs: what they print is their result. */
 	private boolean mayPrint() {
-		return this.file.path().startsWith("tests/kv-benchmarks/src/main/");
+		return this.file.path().matches("tests/kv-(benchmarks|comparison)/src/main/.*");
 	}
 
 	private void complain(Tree tree, String what) {

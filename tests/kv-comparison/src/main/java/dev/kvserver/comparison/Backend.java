@@ -1,0 +1,34 @@
+package dev.kvserver.comparison;
+
+import java.io.Serializable;
+import java.util.function.UnaryOperator;
+
+import org.jspecify.annotations.Nullable;
+
+/** What the application needs besides Spring's caches and sessions. Thread-safe. */
+interface Backend {
+
+	/** The cache that has a copy in the application. */
+	String NEAR = "near";
+
+	/** The cache that the product has by default. */
+	String PLAIN = "plain";
+
+	@Nullable String get(String key);
+
+	void put(String key, String value);
+
+	/** Changes an existing value atomically. */
+	void update(String key, Update update);
+
+	void increment(String counter);
+
+	/** Whether the leader of the store is in this process. */
+	boolean isLeader();
+
+	/** Serializable, so that Hazelcast can run it where the value is. */
+	interface Update extends UnaryOperator<String>, Serializable {
+
+	}
+
+}

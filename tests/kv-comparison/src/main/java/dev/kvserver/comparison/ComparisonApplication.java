@@ -1,0 +1,69 @@
+package dev.kvserver.comparison;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+
+/**
+ * An instance of the application. The profile {@code kv}, {@code redis} or
+ * {@code hazelcast} selects the product. It reads commands from its input, each with a
+ * time in nanoseconds, and responds with a line of numbers.
+ */
+@SpringBootApplication(proxyBeanMethods = false)
+@EnableCaching
+public final class ComparisonApplication {
+
+	/** Starts each response. */
+	static final String RESPONSE = "=";
+
+	private ComparisonApplication() {
+	}
+
+	public static void main(String[] args) {
+		try {
+			ApplicationContext context = SpringApplication.run(ComparisonApplication.class, args);
+			BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+			for (String line = input.readLine(); line != null; line = input.readLine()) {
+				int space = line.indexOf(' ');
+				List<Long> numbers = run(context, line.substring(0, space), Long.parseLong(line.substring(space + 1)));
+				System.out.println(RESPONSE + numbers.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+			}
+		}
+		catch (Exception ex) {
+			ex.printStackTrace(System.err);
+		}
+		finally {
+			Runtime.getRuntime().halt(1);
+		}
+	}
+
+	private static List<Long> run(ApplicationContext context, String command, long nanos) throws Exception {
+		Consistency consistency = context.getBean(Consistency.class);
+		return switch (command) {
+			case "leads" -> List.of(context.getBean(Backend.class).isLeader() ? 1L : 0L);
+			case "heap" -> {
+				ManagementFactory.getMemoryMXBean().gc();
+				yield List.of(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+			}
+			case "evict" -> consistency.evict(nanos);
+			case "observe" -> consistency.observe(nanos);
+			case "write-and-evict" -> {
+				Future<List<Long>> evictions = Load.start(() -> consistency.evict(nanos));
+				List<Long> writes = consistency.write(nanos);
+				evictions.get();
+				yield writes;
+			}
+			default -> context.getBean(Workloads.class).run(command, nanos).numbers();
+		};
+	}
+
+}

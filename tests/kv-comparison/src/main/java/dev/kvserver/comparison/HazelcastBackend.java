@@ -1,0 +1,100 @@
+package dev.kvserver.comparison;
+
+import java.util.List;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.NearCacheConfig;
+import com.hazelcast.config.SerializerConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import com.hazelcast.spring.cache.HazelcastCacheManager;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.session.MapSession;
+import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
+import org.springframework.session.hazelcast.HazelcastSessionSerializer;
+
+/** An embedded member of Hazelcast, with its default of one synchronous backup. */
+@Configuration(proxyBeanMethods = false)
+@Profile("hazelcast")
+class HazelcastBackend implements Backend {
+
+	private final HazelcastInstance member;
+
+	private final IMap<String, String> values;
+
+	private final IMap<String, Long> counters;
+
+	HazelcastBackend(@Value("${hazelcast.port}") int port, @Value("${hazelcast.members}") List<String> members) {
+		Config config = new Config().setProperty("hazelcast.phone.home.enabled", "false")
+			.setProperty("hazelcast.logging.type", "slf4j")
+			.setProperty("hazelcast.socket.bind.any", "false")
+			.setProperty("hazelcast.initial.min.cluster.size", Integer.toString(members.size()))
+			// Otherwise invalidations wait for up to ten seconds.
+			.setProperty("hazelcast.map.invalidation.batch.enabled", "false");
+		config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface(Processes.HOST);
+		JoinConfig join = config.getNetworkConfig().getJoin();
+		join.getAutoDetectionConfig().setEnabled(false);
+		join.getTcpIpConfig().setEnabled(members.size() > 1).setMembers(members);
+		config.getMapConfig(NEAR)
+			.setNearCacheConfig(new NearCacheConfig().setInMemoryFormat(InMemoryFormat.OBJECT)
+				.setCacheLocalEntries(true)
+				.setTimeToLiveSeconds((int) Workloads.TIME_TO_LIVE.toSeconds()));
+		config.getSerializationConfig()
+			.addSerializerConfig(new SerializerConfig().setTypeClass(MapSession.class)
+				.setImplementation(new HazelcastSessionSerializer()));
+		this.member = Hazelcast.newHazelcastInstance(config);
+		this.values = this.member.getMap("values");
+		this.counters = this.member.getMap("counters");
+	}
+
+	@Bean
+	HazelcastCacheManager cacheManager() {
+		return new HazelcastCacheManager(this.member);
+	}
+
+	@Bean
+	HazelcastIndexedSessionRepository sessionRepository() {
+		return new HazelcastIndexedSessionRepository(this.member);
+	}
+
+	@Override
+	public @Nullable String get(String key) {
+		return this.values.get(key);
+	}
+
+	@Override
+	public void put(String key, String value) {
+		this.values.set(key, value);
+	}
+
+	@Override
+	public void update(String key, Update update) {
+		this.values.executeOnKey(key, (entry) -> {
+			entry.setValue(update.apply(entry.getValue()));
+			return true;
+		});
+	}
+
+	/** Its {@code IAtomicLong} is not in the free edition. */
+	@Override
+	public void increment(String counter) {
+		this.counters.executeOnKey(counter, (entry) -> {
+			entry.setValue((entry.getValue() != null) ? entry.getValue() + 1 : 1);
+			return entry.getValue();
+		});
+	}
+
+	/** The oldest member assigns the partitions. */
+	@Override
+	public boolean isLeader() {
+		return this.member.getCluster().getMembers().iterator().next().localMember();
+	}
+
+}

@@ -1,0 +1,59 @@
+package dev.kvserver.comparison;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvCounters;
+import dev.kvserver.client.KvValues;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvServerStatus;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Profile;
+import org.springframework.stereotype.Component;
+
+import static java.util.Objects.requireNonNull;
+
+/** KV Server, embedded or external. Its caches and sessions are auto-configured. */
+@Component
+@Profile("kv")
+class KvBackend implements Backend {
+
+	private final KvValues<String> values;
+
+	private final KvCounters counters;
+
+	private final ObjectProvider<KvServer> server;
+
+	KvBackend(KvClient client, ObjectProvider<KvServer> server) {
+		this.values = client.values("values/", KvCodec.text());
+		this.counters = new KvCounters(client, "counters/");
+		this.server = server;
+	}
+
+	@Override
+	public @Nullable String get(String key) {
+		return this.values.get(key);
+	}
+
+	@Override
+	public void put(String key, String value) {
+		this.values.put(key, value);
+	}
+
+	@Override
+	public void update(String key, Update update) {
+		this.values.update(key, (value) -> update.apply(requireNonNull(value)));
+	}
+
+	@Override
+	public void increment(String counter) {
+		this.counters.counter(counter).incrementAndGet();
+	}
+
+	@Override
+	public boolean isLeader() {
+		KvServerStatus status = this.server.getObject().status();
+		return status.leaderId() == status.memberId();
+	}
+
+}

@@ -1,0 +1,112 @@
+package dev.kvserver.comparison;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+import static dev.kvserver.comparison.Processes.HOST;
+
+/** The columns of the tables. */
+enum SetUp {
+
+	/** One node, durable. */
+	KV("KV Server"), KV_EXTERNAL("KV Server, external"), REDIS_SYNCED("Redis, synced"),
+
+	/** One node, in memory. */
+	KV_MEMORY("KV Server, in memory"), REDIS("Redis, defaults"), HAZELCAST("Hazelcast"),
+
+	/** Three instances of the application, and three nodes. */
+	THREE_KV("KV Server"), THREE_REDIS_SYNCED("Redis, WAITAOF"), THREE_REDIS("Redis, defaults"),
+	THREE_HAZELCAST("Hazelcast");
+
+	private static final String SYNCED = "appendonly yes\nappendfsync always\n";
+
+	private static final String NO_PORT = "kv.server.listen.enabled=false";
+
+	private final String title;
+
+	SetUp(String title) {
+		this.title = title;
+	}
+
+	String title() {
+		return this.title;
+	}
+
+	boolean isCluster() {
+		return name().startsWith("THREE");
+	}
+
+	/** Starts the processes, and returns the instances that run the workloads. */
+	List<Instance> start(Processes processes) throws Exception {
+		return switch (this) {
+			case KV -> List.of(processes.application("kv", NO_PORT, dataDirectory(processes)));
+			case KV_MEMORY -> List.of(processes.application("kv", NO_PORT));
+			case KV_EXTERNAL -> {
+				String address = HOST + ":" + processes.freePort();
+				Comparison.ask(
+						processes.application("kv", "kv.server.listen.addresses=" + address, dataDirectory(processes)),
+						"leads");
+				yield List.of(processes.application("kv", "kv.server.enabled=false",
+						"kv.client.endpoints=http://" + address));
+			}
+			case REDIS, REDIS_SYNCED -> List.of(processes.application("redis",
+					"redis.uri=redis://" + HOST + ":" + processes.redis(false, (this == REDIS) ? "" : SYNCED)));
+			case THREE_KV -> kvCluster(processes);
+			case THREE_REDIS, THREE_REDIS_SYNCED -> redisCluster(processes, this == THREE_REDIS_SYNCED);
+			case HAZELCAST -> hazelcast(processes, List.of(processes.freePort()));
+			case THREE_HAZELCAST -> hazelcast(processes, threePorts(processes));
+		};
+	}
+
+	private static String dataDirectory(Processes processes) throws IOException {
+		return "kv.server.store.data-dir=" + processes.newDirectory();
+	}
+
+	private static List<Integer> threePorts(Processes processes) throws IOException {
+		return List.of(processes.freePort(), processes.freePort(), processes.freePort());
+	}
+
+	private static List<Instance> kvCluster(Processes processes) throws IOException {
+		List<Integer> ports = threePorts(processes);
+		List<String> members = ports.stream().map((port) -> "m" + port + "=http://" + HOST + ":" + port).toList();
+		List<Instance> instances = new ArrayList<>();
+		for (int port : ports) {
+			instances.add(processes.application("kv", NO_PORT, dataDirectory(processes), "kv.cluster.name=m" + port,
+					"kv.cluster.members=" + String.join(",", members)));
+		}
+		return instances;
+	}
+
+	/** Sentinels wait a second for the primary, as KV Server does for its leader. */
+	private static List<Instance> redisCluster(Processes processes, boolean synced) throws IOException {
+		String common = (synced ? SYNCED : "") + "repl-diskless-sync-delay 0\n";
+		int primary = processes.redis(false, common);
+		for (int i = 0; i < 2; i++) {
+			processes.redis(false, common + "replicaof " + HOST + " " + primary);
+		}
+		StringJoiner uri = new StringJoiner(",", "redis.uri=redis-sentinel://", "#main");
+		for (int i = 0; i < 3; i++) {
+			uri.add(HOST + ":" + processes.redis(true, """
+					sentinel monitor main %s %d 2
+					sentinel down-after-milliseconds main 1000
+					sentinel failover-timeout main 3000""".formatted(HOST, primary)));
+		}
+		List<Instance> instances = new ArrayList<>();
+		for (int i = 0; i < 3; i++) {
+			instances.add(processes.application("redis", uri.toString(), "redis.majority=" + synced));
+		}
+		return instances;
+	}
+
+	private static List<Instance> hazelcast(Processes processes, List<Integer> ports) throws IOException {
+		String members = String.join(",", ports.stream().map((port) -> HOST + ":" + port).toList());
+		List<Instance> instances = new ArrayList<>();
+		for (int port : ports) {
+			instances.add(processes.application("hazelcast", "hazelcast.port=" + port, "hazelcast.members=" + members));
+		}
+		return instances;
+	}
+
+}

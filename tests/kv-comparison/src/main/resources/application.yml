@@ -1,0 +1,8 @@
+# The driver adds addresses and directories. All else has its default.
+spring.main.banner-mode: off
+spring.application.name: comparison
+server.port: -1 # a web application, for Spring Session, that does not listen
+logging.threshold.console: off # the output is for the driver
+---
+spring.config.activate.on-profile: redis | hazelcast
+kv.server.enabled: false
