@@ -271,7 +271,7 @@ public final class KvValues<T> {
 
 	/** Returns the whole key for a transaction of a client. */
 	ByteString name(KvClient user, String key) {
-		if (user.parts() != this.client.parts()) {
+		if (!user.parts().equals(this.client.parts())) {
 			throw new IllegalArgumentException(this + " belongs to another client");
 		}
 		return name(key);
