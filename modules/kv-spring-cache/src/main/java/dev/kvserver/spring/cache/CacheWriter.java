@@ -98,7 +98,15 @@ final class CacheWriter {
 	 * @param waits whether the caller waits for the result
 	 */
 	CompletableFuture<?> put(Object key, String id, @Nullable Object value, @Nullable Miss earlier, boolean waits) {
-		ByteString bytes = (this.shared != null) ? this.shared.encode(value) : ByteString.EMPTY;
+		ByteString bytes;
+		try {
+			bytes = (this.shared != null) ? this.shared.encode(value) : ByteString.EMPTY;
+		}
+		catch (RuntimeException ex) {
+			// The value has changed, although the new one cannot be stored.
+			var unused = evict(id, false);
+			throw ex;
+		}
 		CompletableFuture<?> done = begin(id, waits);
 		this.copy.block(id);
 		return this.feed.confirm().thenCompose((confirmed) -> {

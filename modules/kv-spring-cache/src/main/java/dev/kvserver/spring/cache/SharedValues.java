@@ -156,6 +156,8 @@ final class SharedValues {
 			.addSuccess(CacheRequests.put(valueKey(miss), value, lease))
 			.addSuccess(announcement)
 			.addFailure(CacheRequests.delete(this.values, miss.id()))
+			// A load that is running may have read the old value.
+			.addFailure(CacheRequests.delete(this.misses, miss.id()))
 			.addFailure(announcement)
 			.build());
 	}

@@ -149,6 +149,15 @@ class SharedValuesTests {
 	}
 
 	@Test
+	void valueThatIsRejectedEvictsTheOldOne() {
+		this.one.cache().put("a", "old");
+		assertThat(this.other.cache().get("a", String.class)).isEqualTo("old");
+		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", new Object()));
+		assertThat(this.one.cache().get("a")).isNull();
+		await("the eviction").until(() -> this.other.cache().get("a") == null);
+	}
+
+	@Test
 	void dangerousOrInvalidValueIsReplaced() {
 		Object nested = "deep";
 		for (int i = 0; i < 30; i++) {
