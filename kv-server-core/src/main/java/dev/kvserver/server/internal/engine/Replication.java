@@ -181,7 +181,8 @@ final class Replication {
 		CompactionPolicy policy = this.options.compaction().policy();
 		if (!(policy instanceof CompactionPolicy.None)) {
 			MvccStore store = this.state.store();
-			CheckpointFile index = this.data.checkpoint();
+			// Like etcd, a server without early compactions waits a whole retention.
+			CheckpointFile index = this.options.compaction().early() ? this.data.checkpoint() : null;
 			RevisionTimes times = new RevisionTimes(this.options.clock(),
 					(index != null) ? new RevisionTimes.Location(index.disk(), index.directory()) : null,
 					store.view().revision());
