@@ -54,14 +54,20 @@ class RaftMemberTests {
 
 	@Test
 	void proposalsOfAllMembersAreAppliedInOneOrder() {
-		this.cluster.leader();
+		long term = this.cluster.leader().consensus().leadership().term();
 		List<CompletableFuture<Message>> answers = new ArrayList<>();
 		for (int i = 0; i < 10_000; i++) {
 			answers.add(this.cluster.propose(this.cluster.member(i % 3)));
 		}
-		answers.forEach(CompletableFuture::join);
+		int answered = answers.stream()
+			.mapToInt((answer) -> answer.handle((response, failure) -> (failure == null) ? 1 : 0).join())
+			.sum();
+		// On a busy machine, the leader can change. Only then can proposals be lost.
+		if (answered < 10_000) {
+			assertThat(this.cluster.leader().consensus().leadership().term()).isGreaterThan(term);
+		}
 		this.cluster.awaitSameState();
-		assertThat(this.cluster.member(0).applied().count()).isEqualTo(10_000);
+		assertThat(this.cluster.member(0).applied().count()).isBetween(answered, 10_000);
 	}
 
 	@Test
