@@ -34,8 +34,10 @@ class KvServerPropertiesTests {
 	}
 
 	@Test
-	void defaultsAreThoseOfTheServer() {
-		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(Map.of()))
+	void defaultsAreThoseOfTheServerExceptForHistoryAndLeases() {
+		Map<String, String> likeEtcd = Map.of("kv.server.compaction.retention", "0", "kv.server.lease.checkpoint",
+				"false");
+		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(likeEtcd))
 			.bindOrCreate("kv.server", KvServerProperties.class);
 		KvServerOptions options = PropertiesOptions
 			.builder(properties, new KvClusterProperties(), "default", null, null)
