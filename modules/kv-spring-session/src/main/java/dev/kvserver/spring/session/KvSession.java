@@ -44,6 +44,8 @@ public final class KvSession implements Session {
 	/** The names of those that it has set since they were last encoded. */
 	private final Set<String> assigned = new HashSet<>();
 
+	private boolean missedAttribute;
+
 	private String id;
 
 	private Instant accessed;
@@ -110,8 +112,11 @@ public final class KvSession implements Session {
 																		// signature
 	public synchronized <T> @Nullable T getAttribute(String name) {
 		ByteString bytes = this.encoded.get(name);
-		return (T) ((bytes != null) ? this.values.computeIfAbsent(name, (key) -> this.store.decodeAttribute(key, bytes))
-				: this.values.get(name));
+		if (bytes != null) {
+			this.missedAttribute |= this.values.computeIfAbsent(name,
+					(key) -> this.store.decodeAttribute(key, bytes)) == null;
+		}
+		return (T) this.values.get(name);
 	}
 
 	@Override
@@ -197,7 +202,8 @@ public final class KvSession implements Session {
 		boolean onlyAssigned = this.store.settings().saveMode() == SaveMode.ON_SET_ATTRIBUTE;
 		this.values.forEach((name, value) -> {
 			if (!onlyAssigned || this.assigned.contains(name)) {
-				this.encoded.put(name, encode(name, value));
+				this.encoded.merge(name, encode(name, value),
+						(before, now) -> isSame(name, before, now) ? before : now);
 			}
 		});
 		this.assigned.clear();
@@ -206,6 +212,23 @@ public final class KvSession implements Session {
 		CompletableFuture<Saved> result = previous.thenCompose((last) -> store(last, after));
 		this.saved = result.exceptionally((failure) -> previous.join().after(failure));
 		return result;
+	}
+
+	/**
+	 * An object that was read can have other bytes than the one that was written, such as
+	 * a map with more buckets. Saving those would undo the changes of other requests.
+	 */
+	private boolean isSame(String name, ByteString before, ByteString now) {
+		if (before.equals(now)) {
+			return true;
+		}
+		Object unchanged = this.store.decodeAttribute(name, before);
+		return unchanged != null && encode(name, unchanged).equals(now);
+	}
+
+	/** Whether an attribute was asked for that cannot be decoded. */
+	synchronized boolean hasMissedAttribute() {
+		return this.missedAttribute;
 	}
 
 	private ByteString encode(String name, Object value) {

@@ -231,9 +231,14 @@ final class SessionStore {
 
 	private SessionRecord indexed(SessionRecord session) {
 		Set<String> hashes = new HashSet<>();
+		KvSession view = new KvSession(this, session);
 		this.settings.indexes()
-			.resolveIndexesFor(new KvSession(this, session))
+			.resolveIndexesFor(view)
 			.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
+		if (view.hasMissedAttribute()) {
+			// Other instances may be able to read the login, and still accept it.
+			hashes.addAll(session.indexes());
+		}
 		return session.withIndexes(hashes);
 	}
 

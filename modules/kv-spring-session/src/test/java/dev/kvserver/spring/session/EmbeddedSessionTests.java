@@ -3,6 +3,7 @@ package dev.kvserver.spring.session;
 import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -23,7 +24,10 @@ import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.FlushMode;
 import org.springframework.session.PrincipalNameIndexResolver;
@@ -243,14 +247,19 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(attributes(find(first))).isEmpty();
 	}
 
-	@Test
-	void unreadableAttributeIsAbsentAndStaysStored() {
-		KvSessionRepository generous = new KvSessionRepository(
+	/** An instance that can read more classes than the others. */
+	private KvSessionRepository withFiles() {
+		return new KvSessionRepository(
 				new SessionStore(client(),
 						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS,
 								new FilteredSerialization(List.of("java.io.File"), null),
 								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>())),
 				FlushMode.IMMEDIATE);
+	}
+
+	@Test
+	void unreadableAttributeIsAbsentAndStaysStored() {
+		KvSessionRepository generous = withFiles();
 		KvSession session = generous.createSession();
 		session.setAttribute("file", new File("a"));
 		KvSession strict = find(session);
@@ -258,6 +267,40 @@ class EmbeddedSessionTests extends KvSessionContract {
 		strict.setAttribute("a", 1);
 		this.other.save(strict);
 		assertThat(requireNonNull(generous.findById(session.getId())).getAttributeNames()).contains("file", "a");
+	}
+
+	@Test
+	void unreadableLoginStaysInTheIndex() {
+		KvSessionRepository generous = withFiles();
+		KvSession session = generous.createSession();
+		session.setAttribute("SPRING_SECURITY_CONTEXT", new SecurityContextImpl(
+				UsernamePasswordAuthenticationToken.authenticated("ann", new File("a"), List.of())));
+		KvSession strict = find(session);
+		strict.setAttribute("a", 1);
+		this.other.save(strict);
+		assertThat(generous.findByPrincipalName("ann")).containsOnlyKeys(session.getId());
+		strict.removeAttribute("SPRING_SECURITY_CONTEXT");
+		this.other.save(strict);
+		assertThat(generous.findByPrincipalName("ann")).isEmpty();
+	}
+
+	/** The map has fewer buckets than one that was read, and so other bytes. */
+	@ParameterizedTest
+	@EnumSource
+	void attributeThatIsSavedUnchangedDoesNotUndoARemoval(SaveMode mode) {
+		KvSessionRepository slow = new KvSessionRepository(
+				store(this.application, mode, UuidSessionIdGenerator.getInstance()), FlushMode.ON_SAVE);
+		KvSession session = saved(Map.of("cart", new HashMap<>(Map.of("tea", 1))));
+		KvSession reader = requireNonNull(slow.findById(session.getId()));
+		Object cart = reader.getAttribute("cart");
+		if (mode == SaveMode.ON_SET_ATTRIBUTE) {
+			// As Spring does for the beans of a session after each request.
+			reader.setAttribute("cart", cart);
+		}
+		session.removeAttribute("cart");
+		this.sessions.save(session);
+		slow.save(reader);
+		assertThat(find(session).getAttributeNames()).isEmpty();
 	}
 
 	@Test
