@@ -35,10 +35,9 @@ public final class KvCounter {
 
 	// etcd cannot add, so a write compares the last known value. An instance that writes
 	// without a break always knows it, and a slower one would never win. So one that
-	// keeps
-	// losing reserves the next write with a key, whose deletion the others wait for. The
-	// key has a short lease that is not renewed. It only serves fairness: the comparison
-	// of the value alone makes each write correct.
+	// loses often reserves the next write with a key, whose deletion the others wait for.
+	// The key has a short lease that is not renewed. It only serves fairness: the
+	// comparison of the value alone makes each write correct.
 
 	private static final int CONFLICTS_BEFORE_RESERVING = 4;
 

@@ -104,10 +104,8 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public static KvElection join(KvClient client, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		if (name.isEmpty()) {
-			throw new IllegalArgumentException("name: '' (expected: not empty)");
-		}
-		Target target = new Target(Target.Kind.ELECTION, name, name, ByteString.copyFromUtf8(identity), 1);
+		Target target = new Target(Target.Kind.ELECTION, Keys.checkName(name), name, ByteString.copyFromUtf8(identity),
+				1);
 		KvElection election = new KvElection(client, target, timeToLive, handOverTimeout, listener);
 		election.start(client);
 		return election;

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.ResponseOp;
@@ -159,21 +159,17 @@ public final class KvTxn {
 			return;
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
-		this.compared.forEach((key) -> reads.addSuccess(range(key)));
+		this.compared.forEach((key) -> reads.addSuccess(QueueKeys.get(QueueKeys.one(key))));
 		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
 			if (found.getKvsCount() > 0 && this.client.liveEntry(found) == null) {
 				ByteString key = found.getKvs(0).getKey();
 				this.client.txn(TxnRequest.newBuilder()
 					.addCompare(Requests.hasRevision(key, found.getKvs(0).getModRevision()))
-					.addSuccess(Write.delete(key).toOp((none) -> 0))
+					.addSuccess(QueueKeys.delete(key))
 					.build());
 			}
 		}
-	}
-
-	private static RequestOp range(ByteString key) {
-		return RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
 	}
 
 	/** The operations of one outcome, in their order. */
@@ -237,7 +233,7 @@ public final class KvTxn {
 		public Branch get(KvValues<?> values, String key) {
 			ByteString name = values.name(KvTxn.this.client, key);
 			this.reads.put(name, this.operations.size());
-			this.operations.add((leases) -> range(name));
+			this.operations.add((leases) -> QueueKeys.get(QueueKeys.one(name)));
 			return this;
 		}
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +29,7 @@ record Write(ByteString key, @Nullable ByteString value, @Nullable Duration time
 
 	RequestOp toOp(ToLongFunction<Duration> leases) {
 		if (this.value == null) {
-			return RequestOp.newBuilder()
-				.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(this.key))
-				.build();
+			return QueueKeys.delete(this.key);
 		}
 		PutRequest.Builder put = PutRequest.newBuilder()
 			.setKey(this.key)

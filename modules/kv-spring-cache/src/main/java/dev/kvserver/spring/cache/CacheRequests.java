@@ -3,24 +3,12 @@ package dev.kvserver.spring.cache;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 
 /** Parts of etcd's transactions. */
 final class CacheRequests {
 
 	private CacheRequests() {
-	}
-
-	static RequestOp get(ByteString key) {
-		return RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
-	}
-
-	static RequestOp put(ByteString key, ByteString value, long lease) {
-		return RequestOp.newBuilder()
-			.setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
-			.build();
 	}
 
 	/** Deletes an entry, or {@link Change#ALL}, below a prefix that ends with a slash. */
@@ -35,15 +23,6 @@ final class CacheRequests {
 			delete.setKey(ByteString.copyFromUtf8(prefix + id));
 		}
 		return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
-	}
-
-	static Compare createdAt(ByteString key, long revision) {
-		return Compare.newBuilder()
-			.setKey(key)
-			.setTarget(Compare.CompareTarget.CREATE)
-			.setResult(Compare.CompareResult.EQUAL)
-			.setCreateRevision(revision)
-			.build();
 	}
 
 	/** Also true if the key does not exist. */

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -78,7 +79,8 @@ final class SharedValues {
 
 	/** Reads a value. */
 	CompletableFuture<Found> read(Miss miss) {
-		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(CacheRequests.get(valueKey(miss))).build())
+		return this.client
+			.txnAsync(TxnRequest.newBuilder().addSuccess(QueueKeys.get(QueueKeys.one(valueKey(miss)))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
@@ -87,9 +89,9 @@ final class SharedValues {
 		return this.client
 			.txnAsync(MARKER_TIME,
 					(lease) -> TxnRequest.newBuilder()
-						.addSuccess(CacheRequests.get(valueKey(miss)))
-						.addSuccess(CacheRequests.put(markerKey(miss), ByteString.EMPTY, lease))
-						.addSuccess(CacheRequests.get(markerKey(miss)))
+						.addSuccess(QueueKeys.get(QueueKeys.one(valueKey(miss))))
+						.addSuccess(QueueKeys.put(markerKey(miss), ByteString.EMPTY, lease))
+						.addSuccess(QueueKeys.get(QueueKeys.one(markerKey(miss))))
 						.build())
 			.thenApply((response) -> found(miss, response,
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
@@ -139,9 +141,9 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> fill(Miss miss, ByteString value) {
 		return this.client.txnAsync(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
-					.addCompare(CacheRequests.createdAt(markerKey(miss), miss.marker()))
+					.addCompare(QueueKeys.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(CacheRequests.notSetAfter(valueKey(miss), miss.revision()))
-					.addSuccess(CacheRequests.put(valueKey(miss), value, lease))
+					.addSuccess(QueueKeys.put(valueKey(miss), value, lease))
 					.build());
 	}
 
@@ -152,8 +154,8 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> put(Miss miss, ByteString value, RequestOp announcement) {
 		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
-					(miss.marker() > 0) ? List.of(CacheRequests.createdAt(markerKey(miss), miss.marker())) : List.of())
-			.addSuccess(CacheRequests.put(valueKey(miss), value, lease))
+					(miss.marker() > 0) ? List.of(QueueKeys.createdAt(markerKey(miss), miss.marker())) : List.of())
+			.addSuccess(QueueKeys.put(valueKey(miss), value, lease))
 			.addSuccess(announcement)
 			.addFailure(CacheRequests.delete(this.values, miss.id()))
 			// A load that is running may have read the old value.

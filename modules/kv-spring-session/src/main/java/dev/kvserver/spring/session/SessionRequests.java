@@ -1,11 +1,9 @@
 package dev.kvserver.spring.session;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -32,21 +30,15 @@ final class SessionRequests {
 	}
 
 	static RequestOp get(String key) {
-		return RequestOp.newBuilder()
-			.setRequestRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
-			.build();
+		return QueueKeys.get(QueueKeys.one(ByteString.copyFromUtf8(key)));
 	}
 
 	static RequestOp put(String key, ByteString value, long lease) {
-		return RequestOp.newBuilder()
-			.setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).setLease(lease))
-			.build();
+		return QueueKeys.put(ByteString.copyFromUtf8(key), value, lease);
 	}
 
 	static RequestOp delete(String key) {
-		return RequestOp.newBuilder()
-			.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
-			.build();
+		return QueueKeys.delete(ByteString.copyFromUtf8(key));
 	}
 
 	/** Returns the result of the {@link #get} at a position, or {@code null}. */
