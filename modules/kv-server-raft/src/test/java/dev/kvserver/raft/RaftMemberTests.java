@@ -54,20 +54,18 @@ class RaftMemberTests {
 
 	@Test
 	void proposalsOfAllMembersAreAppliedInOneOrder() {
-		long term = this.cluster.leader().consensus().leadership().term();
+		// With the usual timeout, the load makes a busy machine change its leader.
+		this.cluster.close();
+		this.cluster = new ToyCluster(this.directory.resolve("patient"), 3,
+				(options) -> options.electionTimeout(Duration.ofSeconds(3)));
+		this.cluster.leader();
 		List<CompletableFuture<Message>> answers = new ArrayList<>();
 		for (int i = 0; i < 10_000; i++) {
 			answers.add(this.cluster.propose(this.cluster.member(i % 3)));
 		}
-		int answered = answers.stream()
-			.mapToInt((answer) -> answer.handle((response, failure) -> (failure == null) ? 1 : 0).join())
-			.sum();
-		// On a busy machine, the leader can change. Only then can proposals be lost.
-		if (answered < 10_000) {
-			assertThat(this.cluster.leader().consensus().leadership().term()).isGreaterThan(term);
-		}
+		answers.forEach(CompletableFuture::join);
 		this.cluster.awaitSameState();
-		assertThat(this.cluster.member(0).applied().count()).isBetween(answered, 10_000);
+		assertThat(this.cluster.member(0).applied().count()).isEqualTo(10_000);
 	}
 
 	@Test

@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -22,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.options.PeerOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 
@@ -47,12 +49,16 @@ final class ToyCluster implements AutoCloseable {
 	private final Set<Long> former = ConcurrentHashMap.newKeySet();
 
 	ToyCluster(Path directory, int size) {
+		this(directory, size, UnaryOperator.identity());
+	}
+
+	ToyCluster(Path directory, int size, UnaryOperator<PeerOptions.Builder> options) {
 		this.directory = directory;
 		for (int i = 0; i < size; i++) {
 			add();
 		}
 		this.agreed = this.members.stream().map((member) -> member.member(false)).toList();
-		this.members.forEach((member) -> member.start(false));
+		this.members.forEach((member) -> member.start(options));
 	}
 
 	/** Creates a member that does not run and does not belong to the cluster yet. */
