@@ -104,10 +104,22 @@ class FullHistoryTests {
 		assertThat(restartAt(220)).isEqualTo(5);
 	}
 
-	/** Starts a server that writes one revision, and returns its compact revision. */
+	@Test
+	void retentionBeginsAgainWithoutEarlyCompactions() {
+		for (int minute : new int[] { 0, 80, 160 }) {
+			assertThat(restartAt(minute, COMPACTING.withEarly(false))).isNotPositive();
+		}
+	}
+
 	private long restartAt(int minute) {
-		try (KvServer server = KvServer
-			.open(durable().clock(new StoppedClock(Instant.EPOCH.plusSeconds(60L * minute))).build())) {
+		return restartAt(minute, COMPACTING);
+	}
+
+	/** Starts a server that writes one revision, and returns its compact revision. */
+	private long restartAt(int minute, CompactionOptions compaction) {
+		try (KvServer server = KvServer.open(durable().compaction(compaction)
+			.clock(new StoppedClock(Instant.EPOCH.plusSeconds(60L * minute)))
+			.build())) {
 			server.store().put("key", ByteString.EMPTY, TIMEOUT);
 			server.controls().settle(TIMEOUT);
 			return server.status().compactRevision();

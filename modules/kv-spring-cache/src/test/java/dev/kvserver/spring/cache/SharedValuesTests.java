@@ -149,6 +149,16 @@ class SharedValuesTests {
 	}
 
 	@Test
+	void putThatOnlyEvictsAlsoEndsTheLoadsOfOthers() {
+		assertThat(this.one.cache().get("a")).isNull();
+		this.other.cache().evict("a");
+		assertThat(this.other.cache().get("a")).isNull();
+		assertThat(this.one.client().getAll(this.prefix + "misses/")).hasSize(1);
+		this.one.cache().put("a", "new");
+		assertThat(this.one.client().getAll(this.prefix + "misses/")).isEmpty();
+	}
+
+	@Test
 	void valueThatIsRejectedEvictsTheOldOne() {
 		this.one.cache().put("a", "old");
 		assertThat(this.other.cache().get("a", String.class)).isEqualTo("old");

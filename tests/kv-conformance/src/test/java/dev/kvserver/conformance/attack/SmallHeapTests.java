@@ -39,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -135,15 +137,16 @@ class SmallHeapTests {
 		return RequestOp.newBuilder().setRequestPut(put).build();
 	}
 
-	@Test
-	void connectionsLeaveFilesForTheLog() throws IOException {
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void connectionsLeaveFilesForTheLog(boolean peerPort) throws IOException {
 		List<Socket> idle = new ArrayList<>();
-		try (OursProcess own = server("128m").withFiles(500)) {
+		try (OursProcess own = (peerPort ? server("128m").withPeerPort() : server("128m")).withFiles(500)) {
 			own.start();
 			try (Connection connection = new Connection(own.port())) {
 				assertThat(count(connection)).isZero();
 				for (int i = 0; i < 600; i++) {
-					idle.add(new Socket(InetAddress.getLoopbackAddress(), own.port()));
+					idle.add(new Socket(InetAddress.getLoopbackAddress(), peerPort ? own.peerPort() : own.port()));
 				}
 				// More data than the first files of the log can contain.
 				for (int i = 0; i < 4; i++) {
