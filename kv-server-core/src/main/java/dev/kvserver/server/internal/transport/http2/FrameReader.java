@@ -59,6 +59,11 @@ final class FrameReader {
 		return this.decoder.heapBytes() + ((this.block != null) ? this.block.length : 0);
 	}
 
+	/** Discards an incomplete header block when the connection has ended. */
+	void close() {
+		this.block = null;
+	}
+
 	boolean hasSettings() {
 		return this.settingsSeen;
 	}

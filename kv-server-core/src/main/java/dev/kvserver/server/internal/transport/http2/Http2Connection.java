@@ -514,6 +514,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private void close() {
 		this.rest = NONE;
+		this.reader.close();
 		this.streams.cancelAll();
 		deadlines().close();
 		output().close();

@@ -9,6 +9,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.options.PortTransport;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -34,6 +35,12 @@ final class EventLoops {
 
 	private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
+	/**
+	 * An event loop serves at most this many sockets before it runs its tasks. These can
+	 * reference requests that were evicted meanwhile, whose memory is no longer counted.
+	 */
+	private static final int SOCKETS_PER_ROUND = 64;
+
 	private final boolean epoll;
 
 	private final EventLoopGroup acceptor;
@@ -57,7 +64,9 @@ final class EventLoops {
 	EventLoops(PortTransport transport, int threads, PortUse use, Runnable onFailure) {
 		this.onFailure = onFailure;
 		this.epoll = useEpoll(transport);
-		IoHandlerFactory io = this.epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+		IoHandlerFactory io = this.epoll
+				? EpollIoHandler.newFactory(SOCKETS_PER_ROUND, DefaultSelectStrategyFactory.INSTANCE)
+				: NioIoHandler.newFactory();
 		int cores = Runtime.getRuntime().availableProcessors();
 		this.acceptor = new MultiThreadIoEventLoopGroup(1, new Threads(use.threads() + "accept", false), io);
 		this.workers = new MultiThreadIoEventLoopGroup((threads > 0) ? threads : cores,

@@ -17,6 +17,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * A gRPC call; writes its messages and its status. Confined to the connection's event
  * loop.
@@ -26,7 +28,7 @@ abstract class GrpcStream extends Http2Stream {
 	/** The status of calls that exceed their deadline. */
 	static final Status DEADLINE_EXCEEDED = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
-	private final GrpcHead head;
+	private @Nullable GrpcHead head;
 
 	private boolean headersSent;
 
@@ -39,8 +41,17 @@ abstract class GrpcStream extends Http2Stream {
 		this.head = head;
 	}
 
+	/** Only available until {@link #forgetHead()}. */
 	final GrpcHead head() {
-		return this.head;
+		return requireNonNull(this.head);
+	}
+
+	/**
+	 * Called when the stream is over. Its head can be large and is no longer counted,
+	 * while queues of the server may still reference the call.
+	 */
+	final void forgetHead() {
+		this.head = null;
 	}
 
 	/**
@@ -141,7 +152,7 @@ abstract class GrpcStream extends Http2Stream {
 
 	final void writeHead(HpackEncoder fields, int httpStatus) {
 		fields.status(httpStatus);
-		this.head.writeType(fields);
+		head().writeType(fields);
 	}
 
 	static void writeStatus(HpackEncoder fields, Status status) {

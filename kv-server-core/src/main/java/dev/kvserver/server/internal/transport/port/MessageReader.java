@@ -31,7 +31,7 @@ final class MessageReader {
 
 	private static final byte[] NONE = {};
 
-	private final GrpcHead head;
+	private final boolean compressed;
 
 	private final int bytesMax;
 
@@ -62,7 +62,7 @@ final class MessageReader {
 	 * @param bytesMax the maximum size of a message
 	 */
 	MessageReader(GrpcHead head, int bytesMax) {
-		this.head = head;
+		this.compressed = head.isCompressed();
 		this.bytesMax = bytesMax;
 	}
 
@@ -186,7 +186,7 @@ final class MessageReader {
 		if (format != 1) {
 			return refuse(Status.INTERNAL, "grpc: received unexpected payload format " + (format & 0xff));
 		}
-		if (!this.head.isCompressed()) {
+		if (!this.compressed) {
 			return refuse(Status.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
 		}
 		return decompress();

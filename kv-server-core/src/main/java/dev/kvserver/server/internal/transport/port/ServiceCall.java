@@ -28,7 +28,12 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	/** Marks that the memory was released. */
 	private static final ResponseMemory RELEASED = ResponseMemory.uncounted(0);
 
+	/** Several times the longest host name. */
+	private static final int AUTHORITY_LENGTH_MAX = 1024;
+
 	private final ServiceStream<Q, S> stream;
+
+	private final String authority;
 
 	private final GrpcMethod<Q, S> method;
 
@@ -52,6 +57,8 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 		this.method = method;
 		this.connection = connection;
 		this.encoder = new MessageEncoder(stream.head());
+		String sent = stream.head().authority();
+		this.authority = sent.substring(0, Math.min(sent.length(), AUTHORITY_LENGTH_MAX));
 	}
 
 	final ServiceStream<Q, S> stream() {
@@ -201,7 +208,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 
 	@Override
 	public final String getAuthority() {
-		return this.stream.head().authority();
+		return this.authority;
 	}
 
 	@Override

@@ -145,7 +145,8 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	@Override
 	protected void onOpen() {
-		Metadata headers = head().metadata();
+		GrpcHead head = head();
+		Metadata headers = head.metadata();
 		if (this.timeout != null) {
 			MetadataFields.addTimeout(headers, this.timeout);
 		}
@@ -154,14 +155,14 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		}
 		// Events that occur meanwhile are delivered when there is a listener.
 		this.delivering = true;
-		if (head().isLoggedIn()) {
+		if (head.isLoggedIn()) {
 			holding().logIn();
 		}
 		Context before = this.context.attach();
 		try {
 			start(headers);
 			if (holding().isLoggedIn()) {
-				head().setLoggedIn();
+				head.setLoggedIn();
 			}
 			deliverAll();
 		}
@@ -260,14 +261,18 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	@Override
 	protected void onCancelled() {
-		this.call.releaseMemory();
-		end(End.CANCELLED);
+		onOver(End.CANCELLED);
 	}
 
 	@Override
 	protected void onFinished() {
+		onOver((this.refusal != null) ? End.CANCELLED : End.COMPLETE);
+	}
+
+	private void onOver(End how) {
 		this.call.releaseMemory();
-		end((this.refusal != null) ? End.CANCELLED : End.COMPLETE);
+		end(how);
+		forgetHead();
 	}
 
 	private void end(End how) {

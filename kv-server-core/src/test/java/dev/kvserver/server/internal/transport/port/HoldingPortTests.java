@@ -2,11 +2,13 @@ package dev.kvserver.server.internal.transport.port;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.GZIPOutputStream;
 
 import com.google.protobuf.ByteString;
@@ -33,6 +35,9 @@ import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -72,13 +77,18 @@ class HoldingPortTests {
 
 	private final List<AutoCloseable> open = new ArrayList<>();
 
+	/** The calls with the metadata {@code large-bin}, and its value. */
+	private final Map<ServerCall<?, ?>, WeakReference<byte[]>> largeCalls = new ConcurrentHashMap<>();
+
 	private final KvPort port = open();
 
 	private KvPort open() {
 		List<ServerServiceDefinition> services = new ArrayList<>(
 				new Services(this.options, this.engine, List::of).bind());
 		services.add(new GrpcHealth(() -> false).bindService());
-		List<ServerInterceptor> interceptors = Services.interceptors(this.options, this.engine, List.of(), null);
+		List<ServerInterceptor> interceptors = new ArrayList<>(
+				Services.interceptors(this.options, this.engine, List.of(), null));
+		interceptors.add(0, new LargeCalls());
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway)),
 				KvPort.intercept(services, interceptors), new CallMetrics(false), this.engine.memory(), this.holdings);
@@ -131,6 +141,20 @@ class HoldingPortTests {
 				.frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, request);
 		}
 		assertThat(firstStatus(client)).isEqualTo(EVICTED);
+	}
+
+	/** Tasks of the server reference calls, as this test does. */
+	@Test
+	void theMetadataOfAnEvictedCallIsReleased() throws IOException {
+		RawHttp2 client = connect();
+		for (int stream = 1; stream < 600; stream += 2) {
+			client.call(stream, WATCH, "large-bin", "AAAA".repeat(3_000));
+		}
+		assertThat(firstStatus(client)).isEqualTo(EVICTED);
+		await("the metadata is released").until(() -> {
+			System.gc();
+			return this.largeCalls.values().stream().anyMatch((value) -> value.refersTo(null));
+		});
 	}
 
 	@Test
@@ -256,6 +280,20 @@ class HoldingPortTests {
 			fields = client.decode(client.await(RawHttp2.HEADERS));
 		}
 		return new RawHttp2.Outcome(fields, -1).status();
+	}
+
+	private final class LargeCalls implements ServerInterceptor {
+
+		@Override
+		public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,
+				ServerCallHandler<Q, S> next) {
+			byte[] value = headers.get(Metadata.Key.of("large-bin", Metadata.BINARY_BYTE_MARSHALLER));
+			if (value != null) {
+				HoldingPortTests.this.largeCalls.put(call, new WeakReference<>(value));
+			}
+			return next.startCall(call, headers);
+		}
+
 	}
 
 }
