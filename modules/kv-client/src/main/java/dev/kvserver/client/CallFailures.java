@@ -84,12 +84,16 @@ final class CallFailures {
 				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
 	}
 
-	/** Whether the same call may succeed later, or on another server. */
+	/**
+	 * Whether the same call may succeed later, or on another server. A full store stays
+	 * full until somebody deletes something, so the caller has to learn of it.
+	 */
 	static boolean isPassing(RuntimeException failure) {
 		if (isAboutToken(failure) || is(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			return true;
 		}
-		return !(failure instanceof KvException known) || PASSING.contains(known.code());
+		return !(failure instanceof KvException known)
+				|| (PASSING.contains(known.code()) && !is(failure, EtcdError.NO_SPACE));
 	}
 
 	/** Whether the server has rejected the token, and not the user. */

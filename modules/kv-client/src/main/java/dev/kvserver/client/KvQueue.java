@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.coordination.QueueKeys;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,8 @@ public final class KvQueue<T> {
 	 * reached.
 	 * @return the claim; acknowledge or close it
 	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
+	 * @throws KvException if the server returns an error. A full store refuses claims;
+	 * see {@link #queued()}
 	 */
 	public KvClaim<T> take() throws InterruptedException {
 		return requireNonNull(claim(new Taker(this.client)));
@@ -134,6 +137,11 @@ public final class KvQueue<T> {
 			}
 			catch (KvException ex) {
 				taker.check();
+				if (CallFailures.is(ex, EtcdError.NO_SPACE)) {
+					throw EtcdError.NO_SPACE.exception(ex.getMessage() + ". No item of the queue '" + this.items.name()
+							+ "' can be claimed until there is space. Delete items with KvQueue.queued() or failed(), "
+							+ "or raise the quota");
+				}
 				if (taker.isLate() || !CallFailures.isPassing(ex)) {
 					throw ex;
 				}
@@ -200,6 +208,15 @@ public final class KvQueue<T> {
 	 */
 	public long size() {
 		return this.items.size();
+	}
+
+	/**
+	 * The free and the claimed items, in their order. Reading and deleting them needs no
+	 * claim, so it also works in a full store. It does not keep workers from the items.
+	 * @return the items by their ids
+	 */
+	public KvValues<T> queued() {
+		return this.client.values(this.items.queuedPrefix(), this.codec);
 	}
 
 	/**

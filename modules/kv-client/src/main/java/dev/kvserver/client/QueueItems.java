@@ -84,6 +84,10 @@ final class QueueItems {
 		return this.name;
 	}
 
+	String queuedPrefix() {
+		return this.items.toStringUtf8();
+	}
+
 	String failedPrefix() {
 		return this.prefix + "failed/";
 	}

@@ -1,0 +1,80 @@
+package dev.kvserver.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static dev.kvserver.client.TwoInstances.LONG;
+import static dev.kvserver.client.TwoInstances.get;
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** With the alarm NOSPACE, what needs a put fails at once, and the rest works. */
+class FullStoreTests {
+
+	private final TestServer server = new TestServer();
+
+	private final KvClient client = KvClient.builder(this.server.server().store()).requestTimeout(LONG).build();
+
+	@AfterEach
+	void stop() {
+		this.client.close();
+		this.server.close();
+	}
+
+	@Test
+	void queueNamesTheRemedyAndIsDrainedByDeletions() throws Exception {
+		KvQueue<String> queue = new KvQueues(this.client, "", LONG).queue("a", KvCodec.text());
+		List.of("claimed", "second", "third", "last").forEach(queue::add);
+		KvClaim<String> claim = queue.take();
+		setFull(true);
+		assertNoSpace(queue::take).withMessageContaining("KvQueue.queued()");
+		assertThat(claim.acknowledge()).isTrue();
+		assertNoSpace(() -> queue.poll(Duration.ofDays(1))).withMessageContaining("KvQueue.queued()");
+		List<String> done = new ArrayList<>();
+		for (KvValue<String> item : queue.queued().list(2, null).entries()) {
+			done.add(item.value());
+			queue.queued().delete(item.key());
+		}
+		assertThat(done).containsExactly("second", "third");
+		setFull(false);
+		assertThat(queue.take()).extracting(KvClaim::value, KvClaim::attempt).containsExactly("last", 1L);
+	}
+
+	@Test
+	void newRequestsFailAndWaitingOnesAreGranted() throws Exception {
+		KvLocks locks = new KvLocks(this.client, "", LONG, new KvLockListener() {
+		});
+		KvHold permit = locks.semaphore("a", 1).acquire();
+		CompletableFuture<KvHold> waiting = locks.semaphore("a", 1).acquireAsync();
+		await().until(() -> this.client.getAll("a/").size() == 2);
+		setFull(true);
+		assertNoSpace(() -> locks.acquire("b"));
+		assertNoSpace(locks.semaphore("c", 2)::acquire);
+		assertNoSpace(locks.readWriteLock("d")::acquireRead);
+		assertNoSpace(locks.readWriteLock("d")::acquireWrite);
+		assertNoSpace(new KvCounters(this.client, "").counter("e").ids(10)::next);
+		permit.close();
+		assertThat(get(waiting).isHeld()).isTrue();
+	}
+
+	private void setFull(boolean full) {
+		this.server.server().controls().alarm(AlarmType.NOSPACE, full, LONG);
+	}
+
+	private static ThrowableAssertAlternative<EtcdException> assertNoSpace(ThrowingCallable call) {
+		return assertThatExceptionOfType(EtcdException.class).isThrownBy(call)
+			.matches((ex) -> ex.error() == EtcdError.NO_SPACE);
+	}
+
+}
