@@ -88,6 +88,9 @@ final class Contender {
 				giveUp();
 			}
 		});
+		if (!waits) {
+			limitRequests();
+		}
 	}
 
 	Target target() {
@@ -156,7 +159,8 @@ final class Contender {
 	}
 
 	/**
-	 * The time to wait for older keys is over. A request in progress can still succeed.
+	 * The time to wait for older keys is over. Requests can still succeed, within one
+	 * request timeout for all of them.
 	 */
 	void expire() {
 		Exception reason;
@@ -167,6 +171,18 @@ final class Contender {
 		if (reason != null) {
 			this.outcome.completeExceptionally(reason);
 		}
+		else {
+			limitRequests();
+		}
+	}
+
+	private void limitRequests() {
+		Responses.onDone(new Responses(this.client.requestTimeout(), false).withTimeout(this.outcome),
+				(hold, reason) -> {
+					if (reason != null) {
+						this.outcome.completeExceptionally(CallFailures.unwrap(reason));
+					}
+				});
 	}
 
 	private synchronized boolean isLate() {

@@ -115,7 +115,8 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/**
-	 * Acquires a lock within some time.
+	 * Acquires a lock within some time. Requests can still succeed after it, so the call
+	 * takes up to one request timeout longer.
 	 * @param name the name of the lock, not empty
 	 * @param wait how long to wait for other holders; 0 or less not to wait
 	 * @return the lock, or {@code null} if it was not free in time

@@ -3,6 +3,7 @@ package dev.kvserver.client;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 import dev.kvserver.api.EtcdError;
@@ -84,7 +85,8 @@ public final class KvQueue<T> {
 	}
 
 	/**
-	 * Claims the first free item within some time.
+	 * Claims the first free item within some time. Requests can still succeed after it,
+	 * so the call takes up to one request timeout longer.
 	 * @param wait how long to wait for an item; 0 or less not to wait
 	 * @return the claim, or {@code null} if no item was free in time
 	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
@@ -103,11 +105,8 @@ public final class KvQueue<T> {
 
 	private @Nullable KvClaim<T> claim(Taker taker) throws InterruptedException {
 		// An item that was returned by this client is free for its next request.
-		for (Taker other : this.takers) {
-			if (other.isLeaving()) {
-				other.ended().join();
-			}
-		}
+		taker.awaitEnd(CompletableFuture.allOf(
+				this.takers.stream().filter(Taker::isLeaving).map(Taker::ended).toArray(CompletableFuture<?>[]::new)));
 		this.takers.add(taker);
 		try {
 			return search(taker);
@@ -127,7 +126,7 @@ public final class KvQueue<T> {
 		while (true) {
 			taker.check();
 			try {
-				QueueItems.Search search = this.items.claim();
+				QueueItems.Search search = this.items.claim(taker);
 				QueueItems.Claimed claimed = search.claimed();
 				KvClaim<T> claim = (claimed != null) ? accept(taker, claimed) : null;
 				if (claim != null || (claimed == null && !awaitItem(taker, search.revision()))) {
@@ -161,7 +160,7 @@ public final class KvQueue<T> {
 		try {
 			taker.check();
 			if (item.version() > this.attemptsMax) {
-				fail(claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
+				fail(taker, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
 			}
 			else {
 				claim = new KvClaim<>(claimed.hold(), id, new KvValue<>(id, item, this.codec).value(), item.version(),
@@ -169,7 +168,7 @@ public final class KvQueue<T> {
 			}
 		}
 		catch (KvDecodeException ex) {
-			fail(claimed, String.valueOf(ex.getMessage()));
+			fail(taker, claimed, String.valueOf(ex.getMessage()));
 		}
 		finally {
 			if (claim == null) {
@@ -179,8 +178,8 @@ public final class KvQueue<T> {
 		return claim;
 	}
 
-	private void fail(QueueItems.Claimed claimed, String reason) throws InterruptedException {
-		if (this.items.fail(claimed)) {
+	private void fail(Taker taker, QueueItems.Claimed claimed, String reason) throws InterruptedException {
+		if (this.items.fail(taker, claimed)) {
 			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
 					this.items.failedPrefix(), claimed.id().toStringUtf8(), reason);
 		}

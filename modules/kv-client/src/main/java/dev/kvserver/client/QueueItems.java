@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -112,17 +111,18 @@ final class QueueItems {
 	}
 
 	/** Claims the first free item, if there is one. */
-	Search claim() throws InterruptedException {
+	Search claim(Taker taker) throws InterruptedException {
 		while (true) {
-			if (!this.claiming.tryAcquire(TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()),
-					TimeUnit.NANOSECONDS)) {
-				throw new KvTimeoutException("No response in time to other workers of the queue '" + this.name + "'");
+			long nanos = Math.min(taker.patienceNanos(), TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
+			if (nanos <= 0 || !this.claiming.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+				throw new KvTimeoutException("No response in time to the workers of the queue '" + this.name + "'");
 			}
 			try {
 				Window within = this.window;
-				Page page = read(within);
+				Page page = read(taker, within);
 				if (!page.free().isEmpty()) {
-					Claimed claimed = claimOneOf(page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
+					Claimed claimed = claimOneOf(taker,
+							page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
 					if (claimed != null) {
 						return new Search(claimed, page.revision());
 					}
@@ -140,7 +140,7 @@ final class QueueItems {
 		}
 	}
 
-	private Page read(@Nullable Window within) throws InterruptedException {
+	private Page read(Taker taker, @Nullable Window within) throws InterruptedException {
 		long limit = this.claimCount + ((within != null) ? CANDIDATES_MAX : WINDOW_ITEMS);
 		RangeRequest.Builder readClaims = keys(this.claims);
 		RangeRequest.Builder readItems = keys(this.items).setLimit(limit);
@@ -148,7 +148,7 @@ final class QueueItems {
 			readClaims.setKey(this.claims.concat(within.first()));
 			readItems.setKey(key(within.first())).setRangeEnd(key(within.end()));
 		}
-		TxnResponse response = await(this.client.background()
+		TxnResponse response = taker.await(this.client.background()
 			.txnAsync(TxnRequest.newBuilder()
 				.addSuccess(QueueKeys.get(readClaims.build()))
 				.addSuccess(QueueKeys.get(readItems.build()))
@@ -182,11 +182,11 @@ final class QueueItems {
 			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
 	}
 
-	private @Nullable Claimed claimOneOf(List<ByteString> ids) throws InterruptedException {
-		Session session = takeSession();
+	private @Nullable Claimed claimOneOf(Taker taker, List<ByteString> ids) throws InterruptedException {
+		Session session = takeSession(taker);
 		TxnResponse response;
 		try {
-			response = await(this.client.background().txnAsync(claimRequest(ids, session.id())));
+			response = taker.await(this.client.background().txnAsync(claimRequest(ids, session.id())));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
@@ -210,12 +210,12 @@ final class QueueItems {
 		return null;
 	}
 
-	private Session takeSession() throws InterruptedException {
+	private Session takeSession(Taker taker) throws InterruptedException {
 		CompletableFuture<Session> session = this.sessions.take(this.client.background());
 		try {
-			return await(session);
+			return taker.await(session);
 		}
-		catch (InterruptedException ex) {
+		catch (InterruptedException | KvTimeoutException ex) {
 			Responses.onDone(session, (unused, failure) -> {
 				if (unused != null) {
 					unused.end();
@@ -254,13 +254,13 @@ final class QueueItems {
 	 * Moves a claimed item to the failed ones; returns whether it was still claimed. One
 	 * transaction could be too large, but this put has the size of the one that added it.
 	 */
-	boolean fail(Claimed claimed) throws InterruptedException {
-		await(this.client.background()
+	boolean fail(Taker taker, Claimed claimed) throws InterruptedException {
+		taker.await(this.client.background()
 			.put(PutRequest.newBuilder()
 				.setKey(Keys.of(failedPrefix()).concat(claimed.id()))
 				.setValue(claimed.item().value())
 				.build()));
-		return await(claimed.hold().releaseWith(List.of(QueueKeys.delete(claimed.item().key()))));
+		return taker.await(claimed.hold().releaseWith(List.of(QueueKeys.delete(claimed.item().key()))));
 	}
 
 	/**
@@ -320,15 +320,6 @@ final class QueueItems {
 			}
 		}
 		return !Set.copyOf(deleted).containsAll(freed);
-	}
-
-	private static <T> T await(CompletableFuture<T> future) throws InterruptedException {
-		try {
-			return future.get();
-		}
-		catch (ExecutionException ex) {
-			throw CallFailures.unwrap(ex);
-		}
 	}
 
 	/** The ids from the first to the exclusive end. */

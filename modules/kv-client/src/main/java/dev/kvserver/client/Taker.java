@@ -3,8 +3,12 @@ package dev.kvserver.client;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
+import dev.kvserver.api.KvTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +21,13 @@ final class Taker {
 
 	private final Semaphore signals = new Semaphore(0);
 
+	/** Whether the time to wait is above 0. Only used by the thread itself. */
+	private boolean waits = true;
+
 	private volatile boolean late;
+
+	/** When requests are given up, by the system's clock. Only valid once it is late. */
+	private volatile long deadlineNanos;
 
 	private volatile boolean stopped;
 
@@ -44,14 +54,52 @@ final class Taker {
 
 	/** Limits the time to wait, which may be 0 or less. Returns how to cancel that. */
 	Runnable expireIn(Duration wait) {
-		this.late = wait.isNegative() || wait.isZero();
-		return this.late ? () -> {
-		} : this.client.timer().schedule(this::expire, wait);
+		this.waits = !wait.isNegative() && !wait.isZero();
+		if (!this.waits) {
+			expire();
+			return () -> {
+			};
+		}
+		return this.client.timer().schedule(this::expire, wait);
 	}
 
 	private void expire() {
+		this.deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
 		this.late = true;
 		wake();
+	}
+
+	/**
+	 * How long the next step may take. All steps after the time to wait share one request
+	 * timeout.
+	 */
+	long patienceNanos() {
+		return this.late ? this.deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
+	}
+
+	/** Waits for a future that has a timeout of its own, but not past the deadline. */
+	<T> T await(CompletableFuture<T> response) throws InterruptedException {
+		try {
+			return response.get(patienceNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (TimeoutException ex) {
+			throw new KvTimeoutException("No response in time for a worker of a queue");
+		}
+		catch (ExecutionException ex) {
+			throw CallFailures.unwrap(ex);
+		}
+	}
+
+	/** Waits for the end of other claims, at most for the time to wait if it has one. */
+	void awaitEnd(CompletableFuture<?> others) throws InterruptedException {
+		if (others.isDone() || !this.waits) {
+			await(others);
+			return;
+		}
+		Responses.onDone(others, (nothing, never) -> wake());
+		while (!others.isDone() && !this.late) {
+			sleep();
+		}
 	}
 
 	boolean isLate() {

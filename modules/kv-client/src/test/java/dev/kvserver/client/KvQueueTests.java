@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -251,6 +254,34 @@ class KvQueueTests {
 		this.instances.awaitKeys("a/claims/", 1);
 		taking.cancel(true);
 		assertThat(this.far.poll(LONG.dividedBy(2))).isNotNull();
+	}
+
+	@Test
+	void releaseWithoutAResponseHoldsBackNeitherAPollNorAnInterrupt() throws Exception {
+		this.near.add(1);
+		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+				return new CompletableFuture<>();
+			}
+
+		}, (builder) -> builder.requestTimeout(Duration.ofDays(1))));
+		queue.take().close();
+		assertThat(get(this.instances.start(() -> queue.poll(Duration.ofMillis(20))))).isNull();
+		Future<?> interrupted = this.instances.start(() -> {
+			Thread.currentThread().interrupt();
+			return queue.take();
+		});
+		assertThatThrownBy(() -> get(interrupted)).hasCauseInstanceOf(InterruptedException.class);
+	}
+
+	@Test
+	void pollEndsAlthoughEachOfItsRequestsHasAResponse() {
+		this.near.add(1);
+		KvQueue<Integer> queue = queue(this.instances.losingLeases());
+		assertThatThrownBy(() -> get(this.instances.start(() -> queue.poll(Duration.ZERO))))
+			.hasCauseInstanceOf(KvTimeoutException.class);
 	}
 
 	@Test

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A semaphore with two permits that two instances share. */
 class KvSemaphoreTests {
@@ -35,6 +37,15 @@ class KvSemaphoreTests {
 
 	private KvSemaphore another() {
 		return this.instances.locks(this.instances.far).semaphore("a", 2);
+	}
+
+	@Test
+	void timedRequestEndsAlthoughEachOfItsStepsHasAResponse() {
+		for (Duration wait : List.of(Duration.ZERO, Duration.ofMillis(1))) {
+			KvSemaphore losing = this.instances.locks(this.instances.losingLeases()).semaphore("a", 2);
+			assertThatThrownBy(() -> get(this.instances.start(() -> losing.tryAcquire(wait))))
+				.hasCauseInstanceOf(KvTimeoutException.class);
+		}
 	}
 
 	@Test

@@ -5,14 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -63,6 +68,21 @@ final class TwoInstances implements AutoCloseable {
 			.build();
 		this.clients.add(client);
 		return client;
+	}
+
+	/** A client with a short timeout, whose leases are gone whenever it uses them. */
+	KvClient losingLeases() {
+		return client(new ForwardingStore(this.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				return request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut)
+						? CompletableFuture.supplyAsync(() -> {
+							throw EtcdError.LEASE_NOT_FOUND.exception();
+						}) : super.txn(request);
+			}
+
+		}, (builder) -> builder.requestTimeout(Duration.ofMillis(200)));
 	}
 
 	KvLocks locks(KvClient client) {
