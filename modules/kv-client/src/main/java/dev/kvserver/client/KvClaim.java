@@ -49,7 +49,7 @@ public final class KvClaim<T> implements KvHold {
 	}
 
 	/**
-	 * How often the item was claimed.
+	 * How often a worker has received the item.
 	 * @return 1 for its first claim
 	 */
 	public long attempt() {

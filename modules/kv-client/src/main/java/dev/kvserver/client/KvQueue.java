@@ -151,7 +151,7 @@ public final class KvQueue<T> {
 		}
 	}
 
-	/** Returns {@code null} if the item has failed. */
+	/** Returns {@code null} if the item has failed, or is not claimed any more. */
 	private @Nullable KvClaim<T> accept(Taker taker, QueueItems.Claimed claimed) throws InterruptedException {
 		KvEntry item = claimed.item();
 		String id = claimed.id().toStringUtf8();
@@ -163,8 +163,10 @@ public final class KvQueue<T> {
 				fail(taker, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
 			}
 			else {
-				claim = new KvClaim<>(claimed.hold(), id, new KvValue<>(id, item, this.codec).value(), item.version(),
-						QueueKeys.delete(item.key()));
+				T value = new KvValue<>(id, item, this.codec).value();
+				if (this.items.countAttempt(taker, claimed)) {
+					claim = new KvClaim<>(claimed.hold(), id, value, item.version(), QueueKeys.delete(item.key()));
+				}
 			}
 		}
 		catch (KvDecodeException ex) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.coordination.QueueKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -23,12 +24,14 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys of a {@link KvQueue}. Thread-safe.
  *
  * <pre>
- *   queued/&lt;id&gt;          the value; its version is 1 + the number of claims
+ *   queued/&lt;id&gt;          the value; its version is 1 + the number of attempts
  *   claims/&lt;id&gt;/&lt;lease&gt;  like the key of a lock
  *   failed/&lt;id&gt;          the value of an item that was given up
  * </pre>
@@ -38,10 +41,15 @@ import org.jspecify.annotations.Nullable;
  * items in one transaction, which claims the first of them that is still free. So workers
  * that have read the same keys do not compete for the same item.
  * <p>
+ * A second write counts the attempt. The claim itself must not, since its response may
+ * never reach the worker, and a version cannot be decreased.
+ * <p>
  * etcd visits all keys of a range to count them, whatever the limit is. So a long queue
  * is read in windows, and as a whole only if the window has no free item.
  */
 final class QueueItems {
+
+	private static final Logger logger = LoggerFactory.getLogger(QueueItems.class);
 
 	/** Each one is a level of nesting, of which etcd accepts about 40. */
 	private static final int CANDIDATES_MAX = 16;
@@ -202,7 +210,7 @@ final class QueueItems {
 				CompletableFuture<Void> ended = new CompletableFuture<>();
 				Hold hold = new Hold(this.client.background(), this.sessions, session, this.name,
 						QueueKeys.key(claimsOf(id), session.id()), token, () -> ended.complete(null));
-				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponsePut().getPrevKv()), hold, ended);
+				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponseRange().getKvs(0)), hold, ended);
 			}
 			response = response.getResponses(0).getResponseTxn();
 		}
@@ -232,18 +240,37 @@ final class QueueItems {
 		}
 		ByteString item = key(ids.get(0));
 		ByteString claimsOfItem = claimsOf(ids.get(0));
-		PutRequest.Builder count = PutRequest.newBuilder()
-			.setKey(item)
-			.setIgnoreValue(true)
-			.setIgnoreLease(true)
-			.setPrevKv(true);
 		return TxnRequest.newBuilder()
 			.addCompare(QueueKeys.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
 			.addCompare(QueueKeys.none(claimsOfItem))
-			.addSuccess(RequestOp.newBuilder().setRequestPut(count))
+			.addSuccess(QueueKeys.get(QueueKeys.one(item)))
 			.addSuccess(QueueKeys.put(QueueKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
 			.addFailure(RequestOp.newBuilder().setRequestTxn(claimRequest(ids.subList(1, ids.size()), lease)))
 			.build();
+	}
+
+	/**
+	 * Counts an attempt; returns whether the worker is to get the item. It also does
+	 * after a failure or an interrupt, since the attempt may have been counted.
+	 */
+	boolean countAttempt(Taker taker, Claimed claimed) {
+		KvEntry item = claimed.item();
+		PutRequest.Builder put = PutRequest.newBuilder().setKey(item.key()).setIgnoreValue(true).setIgnoreLease(true);
+		TxnRequest count = TxnRequest.newBuilder()
+			.addCompare(claimed.hold().condition())
+			.addCompare(QueueKeys.createdAt(item.key(), item.createRevision()))
+			.addSuccess(RequestOp.newBuilder().setRequestPut(put))
+			.build();
+		try {
+			return taker.await(this.client.background().txnAsync(count)).getSucceeded();
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (KvException ex) {
+			logger.debug("An attempt in the queue '{}' may not have been counted", this.name, ex);
+		}
+		return claimed.hold().isHeld();
 	}
 
 	private ByteString claimsOf(ByteString id) {

@@ -194,9 +194,9 @@ class KvQueueTests {
 		await().until(() -> reads.get() == 20 && watches.get() == 1);
 		this.far.add(1);
 		await().until(() -> claims.size() == 1 && watches.get() >= 2);
-		// The first worker has read and claimed, and the second one has read once or
-		// twice.
-		assertThat(reads.get()).isLessThanOrEqualTo(24);
+		// The first worker has read, claimed and counted, and the second one has read
+		// once or twice.
+		assertThat(reads.get()).isLessThanOrEqualTo(25);
 		IntStream.range(1, 20).forEach(this.far::add);
 		for (Future<Boolean> worker : workers) {
 			get(worker);
@@ -242,8 +242,27 @@ class KvQueueTests {
 		KvQueue<Integer> queue = afterClaim((response) -> first.getAndSet(false)
 				? CompletableFuture.failedFuture(new KvUnavailableException("lost", null))
 				: CompletableFuture.completedFuture(response));
-		assertThat(requireNonNull(queue.poll(LONG.dividedBy(2))).attempt()).isEqualTo(2);
+		assertThat(requireNonNull(queue.poll(LONG.dividedBy(2))).attempt()).isOne();
 		assertThat(this.client.getAll("a/claims/")).hasSize(1);
+	}
+
+	@Test
+	void workerGetsItsItemIfTheCountOfTheAttemptHasNoResponse() throws Exception {
+		this.near.add(1);
+		KvQueue<Integer> queue = queue(this.instances.client(new ForwardingStore(this.instances.store) {
+
+			@Override
+			public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+				return request.getSuccess(0).hasRequestPut() ? super.txn(request).thenApply((response) -> {
+					throw new KvUnavailableException("lost", null);
+				}) : super.txn(request);
+			}
+
+		}));
+		try (KvClaim<Integer> claim = requireNonNull(queue.poll(Duration.ZERO))) {
+			assertThat(claim.attempt()).isOne();
+		}
+		assertThat(this.far.take().attempt()).isEqualTo(2);
 	}
 
 	@Test
@@ -253,7 +272,7 @@ class KvQueueTests {
 		Future<KvClaim<Integer>> taking = this.instances.start(queue::take);
 		this.instances.awaitKeys("a/claims/", 1);
 		taking.cancel(true);
-		assertThat(this.far.poll(LONG.dividedBy(2))).isNotNull();
+		assertThat(requireNonNull(this.far.poll(LONG.dividedBy(2))).attempt()).isOne();
 	}
 
 	@Test
