@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -82,14 +84,24 @@ final class CacheWriter {
 	private CompletableFuture<Boolean> sendEviction(String id, KvClient sender) {
 		Change change = new Change(true, this.cache, id);
 		Epoch epoch = this.feed.epoch();
-		TxnRequest request = TxnRequest.newBuilder()
+		TxnRequest deletions = TxnRequest.newBuilder()
 			.addAllSuccess((this.shared != null) ? this.shared.evict(id) : List.of())
-			.addSuccess(this.feed.announce(change))
 			.build();
+		TxnRequest request = deletions.toBuilder().addSuccess(this.feed.announce(change)).build();
 		return CompletableFuture.completedFuture(request).thenCompose(sender::txnAsync).thenApply((response) -> {
 			acknowledged(change, epoch, response);
 			return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
+		}).exceptionallyCompose((failure) -> {
+			// A full store refuses the announcement, but the values may be what fills it.
+			CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
+			return (this.shared != null && isNoSpace(failure))
+					? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
 		});
+	}
+
+	private static boolean isNoSpace(Throwable failure) {
+		return NestedExceptionUtils.getMostSpecificCause(failure) instanceof EtcdException ex
+				&& ex.error() == EtcdError.NO_SPACE;
 	}
 
 	/**

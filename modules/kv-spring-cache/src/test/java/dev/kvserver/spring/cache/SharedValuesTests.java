@@ -16,10 +16,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.spring.cache.FaultyConnection.State;
 import dev.kvserver.spring.cache.Instances.Instance;
 import org.junit.jupiter.api.AutoClose;
@@ -34,6 +38,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class SharedValuesTests {
 
@@ -124,6 +129,20 @@ class SharedValuesTests {
 		await("a second request for the lock")
 			.until(() -> this.one.client().getAll(this.prefix + "loads/").size() == 2);
 		return waiting;
+	}
+
+	@Test
+	void fullStoreIsFreedByClearingAndLoadsGoOn() {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build())) {
+			Duration timeout = Duration.ofMinutes(1);
+			Instance instance = this.instances.start(server.store(), timeout, () -> {
+			});
+			instance.cache().put("a", "large");
+			server.controls().alarm(AlarmType.NOSPACE, true, timeout);
+			assertThat(instance.cache().get("b", () -> "loaded")).isEqualTo("loaded");
+			assertThatThrownBy(instance.cache()::clear).isSameAs(EtcdError.NO_SPACE.exception());
+			assertThat(instance.client().getAll(this.prefix + "values/")).isEmpty();
+		}
 	}
 
 	@Test
