@@ -15,6 +15,7 @@ import com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.function.Predicate.not;
+import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 /**
  * The content of a session, which is the value of one key. Immutable.
@@ -85,6 +86,24 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 				|| !this.timeout.equals(other.timeout) || endSeconds() != other.endSeconds()
 				|| this.accessed.isBefore(other.accessed.minusSeconds(1))
 				|| !this.accessed.isBefore(other.accessed.plus(UNSTORED_ACCESS_MAX));
+	}
+
+	/** Whether this only differs from another version by a later access. */
+	boolean isAccessOf(SessionRecord before) {
+		return this.id.equals(before.id) && this.attributes.equals(before.attributes)
+				&& this.timeout.equals(before.timeout) && !this.accessed.isBefore(before.accessed);
+	}
+
+	/**
+	 * Whether this lacks the login of another version, or its CSRF token, which Spring
+	 * Security removes first.
+	 */
+	boolean isLogoutOf(SessionRecord before) {
+		return before.attributes.keySet()
+			.stream()
+			.filter(not(this.attributes::containsKey))
+			.anyMatch((name) -> name.equals("SPRING_SECURITY_CONTEXT") || name.equals(PRINCIPAL_NAME_INDEX_NAME)
+					|| name.endsWith("CsrfTokenRepository.CSRF_TOKEN"));
 	}
 
 	/**

@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
@@ -21,6 +23,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 import static dev.kvserver.spring.session.SessionRequests.entry;
 import static dev.kvserver.spring.session.SessionRequests.exists;
@@ -92,14 +95,17 @@ final class SessionStore {
 			return this.settings.codec().decode(value);
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// After a class has changed, this happens in every request.
-			Instant now = now();
-			if (now.isAfter(this.nextWarning)) {
-				this.nextWarning = now.plusSeconds(10);
-				logger.warn("The session attribute '{}' cannot be read and counts as absent: {}", name,
-						ex.getMessage());
-			}
+			warn("The session attribute '" + name + "' cannot be read and counts as absent: " + ex.getMessage());
 			return null;
+		}
+	}
+
+	/** For what can happen in every request. */
+	private void warn(String message) {
+		Instant now = now();
+		if (now.isAfter(this.nextWarning)) {
+			this.nextWarning = now.plusSeconds(10);
+			logger.warn(message);
 		}
 	}
 
@@ -189,7 +195,26 @@ final class SessionStore {
 		if (!merged.differsFrom(content)) {
 			return CompletableFuture.completedFuture(current);
 		}
-		return write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged), retry);
+		return write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged), retry)
+			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.deadlineNanos()));
+	}
+
+	/**
+	 * A full store only accepts deletions. Requests that only read have to work then, and
+	 * so do logouts that change the session instead of deleting it.
+	 */
+	private CompletableFuture<@Nullable StoredSession> unlessFull(Throwable failure, StoredSession current,
+			SessionRecord refused, long deadlineNanos) {
+		boolean full = NestedExceptionUtils.getMostSpecificCause(failure) instanceof EtcdException ex
+				&& ex.error() == EtcdError.NO_SPACE;
+		if (full && refused.isLogoutOf(current.content())) {
+			return delete(current, deadlineNanos);
+		}
+		if (full && refused.isAccessOf(current.content())) {
+			warn("Sessions are not prolonged, since the store is full. Delete keys, or raise its quota");
+			return CompletableFuture.completedFuture(current);
+		}
+		return CompletableFuture.failedFuture(failure);
 	}
 
 	CompletableFuture<?> delete(String id) {

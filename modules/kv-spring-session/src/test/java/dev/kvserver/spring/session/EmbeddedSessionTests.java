@@ -217,6 +217,32 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
+	void fullStoreOnlyFailsRequestsThatChangeTheirSession() {
+		KvSession session = saved(Map.of("a", 1));
+		TestKv.Outage outage = this.server.kv().noSpace();
+		advance(Duration.ofMinutes(2));
+		request(session);
+		session.removeAttribute("a");
+		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> this.sessions.save(session));
+		outage.close();
+		assertThat(attributes(find(session))).isEqualTo(Map.of("a", 1));
+	}
+
+	/** That of WebFlux, and the first step of one with the flush mode immediate. */
+	@ParameterizedTest
+	@ValueSource(strings = { "SPRING_SECURITY_CONTEXT",
+			"org.springframework.security.web.csrf.HttpSessionCsrfTokenRepository.CSRF_TOKEN" })
+	void logoutByAChangeDeletesTheSessionInAFullStore(String attribute) {
+		KvSession session = saved(Map.of(attribute, login("ann")));
+		TestKv.Outage outage = this.server.kv().noSpace();
+		session.removeAttribute(attribute);
+		session.changeSessionId();
+		this.sessions.save(session);
+		outage.close();
+		assertThat(keys()).allMatch((key) -> key.startsWith("leases/"));
+	}
+
+	@Test
 	void logoutFollowsAChangeOfTheIdInTheSameRequest() {
 		KvSession session = saved(Map.of(PRINCIPAL, "ann"));
 		this.sessions.deleteById(session.changeSessionId());
