@@ -69,7 +69,7 @@ final class ExpiringLeases {
 	<R> R write(Function<ToLongFunction<Duration>, R> write) {
 		Map<Instant, Shared> used = new HashMap<>();
 		ToLongFunction<Duration> leases = (timeToLive) -> {
-			Instant deadline = deadline(timeToLive);
+			Instant deadline = roundUp(this.clock.now().plus(timeToLive));
 			Shared lease = take(deadline);
 			used.put(deadline, lease);
 			// An interrupt must not cancel the grant for other threads.
@@ -88,8 +88,8 @@ final class ExpiringLeases {
 	}
 
 	/** Like {@link #write}, for one key and without blocking. */
-	<R> CompletableFuture<R> writeAsync(Duration timeToLive, Function<Long, CompletableFuture<R>> write) {
-		Instant deadline = deadline(timeToLive);
+	<R> CompletableFuture<R> writeAsync(Instant end, Function<Long, CompletableFuture<R>> write) {
+		Instant deadline = roundUp(end);
 		Shared lease = take(deadline);
 		return lease.id.thenCompose(write).exceptionallyCompose((failure) -> {
 			if (!CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
@@ -100,8 +100,8 @@ final class ExpiringLeases {
 		});
 	}
 
-	private Instant deadline(Duration timeToLive) {
-		return this.clock.now().plus(timeToLive).plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+	private static Instant roundUp(Instant end) {
+		return end.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
 	}
 
 	private synchronized void forget(Map<Instant, Shared> leases) {

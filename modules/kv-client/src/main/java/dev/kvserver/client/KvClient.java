@@ -1,6 +1,7 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +15,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -442,8 +445,33 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public CompletableFuture<TxnResponse> txnAsync(Duration timeToLive, LongFunction<TxnRequest> request) {
-		return this.parts.expiring()
-			.writeAsync(ExpiringLeases.check(timeToLive), (lease) -> txnAsync(request.apply(lease)));
+		return txnAsync(timer().now().plus(ExpiringLeases.check(timeToLive)), request);
+	}
+
+	/**
+	 * Runs a transaction like {@link #txnAsync(Duration, LongFunction)}, whose key
+	 * expires at a given time.
+	 * @param deadline by {@link #timer()}; rounded up to seconds, before the year 2240
+	 * @param request gets the id of the lease, and returns etcd's request
+	 * @return etcd's response
+	 */
+	public CompletableFuture<TxnResponse> txnAsync(Instant deadline, LongFunction<TxnRequest> request) {
+		return this.parts.expiring().writeAsync(deadline, (lease) -> txnAsync(request.apply(lease)));
+	}
+
+	/**
+	 * Ends a lease of any client, and so deletes all its keys.
+	 * @param lease the id, as in {@link KvEntry#lease()}
+	 * @return whether the lease existed
+	 */
+	public CompletableFuture<Boolean> revokeAsync(long lease) {
+		return this.responses.withTimeout(this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()))
+			.handle((response, failure) -> {
+				if (failure != null && !CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+					throw CallFailures.unwrap(failure);
+				}
+				return failure == null;
+			});
 	}
 
 	/**

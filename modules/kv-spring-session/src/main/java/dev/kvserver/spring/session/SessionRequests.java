@@ -25,10 +25,6 @@ final class SessionRequests {
 			.build();
 	}
 
-	static Compare exists(String key) {
-		return hasRevision(key, 0).toBuilder().setResult(Compare.CompareResult.GREATER).build();
-	}
-
 	static RequestOp get(String key) {
 		return QueueKeys.get(QueueKeys.one(ByteString.copyFromUtf8(key)));
 	}

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 import static dev.kvserver.spring.session.SessionRequests.entry;
-import static dev.kvserver.spring.session.SessionRequests.exists;
 import static dev.kvserver.spring.session.SessionRequests.get;
 import static dev.kvserver.spring.session.SessionRequests.hasRevision;
 import static dev.kvserver.spring.session.SessionRequests.put;
@@ -124,7 +123,7 @@ final class SessionStore {
 			if (stored == null || !stored.content().hasEnded(now())) {
 				return CompletableFuture.completedFuture(stored);
 			}
-			return this.leases.revoke(stored.lease())
+			return this.client.revokeAsync(stored.lease())
 				.thenCompose((revoked) -> this.client.getAsync(key))
 				.thenApply(StoredSession::of)
 				.thenApply((left) -> (left != null && !left.content().hasEnded(now())) ? left : null);
@@ -162,7 +161,7 @@ final class SessionStore {
 
 	private CompletableFuture<@Nullable StoredSession> create(SessionRecord session, long deadlineNanos) {
 		checkDeadline(deadlineNanos);
-		return write(null, session, (absent) -> create(session, deadlineNanos));
+		return new Write(null, session).commit((absent) -> create(session, deadlineNanos));
 	}
 
 	/**
@@ -195,7 +194,8 @@ final class SessionStore {
 		if (!merged.differsFrom(content)) {
 			return CompletableFuture.completedFuture(current);
 		}
-		return write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged), retry)
+		return new Write(current, merged.attributes().equals(content.attributes()) ? merged : indexed(merged))
+			.commit(retry)
 			.exceptionallyCompose((failure) -> unlessFull(failure, current, merged, change.deadlineNanos()));
 	}
 
@@ -280,19 +280,6 @@ final class SessionStore {
 					: retry.with(StoredSession.of(entry(response, 0))));
 	}
 
-	private CompletableFuture<@Nullable StoredSession> write(@Nullable StoredSession current, SessionRecord next,
-			Retry retry) {
-		long end = next.endSeconds();
-		if (current != null && current.content().endSeconds() == end) {
-			return new Write(current, next, current.lease(), null).commit(retry);
-		}
-		if (end == SessionRecord.NEVER) {
-			return new Write(current, next, 0, null).commit(retry);
-		}
-		return this.leases.endingAt(end)
-			.thenCompose((lease) -> new Write(current, next, lease.id(), lease).commit(retry));
-	}
-
 	/** Continues after a transaction has certainly not been applied. */
 	@FunctionalInterface
 	private interface Retry {
@@ -317,33 +304,45 @@ final class SessionStore {
 
 		private final SessionRecord next;
 
-		private final long leaseId;
-
-		/** {@code null} if the session stays on its lease, or needs none. */
-		private final SessionLeases.@Nullable Lease newLease;
-
 		private final String key;
 
 		private final String currentKey;
 
-		Write(@Nullable StoredSession current, SessionRecord next, long leaseId,
-				SessionLeases.@Nullable Lease newLease) {
+		/** The lease in the request that was sent last, 0 for none. */
+		private volatile long leaseId;
+
+		Write(@Nullable StoredSession current, SessionRecord next) {
 			this.current = current;
 			this.next = next;
-			this.leaseId = leaseId;
-			this.newLease = newLease;
 			this.key = this.keys.data(next.id());
 			this.currentKey = (current != null && !current.content().id().equals(next.id()))
 					? this.keys.data(current.content().id()) : this.key;
 		}
 
 		CompletableFuture<@Nullable StoredSession> commit(Retry retry) {
+			return send().thenCompose((response) -> response.getSucceeded()
+					? written(response.getHeader().getRevision()) : refused(response, retry));
+		}
+
+		private CompletableFuture<TxnResponse> send() {
+			KvClient client = SessionStore.this.client;
+			long end = this.next.endSeconds();
+			if (this.current != null && this.current.content().endSeconds() == end) {
+				return client.txnAsync(request(this.current.lease()).build());
+			}
+			if (end == SessionRecord.NEVER) {
+				return client.txnAsync(request(0).build());
+			}
+			return client.txnAsync(Instant.ofEpochSecond(end),
+					(lease) -> request(lease).addSuccess(SessionStore.this.leases.register(end, lease)).build());
+		}
+
+		private TxnRequest.Builder request(long lease) {
+			this.leaseId = lease;
 			TxnRequest.Builder txn = TxnRequest.newBuilder();
 			addConditions(txn);
 			addWrites(txn);
-			return SessionStore.this.client.txnAsync(txn.build())
-				.thenCompose((response) -> response.getSucceeded() ? written(response.getHeader().getRevision())
-						: refused(response, retry));
+			return txn;
 		}
 
 		private boolean createsKey() {
@@ -357,9 +356,6 @@ final class SessionStore {
 			}
 			if (createsKey()) {
 				txn.addCompare(hasRevision(this.key, 0)).addFailure(get(this.key));
-			}
-			if (this.newLease != null) {
-				txn.addCompare(exists(this.newLease.key())).addFailure(get(this.newLease.key()));
 			}
 		}
 
@@ -400,9 +396,6 @@ final class SessionStore {
 		private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, Retry retry) {
 			if (createsKey() && entry(response, 1) != null) {
 				throw new IllegalStateException("The SessionIdGenerator has returned the id of another session");
-			}
-			if (this.newLease != null && entry(response, response.getResponsesCount() - 1) == null) {
-				SessionStore.this.leases.forget(this.newLease);
 			}
 			return retry.with(StoredSession.of(entry(response, 0)));
 		}

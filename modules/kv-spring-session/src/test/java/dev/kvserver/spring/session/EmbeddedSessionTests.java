@@ -10,10 +10,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -172,12 +174,14 @@ class EmbeddedSessionTests extends KvSessionContract {
 	}
 
 	@Test
-	void sessionsShareLeasesOfLimitedSize(KvServer running) {
-		for (int i = 0; i <= SessionLeases.SESSIONS_MAX; i++) {
+	void sessionsAndValuesThatEndTogetherShareALease(KvServer running) {
+		for (int i = 0; i < 100; i++) {
 			saved(Map.of(PRINCIPAL, "ann"));
 		}
-		assertThat(running.controls().leases()).hasSize(2);
-		assertThat(this.other.findByPrincipalName("ann")).hasSize(SessionLeases.SESSIONS_MAX + 1);
+		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of())).lease()));
+		client().values("values/", KvCodec.text()).put("a", "1", Duration.between(client().timer().now(), end));
+		assertThat(running.controls().leases()).hasSize(1);
+		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}
 
 	@Test
