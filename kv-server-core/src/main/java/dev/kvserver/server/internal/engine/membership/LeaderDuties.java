@@ -79,6 +79,7 @@ public final class LeaderDuties implements Agent {
 		if (this.term.hasChanged()) {
 			if (this.term.isLeading()) {
 				this.expiry.lead(this.extensionNanos);
+				this.checkpoints.lead();
 			}
 			else {
 				this.expiry.follow();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.server.internal.store.lease.PendingRenewals.PendingRenewal;
 import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Logs the remaining time of long leases, so that they do not start with their full TTL
  * after a restart. Otherwise, a lease of a day would never expire on a server that is
  * restarted twice a day.
+ * <p>
+ * A server may never run for a whole interval. So the first round is soon after the
+ * start, and the pauses double until they reach the interval. Short leases are left out,
+ * since their holders renew them, except for {@link DeadlineLeases}, which nobody does.
  * <p>
  * The logged time must never be less than what a client was promised. So a renewal has to
  * reset the checkpoint, and only completes when that is durable. etcd does this, too, but
@@ -34,6 +39,9 @@ public final class LeaseCheckpoints implements Agent {
 	/** The default interval. */
 	static final long INTERVAL_SECONDS = 300;
 
+	/** The time from the start to the first round. */
+	private static final long FIRST_PAUSE_SECONDS = 10;
+
 	private static final int CHECKED_PER_TURN = 10_000;
 
 	private final Lessor lessor;
@@ -45,6 +53,8 @@ public final class LeaseCheckpoints implements Agent {
 	private final boolean wanted;
 
 	private final long intervalSeconds;
+
+	private long pauseSeconds;
 
 	private long nextRoundNanos;
 
@@ -71,8 +81,7 @@ public final class LeaseCheckpoints implements Agent {
 	 * @param clock the clock for leases
 	 * @param log logs the checkpoints
 	 * @param wanted whether to create checkpoints
-	 * @param intervalSeconds the interval, above 0; there are no checkpoints of leases
-	 * with a TTL up to it
+	 * @param intervalSeconds the interval, above 0; leases with a TTL up to it are short
 	 */
 	public LeaseCheckpoints(Lessor lessor, Clock clock, LeaseCheckpointer log, boolean wanted, long intervalSeconds) {
 		this.lessor = lessor;
@@ -80,7 +89,17 @@ public final class LeaseCheckpoints implements Agent {
 		this.log = log;
 		this.wanted = wanted;
 		this.intervalSeconds = intervalSeconds;
-		this.nextRoundNanos = clock.nanoTime() + TimeUnit.SECONDS.toNanos(intervalSeconds);
+		pause(FIRST_PAUSE_SECONDS, clock.nanoTime());
+	}
+
+	/** Begins with short pauses again, since this member has become the leader. */
+	public void lead() {
+		pause(FIRST_PAUSE_SECONDS, this.clock.nanoTime());
+	}
+
+	private void pause(long seconds, long nowNanos) {
+		this.pauseSeconds = Math.min(seconds, this.intervalSeconds);
+		this.nextRoundNanos = nowNanos + TimeUnit.SECONDS.toNanos(this.pauseSeconds);
 	}
 
 	@Override
@@ -132,7 +151,7 @@ public final class LeaseCheckpoints implements Agent {
 			if (nowNanos - this.nextRoundNanos < 0) {
 				return 0;
 			}
-			this.nextRoundNanos = nowNanos + TimeUnit.SECONDS.toNanos(this.intervalSeconds);
+			pause(2 * this.pauseSeconds, nowNanos);
 			remaining = this.lessor.leases().iterator();
 		}
 		List<Lease> leases = new ArrayList<>();
@@ -140,7 +159,8 @@ public final class LeaseCheckpoints implements Agent {
 		int checked = 0;
 		while (remaining.hasNext() && leases.size() < BATCH_MAX && checked < CHECKED_PER_TURN) {
 			Lease lease = remaining.next();
-			long seconds = (lease.ttlSeconds() > this.intervalSeconds) ? lease.beginCheckpoint(nowNanos) : 0;
+			boolean due = lease.ttlSeconds() > this.intervalSeconds || DeadlineLeases.deadline(lease.id()) != null;
+			long seconds = due ? lease.beginCheckpoint(nowNanos) : 0;
 			if (seconds > 0) {
 				remainingSeconds[leases.size()] = seconds;
 				leases.add(lease);

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.lease;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -54,6 +56,40 @@ class LeaseCheckpointsTests {
 		applyAll();
 		restart(true);
 		assertThat(remainingSeconds(1)).isEqualTo(400);
+	}
+
+	@Test
+	void leasesRunDownAlthoughTheServerNeverRunsForAnInterval() {
+		long ofValues = DeadlineLeases.id(Instant.parse("2030-01-01T00:00:00Z"), 0);
+		grant(1, 1_000);
+		grant(ofValues, 200);
+		for (int start = 0; start < 2; start++) {
+			for (int second = 0; second < 80; second++) {
+				pass(Duration.ofSeconds(1));
+				applyAll();
+			}
+			restart(true);
+		}
+		// The last round was after 10 + 20 + 40 seconds each time.
+		assertThat(remainingSeconds(1)).isEqualTo(860);
+		assertThat(remainingSeconds(ofValues)).isEqualTo(60);
+	}
+
+	@Test
+	void pausesGrowToTheIntervalAndAreShortAgainForANewLeader() {
+		grant(1, 10_000);
+		List<Integer> rounds = new ArrayList<>();
+		for (int second = 1; second <= 1_020; second++) {
+			pass(Duration.ofSeconds(1));
+			if (!this.log.isEmpty()) {
+				rounds.add(second);
+				applyAll();
+			}
+			if (second == 1_000) {
+				this.checkpoints.lead();
+			}
+		}
+		assertThat(rounds).containsExactly(10, 30, 70, 150, 310, 610, 910, 1_010);
 	}
 
 	@Test
