@@ -15,6 +15,7 @@ import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.client.KvTimer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvLocalState;
+import dev.kvserver.spring.boot.data.KvSerialization;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -77,8 +78,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 		this.feed = new ChangeFeed(client, properties.getPrefix() + "changes", properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME, new KvLockListener() {
 		});
-		this.serialization = new CacheSerialization(
-				Stream.concat(packages.stream(), properties.getAllowedPackages().stream()).toList(),
+		this.serialization = new KvSerialization("kv.cache.allowed-classes", properties.getAllowedClasses(), packages,
 				ClassUtils.getDefaultClassLoader());
 	}
 

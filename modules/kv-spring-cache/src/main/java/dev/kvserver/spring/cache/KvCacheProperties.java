@@ -45,10 +45,10 @@ public class KvCacheProperties implements KvPropertyGroup {
 	private boolean transactionAware;
 
 	/**
-	 * Packages whose classes may be in shared values, besides those of the application
-	 * and the JDK's values and collections. Includes their subpackages.
+	 * Further classes that shared values can have, such as 'com.example.Money', or
+	 * 'com.example.**' for a package and those below it. A leading '!' refuses classes.
 	 */
-	private List<String> allowedPackages = new ArrayList<>();
+	private List<String> allowedClasses = new ArrayList<>();
 
 	/** Caches that exist from the start, with the settings in which they differ. */
 	private Map<String, Settings> caches = new LinkedHashMap<>();
@@ -101,12 +101,12 @@ public class KvCacheProperties implements KvPropertyGroup {
 		this.transactionAware = transactionAware;
 	}
 
-	public List<String> getAllowedPackages() {
-		return this.allowedPackages;
+	public List<String> getAllowedClasses() {
+		return this.allowedClasses;
 	}
 
-	public void setAllowedPackages(List<String> allowedPackages) {
-		this.allowedPackages = allowedPackages;
+	public void setAllowedClasses(List<String> allowedClasses) {
+		this.allowedClasses = allowedClasses;
 	}
 
 	public Map<String, Settings> getCaches() {

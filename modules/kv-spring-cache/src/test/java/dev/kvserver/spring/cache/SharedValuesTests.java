@@ -161,8 +161,8 @@ class SharedValuesTests {
 		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", new Object()))
 			.withMessageContaining("Serializable");
 		assertThatIllegalArgumentException().isThrownBy(() -> this.one.cache().put("a", List.of(new File("a"))))
-			.withMessageContainingAll("java.io.File", "kv.cache.allowed-packages");
-		this.instances.properties().setAllowedPackages(List.of("java.io"));
+			.withMessageContainingAll("java.io.File", "kv.cache.allowed-classes");
+		this.instances.properties().setAllowedClasses(List.of("java.io.*"));
 		this.instances.start().cache().put("a", new File("a"));
 		assertThat(this.instances.start().cache().get("a", File.class)).hasName("a");
 	}

@@ -3,7 +3,6 @@ package dev.kvserver.spring.session;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.data.KvSerialization;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -58,18 +58,21 @@ import org.springframework.util.StringUtils;
 @EnableConfigurationProperties(KvSessionProperties.class)
 public final class KvSessionAutoConfiguration {
 
+	/**
+	 * What Spring keeps for a bean of the session scope that has a destroy method. A
+	 * forged one could call any method, and Spring Session does not call it when a
+	 * session ends. So only a placeholder is stored.
+	 */
+	private static final String DESTRUCTION_CALLBACK = "org.springframework.web.context.request."
+			+ "DestructionCallbackBindingListener";
+
 	@Bean
 	@ConditionalOnMissingBean(name = "kvSessionCodec")
-	FilteredSerialization kvSessionCodec(KvSessionProperties properties, ConfigurableBeanFactory beans) {
-		List<String> allowed = new ArrayList<>(properties.getAllowedClasses());
-		for (String pattern : allowed) {
-			if (!pattern.matches("!?[\\p{javaJavaIdentifierPart}.]*(\\p{javaJavaIdentifierPart}|\\*|\\w\\.\\*\\*)")) {
-				throw new InvalidConfigurationPropertyValueException("kv.session.allowed-classes", pattern,
-						"Expected the name of a class, or that of a package followed by '.*' or '.**'.");
-			}
-		}
-		packages(beans).forEach((name) -> allowed.add(name + ".**"));
-		return new FilteredSerialization(allowed, beans.getBeanClassLoader());
+	KvCodec<Object> kvSessionCodec(KvSessionProperties properties, ConfigurableBeanFactory beans) {
+		KvCodec<Object> codec = new KvSerialization("kv.session.allowed-classes", properties.getAllowedClasses(),
+				packages(beans), beans.getBeanClassLoader());
+		return KvCodec.of((value) -> codec.encode(value.getClass().getName().equals(DESTRUCTION_CALLBACK) ? "" : value),
+				codec::decode);
 	}
 
 	private static List<String> packages(BeanFactory beans) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -48,8 +49,9 @@ record SessionRecord(String id, Instant created, Instant accessed, Duration time
 	private static final int FORMAT = 1;
 
 	SessionRecord {
-		attributes = Map.copyOf(attributes);
-		indexes = Set.copyOf(indexes);
+		// Map.copyOf takes quadratic time for names that were chosen to collide.
+		attributes = Collections.unmodifiableMap(new HashMap<>(attributes));
+		indexes = Collections.unmodifiableSet(new HashSet<>(indexes));
 	}
 
 	/** Returns the second since 1970 in which the session ends, or {@link #NEVER}. */

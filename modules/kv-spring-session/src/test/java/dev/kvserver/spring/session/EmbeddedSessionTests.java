@@ -18,6 +18,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.data.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;
@@ -282,7 +283,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		return new KvSessionRepository(
 				new SessionStore(client(),
 						new SessionSettings(store().keys().prefix(), TIMEOUT, SaveMode.ALWAYS,
-								new FilteredSerialization(List.of("java.io.File"), null),
+								new KvSerialization("allowed", List.of("java.io.File"), List.of(), null),
 								UuidSessionIdGenerator.getInstance(), new PrincipalNameIndexResolver<>())),
 				FlushMode.IMMEDIATE);
 	}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.data.KvSerialization;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -30,7 +31,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 	final SessionStore store(String name, SaveMode saveMode, SessionIdGenerator ids) {
 		return new SessionStore(client(),
 				new SessionSettings("sessions/" + name + "/", TIMEOUT, saveMode,
-						new FilteredSerialization(List.of(), getClass().getClassLoader()), ids,
+						new KvSerialization("allowed", List.of(), List.of(), getClass().getClassLoader()), ids,
 						new PrincipalNameIndexResolver<>()));
 	}
 
