@@ -53,6 +53,8 @@ final class SessionStore {
 
 	private final SessionSettings settings;
 
+	private final TemporaryKeys temporaryKeys;
+
 	/**
 	 * Completes when the last write of a session has ended. The writes of an instance
 	 * take turns, since all but one of them would otherwise conflict in each round.
@@ -66,6 +68,7 @@ final class SessionStore {
 		this.keys = new SessionKeys(settings.prefix());
 		this.leases = new SessionLeases(client, this.keys);
 		this.settings = settings;
+		this.temporaryKeys = new TemporaryKeys(client);
 	}
 
 	KvClient client() {
@@ -385,12 +388,8 @@ final class SessionStore {
 				return CompletableFuture.completedFuture(
 						new StoredSession(this.next, this.current.createRevision(), revision, this.leaseId));
 			}
-			return SessionStore.this.client.deleteAsync(temporaryKey()).handle((deleted, failure) -> {
-				if (failure != null) {
-					logger.debug("A temporary key of a session stays until its lease ends", failure);
-				}
-				return new StoredSession(this.next, revision, revision, this.leaseId);
-			});
+			return SessionStore.this.temporaryKeys.delete(temporaryKey())
+				.thenApply((ended) -> new StoredSession(this.next, revision, revision, this.leaseId));
 		}
 
 		private CompletableFuture<@Nullable StoredSession> refused(TxnResponse response, Retry retry) {

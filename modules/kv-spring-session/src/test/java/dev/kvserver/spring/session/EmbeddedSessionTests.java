@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.EtcdError;
@@ -190,6 +191,17 @@ class EmbeddedSessionTests extends KvSessionContract {
 		saved(Map.of());
 		this.server.kv().reset();
 		assertThat(entry(saved(Map.of())).lease()).isNotZero();
+	}
+
+	@Test
+	void sessionsThatAreCreatedTogetherAreAllAnnounced() {
+		SessionStore store = store();
+		List<KvSession> created = Stream.generate(() -> KvSession.create(store, null)).limit(50).toList();
+		created.stream().map(KvSession::save).toList().forEach(CompletableFuture::join);
+		assertThat(keys()).noneMatch((key) -> key.startsWith("new/"));
+		await("all events").until(() -> this.events.size() == created.size());
+		assertThat(this.events).extracting((event) -> ((SessionCreatedEvent) event).getSessionId())
+			.containsExactlyInAnyOrderElementsOf(created.stream().map(KvSession::getId).toList());
 	}
 
 	@Test

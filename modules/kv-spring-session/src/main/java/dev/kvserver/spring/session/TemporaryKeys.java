@@ -1,0 +1,88 @@
+package dev.kvserver.spring.session;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import io.grpc.Context;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the keys that are left when a session is created or gets a new id. Keys that
+ * arrive during a deletion are combined into the next one. Thread-safe.
+ */
+final class TemporaryKeys {
+
+	private static final Logger logger = LoggerFactory.getLogger(TemporaryKeys.class);
+
+	/** Well below the default of {@code max-txn-ops}. */
+	static final int KEYS_MAX = 32;
+
+	private final KvClient client;
+
+	/** Not sent yet. Guarded by this. */
+	private Batch next = new Batch();
+
+	/** The batches without a response. Guarded by this. */
+	private int running;
+
+	TemporaryKeys(KvClient client) {
+		this.client = client.background();
+	}
+
+	/** Completes when the deletion has ended. Its failure is only logged. */
+	CompletableFuture<?> delete(String key) {
+		CompletableFuture<?> ended;
+		Batch ready;
+		synchronized (this) {
+			this.next.txn.addSuccess(SessionRequests.delete(key));
+			ended = this.next.ended;
+			ready = takeIfReady();
+		}
+		send(ready);
+		return ended;
+	}
+
+	private synchronized @Nullable Batch takeIfReady() {
+		Batch batch = this.next;
+		if (batch.txn.getSuccessCount() < ((this.running == 0) ? 1 : KEYS_MAX)) {
+			return null;
+		}
+		this.next = new Batch();
+		this.running++;
+		return batch;
+	}
+
+	/** A batch belongs to several callers, so the gRPC call of none may cancel it. */
+	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+	private void send(@Nullable Batch batch) {
+		if (batch != null) {
+			CompletableFuture.completedFuture(batch.txn.build())
+				.thenComposeAsync(this.client::txnAsync, Context.ROOT::run)
+				.whenComplete((response, failure) -> end(batch, failure));
+		}
+	}
+
+	/** The next batch starts first, since dependent stages may take long. */
+	private void end(Batch batch, @Nullable Throwable failure) {
+		if (failure != null) {
+			logger.debug("Temporary keys of sessions stay until their leases end", failure);
+		}
+		synchronized (this) {
+			this.running--;
+		}
+		send(takeIfReady());
+		batch.ended.complete(null);
+	}
+
+	private static final class Batch {
+
+		private final TxnRequest.Builder txn = TxnRequest.newBuilder();
+
+		private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+
+	}
+
+}
