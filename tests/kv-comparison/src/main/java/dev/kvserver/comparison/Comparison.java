@@ -63,7 +63,7 @@ public final class Comparison {
 	private void measure() throws Exception {
 		run("prepare", 0);
 		if (this.setUp.isCluster()) {
-			row("Contended update", "update", 3, 2);
+			row("Contended update", "update", 5, 2);
 			row("Hot counter", "count", 1, 2);
 			invalidation();
 			kill();
@@ -98,12 +98,13 @@ public final class Comparison {
 		return operations;
 	}
 
+	/** The warm-up leaves no session, so it can be equally long for all products. */
 	private void sessions() throws Exception {
-		long first = run("create", 1).get(0)[0];
+		run("visit", 7);
 		long before = memoryBytes();
-		long further = row("New session", "create", 0, 16);
-		put("Sessions", Table.count(first + further));
-		put("Memory per session", Table.count((memoryBytes() - before) / Math.max(1, further)) + " B");
+		long created = row("New session", "create", 0, 16);
+		put("Sessions", Table.count(created));
+		put("Memory per session", Table.count((memoryBytes() - before) / Math.max(1, created)) + " B");
 	}
 
 	private long memoryBytes() throws Exception {

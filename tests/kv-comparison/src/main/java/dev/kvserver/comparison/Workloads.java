@@ -71,8 +71,9 @@ class Workloads {
 			case "near" -> hits(requireNonNull(this.caches.getCache(Backend.NEAR)), 1, 64, nanos);
 			case "plain" -> hits(requireNonNull(this.caches.getCache(Backend.PLAIN)), THREADS, 8, nanos);
 			case "create" -> Load.run(THREADS, 1, nanos, (random) -> createSession());
-			case "read" -> repeat(nanos, (random) -> request(random, false));
-			case "change" -> repeat(nanos, (random) -> request(random, true));
+			case "visit" -> repeat(nanos, (random) -> visit());
+			case "read" -> repeat(nanos, (random) -> request(anyId(random), false));
+			case "change" -> repeat(nanos, (random) -> request(anyId(random), true));
 			case "update" ->
 				repeat(nanos, (random) -> this.backend.update(KEYS[random.nextInt(CONTENDED_KEYS)], Workloads::addOne));
 			case "count" -> repeat(nanos, (random) -> this.backend.increment("counter"));
@@ -100,17 +101,33 @@ class Workloads {
 		if (number == SESSIONS) {
 			return false;
 		}
+		this.ids.set(number, newSession());
+		return true;
+	}
+
+	/** The whole life of a session. */
+	private void visit() {
+		String id = newSession();
+		request(id, false);
+		request(id, true);
+		this.sessions.deleteById(id);
+	}
+
+	private String newSession() {
 		Session session = this.sessions.createSession();
 		session.setAttribute("profile", VALUE);
 		session.setAttribute("visits", 0);
 		this.sessions.save(session);
-		this.ids.set(number, session.getId());
-		return true;
+		return session.getId();
+	}
+
+	private String anyId(SplittableRandom random) {
+		return this.ids.get(skewed(random, this.created.get()));
 	}
 
 	/** Makes the calls that Spring Session's filter makes for a request. */
-	private void request(SplittableRandom random, boolean changing) {
-		Session session = requireNonNull(this.sessions.findById(this.ids.get(skewed(random, this.created.get()))));
+	private void request(String id, boolean changing) {
+		Session session = requireNonNull(this.sessions.findById(id));
 		session.setLastAccessedTime(Instant.now());
 		String profile = session.getRequiredAttribute("profile");
 		if (changing) {
