@@ -162,11 +162,10 @@ public final class KvQueue<T> {
 			if (item.version() > this.attemptsMax) {
 				fail(taker, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
 			}
-			else {
+			else if (this.items.countAttempt(taker, claimed)) {
+				// Decoding is part of the attempt, since it can end the worker, too.
 				T value = new KvValue<>(id, item, this.codec).value();
-				if (this.items.countAttempt(taker, claimed)) {
-					claim = new KvClaim<>(claimed.hold(), id, value, item.version(), QueueKeys.delete(item.key()));
-				}
+				claim = new KvClaim<>(claimed.hold(), id, value, item.version(), QueueKeys.delete(item.key()));
 			}
 		}
 		catch (KvDecodeException ex) {

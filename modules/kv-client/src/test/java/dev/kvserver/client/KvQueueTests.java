@@ -130,6 +130,22 @@ class KvQueueTests {
 	}
 
 	@Test
+	void itemWhoseDecodingEndsItsWorkersFails() throws Exception {
+		KvCodec<Integer> fragile = KvCodec.of(NUMBERS::encode, (bytes) -> {
+			if (NUMBERS.decode(bytes) == 13) {
+				throw new StackOverflowError();
+			}
+			return NUMBERS.decode(bytes);
+		});
+		KvQueue<Integer> queue = new KvQueues(this.client, "", LONG).queue("a", fragile, 1);
+		queue.add(13);
+		queue.add(2);
+		assertThatThrownBy(queue::take).isInstanceOf(StackOverflowError.class);
+		assertThat(queue.take().value()).isEqualTo(2);
+		assertThat(this.near.failed().list().map(KvValue::value)).containsExactly(13);
+	}
+
+	@Test
 	void itemsThatOtherClientsAddOrDeleteDoNotBlockIt() throws Exception {
 		this.client.put("a/queued/x/y", "1");
 		KvClaim<Integer> deleted = this.near.take();
