@@ -37,14 +37,18 @@ import static java.util.Objects.requireNonNull;
  */
 public final class KvSerialization implements KvCodec<Object> {
 
-	/** Values and collections of the JDK, and their serial forms. */
+	/**
+	 * Values and collections of the JDK, and their serial forms. Sets that can be backed
+	 * by a list are left out, since they are compared in quadratic time.
+	 */
 	private static final Pattern JDK = Pattern.compile("java\\.(math\\.\\w+|time\\.[\\w.]+|sql\\.(Date|Time|Timestamp)"
 			+ "|lang\\.(Object|Number|Boolean|Character|Byte|Short|Integer|Long|Float|Double|String(Builder|Buffer)?"
 			+ "|StackTraceElement)|net\\.UR[IL]|util\\.(ArrayList|LinkedList|ArrayDeque|Vector|Stack|Hashtable"
 			+ "|Properties|(Linked)?Hash(Map|Set)|Tree(Map|Set)|Enum(Map|Set)(\\$\\w+)?|(Regular|Jumbo)EnumSet|CollSer"
-			+ "|ImmutableCollections\\$\\w+|Collections\\$(?!CopiesList)[\\w$]+|Arrays\\$ArrayList|AbstractMap\\$\\w+"
-			+ "|BitSet|UUID|Date|(Gregorian)?Calendar|(Simple)?TimeZone|Locale|Currency|concurrent\\.(ConcurrentHashMap"
-			+ "[\\w$]*|ConcurrentLinked(Queue|Deque)|CopyOnWriteArray(List|Set)|(atomic|locks)\\.[\\w$]+)))"
+			+ "|ImmutableCollections\\$\\w+|Collections\\$(?!CopiesList|.*Entry)[\\w$]+|Arrays\\$ArrayList"
+			+ "|AbstractMap\\$\\w+|BitSet|UUID|Date|(Gregorian)?Calendar|(Simple)?TimeZone|Locale|Currency"
+			+ "|concurrent\\.(ConcurrentHashMap[\\w$]*|ConcurrentLinked(Queue|Deque)|CopyOnWriteArrayList"
+			+ "|(atomic|locks)\\.[\\w$]+)))"
 			+ "|java\\.lang\\.String\\$CaseInsensitiveComparator|sun\\.util\\.calendar\\.ZoneInfo");
 
 	/** What Spring keeps in sessions. */
@@ -99,6 +103,9 @@ public final class KvSerialization implements KvCodec<Object> {
 		catch (IOException ex) {
 			throw new IllegalArgumentException("A " + value.getClass().getName() + " cannot be stored. Make it "
 					+ "Serializable, or use another codec: " + ex, ex);
+		}
+		catch (StackOverflowError ex) {
+			throw new IllegalArgumentException("The value is nested too deeply", ex);
 		}
 		ByteString bytes = output.toByteString();
 		SerialCost.check(bytes);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,8 @@ import static java.io.ObjectStreamConstants.baseWireHandle;
  * <li>All keys of a hash table may collide, so each counts once for each other one.
  * <li>A key must not lead to a cycle. A reference back to an object of the application
  * ends there, since a class that hashed it could not be a key at all.
+ * <li>Some classes keep a copy of an array or a string, which all their objects could
+ * share. Their steps together have a lower limit, for the sake of the heap.
  * </ul>
  * This only holds if the JDK sees the same structure, so streams that it could read
  * differently are refused.
@@ -58,6 +61,11 @@ final class SerialCost {
 	private static final long STEPS_MAX = 200_000_000;
 
 	private static final int BYTES_PER_STEP = 16;
+
+	private static final long COPIED_STEPS_MAX = 2_000_000;
+
+	private static final Pattern COPYING = Pattern
+		.compile("java\\.((lang|math|net|sql)\\..*|util\\.(BitSet|Locale|Vector|.*ReferenceArray))");
 
 	/** Tables that sort colliding keys, if they all have the same comparable class. */
 	private static final Set<String> SORTING = Set.of("java.util.HashMap", "java.util.HashSet",
@@ -76,6 +84,8 @@ final class SerialCost {
 	private final List<Object> handles = new ArrayList<>();
 
 	private final Set<String> extended = new HashSet<>();
+
+	private long copiedSteps;
 
 	private SerialCost(ByteString bytes) {
 		this.in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
@@ -175,7 +185,7 @@ final class SerialCost {
 			}
 		}
 		expect(this.in.readByte() == TC_ENDBLOCKDATA);
-		Type type = new Type(name, flags, primitiveBytes, objects, type(depth + 1));
+		Type type = new Type(name, flags, primitiveBytes, objects, COPYING.matcher(name).matches(), type(depth + 1));
 		if ((flags & (SC_WRITE_METHOD | SC_EXTERNALIZABLE)) != 0 || type.parent() != null) {
 			this.extended.add(name);
 		}
@@ -225,8 +235,10 @@ final class SerialCost {
 		if (parent != null) {
 			readFields(object, parent, depth + 1);
 		}
+		long stepsBefore = object.steps;
 		// The only field of the serial form of List.of, Set.of and Map.of says which.
-		boolean tagged = type.name().equals("java.util.CollSer") && type.primitiveBytes() == Integer.BYTES;
+		boolean tagged = type.name().equals("java.util.CollSer");
+		expect(!tagged || type.primitiveBytes() == Integer.BYTES);
 		int tag = tagged ? this.in.readInt() & 0xff : 0;
 		add(object, skip(tagged ? 0 : type.primitiveBytes()));
 		readParts(object, type.objects(), depth);
@@ -242,6 +254,8 @@ final class SerialCost {
 				addCollisions(object, type.name(), parts, partsPerKey);
 			}
 		}
+		this.copiedSteps += type.copying() ? object.steps - stepsBefore : 0;
+		limit(this.copiedSteps <= COPIED_STEPS_MAX, "could take too much memory to read");
 	}
 
 	/** Reads what a class writes itself, and returns the objects in it. */
@@ -304,7 +318,8 @@ final class SerialCost {
 	}
 
 	/** A class as the stream describes it. */
-	private record Type(String name, byte flags, int primitiveBytes, int objects, @Nullable Type parent) {
+	private record Type(String name, byte flags, int primitiveBytes, int objects, boolean copying,
+			@Nullable Type parent) {
 
 		int levels() {
 			return (this.parent != null) ? this.parent.levels() + 1 : 1;

@@ -1,13 +1,16 @@
 package dev.kvserver.spring.session;
 
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.io.ObjectStreamConstants;
 import java.io.Serializable;
 import java.io.StreamCorruptedException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
@@ -33,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -118,7 +122,8 @@ class KvSerializationTests {
 
 	static Stream<Object> otherValues() {
 		return Stream.of(new File("a"), new File[0][0], new HashMap<>(Map.of("a", new File("a"))),
-				new IllegalStateException(new Carrier(new File("a"))), new NamingException(), new PriorityQueue<>());
+				new IllegalStateException(new Carrier(new File("a"))), new NamingException(), new PriorityQueue<>(),
+				new CopyOnWriteArraySet<>(), Collections.unmodifiableMap(Collections.emptyMap()).entrySet());
 	}
 
 	@Test
@@ -159,6 +164,27 @@ class KvSerializationTests {
 		ByteString forged = ByteString.fromHex(hex.replace("000000017704", "000010007704"));
 		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.decode(forged))
 			.withMessageContaining("too large an array");
+	}
+
+	@Test
+	void copiesOfOneArrayCannotTakeMuchMemory() throws IOException {
+		byte[] magnitude = BigInteger.ONE.shiftLeft(400_000).toByteArray();
+		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+		try (ObjectOutputStream out = new ObjectOutputStream(bytes) {
+			{
+				enableReplaceObject(true);
+			}
+
+			@Override
+			protected Object replaceObject(Object value) {
+				return (value instanceof byte[]) ? magnitude : value;
+			}
+		}) {
+			out.writeObject(IntStream.rangeClosed(1, 1_000).mapToObj(BigInteger::valueOf).toList());
+		}
+		ByteString forged = ByteString.copyFrom(bytes.toByteArray());
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.decode(forged))
+			.withMessageContaining("too much memory");
 	}
 
 	/** Each is put into its table first, and filled afterwards. */
@@ -217,6 +243,13 @@ class KvSerializationTests {
 	}
 
 	@Test
+	void valueThatOverflowsTheStackIsNotWritten() {
+		Box deep = Stream.iterate(new Box(""), Box::new).skip(100_000).findFirst().orElseThrow();
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.encode(deep))
+			.withMessageContaining("nested too deeply");
+	}
+
+	@Test
 	void valuesThatCouldHideObjectsFromTheEstimateAreNotRead() {
 		// Any class but a record can write data of its own.
 		byte[] record = this.codec.encode(new Box(1)).toByteArray();
@@ -224,7 +257,9 @@ class KvSerializationTests {
 		// The names of types decide whether bytes are objects or numbers.
 		ByteString array = replaced(new Object[4], "\23[Ljava.lang.Object;", "\4[I[]");
 		ByteString field = replaced(new Box(""), "\22Ljava/lang/Object;", "\1B");
-		for (ByteString start : List.of(ByteString.copyFrom(record), array, field)) {
+		// The JDK ignores a further field, and still builds a hash table.
+		ByteString set = replaced(Set.of("a"), "\1I\0\3tagxp\0\0\0\2", "\2I\0\3tagZ\0\1zxp\0\0\0\2\0");
+		for (ByteString start : List.of(ByteString.copyFrom(record), array, field, set)) {
 			ByteString forged = start.concat(ByteString.fromHex("78".repeat(12)));
 			assertThatIllegalArgumentException().isThrownBy(() -> this.codec.decode(forged))
 				.withCauseInstanceOf(StreamCorruptedException.class);
