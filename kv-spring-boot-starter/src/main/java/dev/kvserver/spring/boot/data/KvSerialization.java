@@ -14,6 +14,7 @@ import java.net.URLConnection;
 import java.net.URLStreamHandler;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -51,10 +52,10 @@ public final class KvSerialization implements KvCodec<Object> {
 			+ "|(atomic|locks)\\.[\\w$]+)))"
 			+ "|java\\.lang\\.String\\$CaseInsensitiveComparator|sun\\.util\\.calendar\\.ZoneInfo");
 
-	/** What Spring keeps in sessions. */
+	/** What Spring keeps in sessions, and the pages of Spring Data. */
 	private static final List<String> SPRING = List.of("org.springframework.security.**",
-			"org.springframework.context.support.DefaultMessageSourceResolvable", "org.springframework.http.*",
-			"org.springframework.util.*", "org.springframework.validation.**",
+			"org.springframework.context.support.DefaultMessageSourceResolvable", "org.springframework.data.domain.*",
+			"org.springframework.http.*", "org.springframework.util.*", "org.springframework.validation.**",
 			"org.springframework.web.servlet.FlashMap", "org.springframework.web.util.*");
 
 	private static final Pattern PATTERN = Pattern
@@ -97,7 +98,8 @@ public final class KvSerialization implements KvCodec<Object> {
 	@Override
 	public ByteString encode(Object value) {
 		ByteString.Output output = ByteString.newOutput();
-		try (ObjectOutputStream out = new CheckedOutput(output)) {
+		Set<String> records = new HashSet<>();
+		try (ObjectOutputStream out = new CheckedOutput(output, records)) {
 			out.writeObject(value);
 		}
 		catch (IOException ex) {
@@ -108,7 +110,11 @@ public final class KvSerialization implements KvCodec<Object> {
 			throw new IllegalArgumentException("The value is nested too deeply", ex);
 		}
 		ByteString bytes = output.toByteString();
-		SerialCost.check(bytes);
+		records.retainAll(SerialCost.check(bytes));
+		if (!records.isEmpty()) {
+			throw new IllegalArgumentException(
+					"The value refers back to a record, which Java's serialization cannot read: " + records);
+		}
 		return bytes;
 	}
 
@@ -159,14 +165,20 @@ public final class KvSerialization implements KvCodec<Object> {
 
 		private final Set<Throwable> causes = Collections.newSetFromMap(new IdentityHashMap<>());
 
-		CheckedOutput(OutputStream out) throws IOException {
+		/** Receives the names of the records that are written. */
+		private final Set<String> records;
+
+		CheckedOutput(OutputStream out, Set<String> records) throws IOException {
 			super(out);
+			this.records = records;
 			enableReplaceObject(true);
 		}
 
 		@Override
 		protected void annotateClass(Class<?> type) {
-			check(type);
+			if (check(type).isRecord()) {
+				this.records.add(type.getName());
+			}
 		}
 
 		@Override
@@ -203,14 +215,14 @@ public final class KvSerialization implements KvCodec<Object> {
 
 	private final class CheckedInput extends ConfigurableObjectInputStream {
 
-		private final Set<String> extended;
+		private final Set<String> notRecords;
 
 		/** Collections allocate their arrays before they read the elements. */
 		private long elementsLeft;
 
-		CheckedInput(ByteString bytes, Set<String> extended) throws IOException {
+		CheckedInput(ByteString bytes, Set<String> notRecords) throws IOException {
 			super(bytes.newInput(), KvSerialization.this.classLoader, false);
-			this.extended = extended;
+			this.notRecords = notRecords;
 			this.elementsLeft = (long) ELEMENTS_PER_BYTE_MAX * bytes.size();
 			enableResolveObject(true);
 			// The filter of the JVM, if there is one, still applies.
@@ -231,7 +243,7 @@ public final class KvSerialization implements KvCodec<Object> {
 			// SerialCost relies on the name, and the JDK reads only the fields of
 			// records.
 			if (!type.getName().equals(description.getName())
-					|| (type.isRecord() && this.extended.contains(type.getName()))) {
+					|| (type.isRecord() && this.notRecords.contains(type.getName()))) {
 				throw new StreamCorruptedException("Invalid description of " + type.getName());
 			}
 			return type;

@@ -42,9 +42,11 @@ import static java.io.ObjectStreamConstants.baseWireHandle;
  * Specification, chapter 6, and adds up steps:
  * <ul>
  * <li>An object takes one, and those of all that it refers to, for each reference.
- * <li>All keys of a hash table may collide, so each counts once for each other one.
- * <li>A key must not lead to a cycle. A reference back to an object of the application
- * ends there, since a class that hashed it could not be a key at all.
+ * <li>All keys of a hash table may collide, so each counts once for each other one. That
+ * is paid when the table is read, and again only as a part of a key.
+ * <li>A key must not lead to a cycle. But an object of the application that its content
+ * refers back to is taken for an entity, which is hashed by its id in one step. That is
+ * an assumption: a forged value can do the same with a class that hashes its content.
  * <li>Some classes keep a copy of an array or a string, which all their objects could
  * share. Their steps together have a lower limit, for the sake of the heap.
  * </ul>
@@ -83,9 +85,11 @@ final class SerialCost {
 	/** The parts and types that references can point to. */
 	private final List<Object> handles = new ArrayList<>();
 
-	private final Set<String> extended = new HashSet<>();
+	private final Set<String> notRecords = new HashSet<>();
 
 	private long copiedSteps;
+
+	private long tableSteps;
 
 	private SerialCost(ByteString bytes) {
 		this.in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
@@ -94,7 +98,8 @@ final class SerialCost {
 
 	/**
 	 * Checks a value.
-	 * @return the names of the classes that are said to have more than their own fields
+	 * @return the names of the classes that must not be records, since they are said to
+	 * have more than their own fields, or are taken for entities
 	 * @throws IllegalArgumentException if it is too expensive or invalid
 	 */
 	static Set<String> check(ByteString bytes) {
@@ -102,7 +107,7 @@ final class SerialCost {
 		try {
 			cost.skip(Integer.BYTES);
 			cost.part(cost.in.readByte(), 0);
-			return cost.extended;
+			return cost.notRecords;
 		}
 		catch (IOException ex) {
 			throw new IllegalArgumentException("The value does not follow the format of Java's serialization: " + ex,
@@ -114,7 +119,11 @@ final class SerialCost {
 		limit(depth <= DEPTH_MAX, "is nested too deeply");
 		return switch (tag) {
 			case TC_NULL -> NULL;
-			case TC_REFERENCE -> referenced(Part.class);
+			case TC_REFERENCE -> {
+				Part part = referenced(Part.class);
+				part.referenced = true;
+				yield part;
+			}
 			case TC_STRING -> string(this.in.readUnsignedShort());
 			case TC_LONGSTRING -> string(this.in.readLong());
 			case TC_CLASS, TC_ENUM, TC_ARRAY, TC_OBJECT -> instance(tag, depth + 1);
@@ -145,7 +154,8 @@ final class SerialCost {
 		}
 		int handle = this.handles.size();
 		// What a reference to it means until it is complete.
-		this.handles.add(new Part("", 1, !type.isOfApplication()));
+		Part incomplete = new Part("", 1, !type.isOfApplication());
+		this.handles.add(incomplete);
 		Part part = new Part((tag == TC_OBJECT) ? type.name() : "", 1, false);
 		switch (tag) {
 			case TC_ENUM -> part(this.in.readByte(), depth);
@@ -154,6 +164,10 @@ final class SerialCost {
 			default -> {
 				// A class has nothing but its type.
 			}
+		}
+		if (incomplete.referenced && !incomplete.cyclic) {
+			this.notRecords.add(type.name());
+			return incomplete;
 		}
 		this.handles.set(handle, part);
 		return part;
@@ -187,7 +201,7 @@ final class SerialCost {
 		expect(this.in.readByte() == TC_ENDBLOCKDATA);
 		Type type = new Type(name, flags, primitiveBytes, objects, COPYING.matcher(name).matches(), type(depth + 1));
 		if ((flags & (SC_WRITE_METHOD | SC_EXTERNALIZABLE)) != 0 || type.parent() != null) {
-			this.extended.add(name);
+			this.notRecords.add(name);
 		}
 		limit(type.levels() <= DEPTH_MAX, "is nested too deeply");
 		this.handles.set(handle, type);
@@ -280,22 +294,29 @@ final class SerialCost {
 		for (int i = 0; i < parts.size(); i += partsPerKey) {
 			Part key = parts.get(i);
 			limit(!key.cyclic, "has a cycle in a key of a map or an element of a set");
-			steps += key.steps;
+			steps = limited(steps + key.steps + key.collisionSteps);
 			// A table has one null at most. Two of them end a ConcurrentHashMap.
 			sorted &= key.equals(NULL) || (COMPARABLE.contains(key.name) && key.name.equals(parts.get(0).name));
 		}
-		add(table, sorted ? steps : steps * (parts.size() / partsPerKey));
+		steps *= sorted ? 1 : parts.size() / partsPerKey;
+		this.tableSteps = limited(this.tableSteps + steps);
+		table.collisionSteps += steps;
 	}
 
 	private void add(Part owner, Part part) {
 		owner.cyclic |= part.cyclic;
 		add(owner, part.steps);
+		owner.collisionSteps += part.collisionSteps;
 	}
 
 	private void add(Part owner, long steps) {
-		owner.steps += steps;
-		limit(owner.steps <= this.stepsMax, "could take too long to read, since it has too many references to the "
+		owner.steps = limited(owner.steps + steps);
+	}
+
+	private long limited(long steps) {
+		limit(steps <= this.stepsMax, "could take too long to read, since it has too many references to the "
 				+ "same objects, or too many complex keys in a map or a set");
+		return steps;
 	}
 
 	/** Returns the steps for these bytes. */
@@ -341,7 +362,12 @@ final class SerialCost {
 
 		private long steps;
 
+		/** The further steps to compare it, for the hash tables in it. */
+		private long collisionSteps;
+
 		private boolean cyclic;
+
+		private boolean referenced;
 
 		/** Whether it is a string that begins like the type of an object or array. */
 		private boolean objectType;

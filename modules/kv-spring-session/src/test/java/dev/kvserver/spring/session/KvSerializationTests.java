@@ -51,6 +51,9 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.data.domain.PageImpl;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Sort;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -118,6 +121,42 @@ class KvSerializationTests {
 	void usualValuesAreAllowed() throws MalformedURLException {
 		usualValues()
 			.forEach((value) -> assertThat(this.codec.decode(this.codec.encode(value))).isInstanceOf(value.getClass()));
+	}
+
+	@Test
+	void pagesOfSpringDataAreAllowed() {
+		Object page = new PageImpl<>(List.of(new Box(1)), PageRequest.of(2, 1, Sort.by("name")), 10);
+		assertThat(this.codec.decode(this.codec.encode(page))).isEqualTo(page);
+	}
+
+	@Test
+	void tableThatManyObjectsShareCountsOnce() {
+		Set<Integer> shared = Set.copyOf(IntStream.range(0, 300).boxed().toList());
+		List<Box> rows = Stream.generate(() -> new Box(shared)).limit(1_000).toList();
+		assertThat(this.codec.decode(this.codec.encode(rows))).isEqualTo(rows);
+	}
+
+	@Test
+	void entitiesCanHaveSetsOfEachOther() {
+		List<Entity> students = Stream.generate(Entity::new).limit(100).toList();
+		for (Entity course : Stream.generate(Entity::new).limit(8).toList()) {
+			course.others.addAll(students);
+			students.forEach((student) -> student.others.add(course));
+		}
+		assertThat((List<?>) this.codec.decode(this.codec.encode(students))).hasSize(100)
+			.allMatch((student) -> ((Entity) student).others.size() == 8);
+	}
+
+	@Test
+	void recordCannotPassAsAnEntity() {
+		List<Object> content = new ArrayList<>();
+		Box box = new Box(content);
+		content.add(box);
+		ByteString planted = ByteString.copyFrom(SerializationUtils.serialize(box));
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.decode(planted))
+			.withCauseInstanceOf(StreamCorruptedException.class);
+		assertThatIllegalArgumentException().isThrownBy(() -> this.codec.encode(box))
+			.withMessageContaining("refers back to a record");
 	}
 
 	static Stream<Object> otherValues() {
@@ -290,6 +329,14 @@ class KvSerializationTests {
 	}
 
 	private record Box(Object content) implements Serializable {
+	}
+
+	private static final class Entity implements Serializable {
+
+		private static final long serialVersionUID = 1L;
+
+		private final HashSet<Entity> others = new HashSet<>();
+
 	}
 
 	/** Has a set of objects that refer back to it. */
