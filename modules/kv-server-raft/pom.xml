@@ -23,6 +23,10 @@
 			<artifactId>kv-server-core</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-client</artifactId>
+		</dependency>
+		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
 			<version>${jraft.version}</version>

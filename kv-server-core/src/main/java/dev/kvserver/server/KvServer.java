@@ -20,6 +20,8 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.SnapshotSave;
 import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.engine.autopilot.Autopilot;
+import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
 import dev.kvserver.server.internal.engine.serving.Services;
@@ -35,6 +37,7 @@ import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
@@ -83,12 +86,12 @@ public final class KvServer implements AutoCloseable {
 	private volatile boolean listening;
 
 	/** The services for gRPC servers of the application. */
-	private final List<KvGrpcServices> grpcServices = new CopyOnWriteArrayList<>();
+	private final List<AttachedServices> grpcServices = new CopyOnWriteArrayList<>();
 
 	private KvServer(KvServerOptions options, DiskOptions disk) {
 		this.options = options;
 		this.engine = new CurrentEngine(() -> this.options, disk, new Ports(), this.lock);
-		this.store = new CurrentKvStore(this.engine::get, this.callbacks);
+		this.store = new CurrentKvStore(this.engine::store, this.callbacks);
 	}
 
 	/**
@@ -159,7 +162,8 @@ public final class KvServer implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the store, which does not use the network.
+	 * Returns the store, which does not use the network. With an autopilot, it passes
+	 * calls to other members while this server has none that can serve them.
 	 * @return the store; fails all calls after {@link #close()}
 	 */
 	public KvStore store() {
@@ -201,10 +205,11 @@ public final class KvServer implements AutoCloseable {
 		}
 	}
 
-	private void openPort(Engine on, KvServerExtensions added) {
+	private void openPort(@Nullable Engine on, KvServerExtensions added) {
 		ListenAddresses before = this.bound;
 		PortOptions port = this.options.port();
-		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, on, added);
+		ClientPort next = new ClientPort(this.options, (before != null) ? before.in(port) : port, on,
+				this.engine.autopilot(), added);
 		next.open();
 		this.bound = new ListenAddresses(next.addresses(Serves.ALL), next.addresses(Serves.HTTP),
 				next.addresses(Serves.METRICS));
@@ -240,15 +245,19 @@ public final class KvServer implements AutoCloseable {
 			@Nullable KvAuthenticator authenticator) {
 		List<ServerInterceptor> added = List.copyOf(interceptors);
 		synchronized (this.lock) {
-			KvGrpcServices services = new KvGrpcServices(this.engine.await(),
-					(on) -> new Services(this.options, on, this::clientUrls),
-					(on) -> Services.interceptors(this.options, on, added, authenticator), this::forget);
+			AttachedServices services = new AttachedServices(Services.descriptors(this.options),
+					(on) -> Services.forClients(this.options, on, this::clientUrls),
+					(on) -> Services.interceptors(this.options, on, added, authenticator));
+			Engine current = this.engine.await();
+			if (current != null) {
+				services.attach(current);
+			}
 			this.grpcServices.add(services);
-			return services;
+			return new KvGrpcServices(services, () -> forget(services));
 		}
 	}
 
-	private void forget(KvGrpcServices services) {
+	private void forget(AttachedServices services) {
 		synchronized (this.lock) {
 			this.grpcServices.remove(services);
 			services.detach();
@@ -414,10 +423,21 @@ public final class KvServer implements AutoCloseable {
 	/**
 	 * Returns the current status. Any thread; can block on the disk.
 	 * @return the status
-	 * @throws IllegalStateException if the server is closed or being reopened
+	 * @throws IllegalStateException if the server is closed or being reopened, or is a
+	 * replica that is not a member, see {@link #cluster()}
 	 */
 	public KvServerStatus status() {
 		return this.engine.read((current) -> StatusReader.read(current, this.options, clientUrls()));
+	}
+
+	/**
+	 * Returns the cluster as the autopilot sees it, also on a replica that is not a
+	 * member. Any thread; does not block.
+	 * @return the status, {@code null} without autopilot
+	 */
+	public @Nullable KvClusterStatus cluster() {
+		Autopilot autopilot = this.engine.autopilot();
+		return (autopilot != null) ? autopilot.status() : null;
 	}
 
 	private List<String> clientUrls() {
@@ -527,17 +547,19 @@ public final class KvServer implements AutoCloseable {
 	private final class Ports implements CurrentEngine.Dependents {
 
 		@Override
-		public void attach(Engine next) {
+		public void attach(@Nullable Engine next) {
 			if (KvServer.this.extensions != null) {
 				openPort(next, KvServer.this.extensions);
 			}
-			KvServer.this.grpcServices.forEach((services) -> services.attach(next));
+			if (next != null) {
+				KvServer.this.grpcServices.forEach((services) -> services.attach(next));
+			}
 		}
 
 		@Override
 		public void detach() {
 			closePort();
-			KvServer.this.grpcServices.forEach(KvGrpcServices::detach);
+			KvServer.this.grpcServices.forEach(AttachedServices::detach);
 		}
 
 		@Override

@@ -33,8 +33,8 @@ class ArchitectureTests {
 	private static final String ROOT = "dev.kvserver.server";
 
 	/** From top to bottom; the empty name is the root package. */
-	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine",
-			"engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
+	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine.autopilot",
+			"engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
 			"transport.port", "transport.http2", "transport.http", "service.coordination", "service.rpc",
 			"service.watch", "replication.compact", "replication.consensus", "replication.apply", "replication.log",
 			"store.snapshot", "store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key",

@@ -20,13 +20,26 @@ public final class MembershipException extends RuntimeException {
 
 	private final String action;
 
+	private final boolean replaceable;
+
 	/**
 	 * Creates an exception. The message contains both texts.
 	 * @param problem the reason, without a period at the end
 	 * @param action what to do about it, without a period at the end
 	 */
 	public MembershipException(String problem, String action) {
+		this(problem, action, false);
+	}
+
+	/**
+	 * Creates an exception. The message contains both texts.
+	 * @param problem the reason, without a period at the end
+	 * @param action what to do about it, without a period at the end
+	 * @param replaceable see {@link #isReplaceable()}
+	 */
+	public MembershipException(String problem, String action, boolean replaceable) {
 		super(problem + ". " + action);
+		this.replaceable = replaceable;
 		this.problem = problem;
 		this.action = action;
 	}
@@ -36,7 +49,7 @@ public final class MembershipException extends RuntimeException {
 	 * @return the exception
 	 */
 	public static MembershipException ofRemoved() {
-		return new MembershipException(REMOVED, JOIN);
+		return new MembershipException(REMOVED, JOIN, true);
 	}
 
 	/**
@@ -48,7 +61,7 @@ public final class MembershipException extends RuntimeException {
 	public static MembershipException ofLostData(long memberId) {
 		return new MembershipException(
 				"member %x has already been bootstrapped, and its data is gone".formatted(memberId),
-				"Run 'etcdctl member remove %x'. %s".formatted(memberId, JOIN));
+				"Run 'etcdctl member remove %x'. %s".formatted(memberId, JOIN), true);
 	}
 
 	/**
@@ -61,8 +74,8 @@ public final class MembershipException extends RuntimeException {
 		return new MembershipException(problem,
 				"The data of this member is kept. To continue with it, stop the others, start this member with "
 						+ "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster), and add the others with "
-						+ "empty data directories. To discard it, run 'etcdctl member remove' for this member. "
-						+ JOIN);
+						+ "empty data directories. To discard it, run 'etcdctl member remove' for this member. " + JOIN,
+				true);
 	}
 
 	/**
@@ -74,7 +87,8 @@ public final class MembershipException extends RuntimeException {
 	public static MembershipException ofDamage(long memberId, String problem) {
 		return new MembershipException(problem,
 				"Run 'etcdctl member remove %x'. %s. If no other member has the data, restore a backup"
-					.formatted(memberId, JOIN));
+					.formatted(memberId, JOIN),
+				true);
 	}
 
 	/**
@@ -96,6 +110,14 @@ public final class MembershipException extends RuntimeException {
 	 */
 	public boolean isRemoval() {
 		return this.problem.equals(REMOVED);
+	}
+
+	/**
+	 * Whether a new member with an empty data directory can take the place of this one.
+	 * @return {@code false} if the configuration is wrong
+	 */
+	public boolean isReplaceable() {
+		return this.replaceable;
 	}
 
 	/**

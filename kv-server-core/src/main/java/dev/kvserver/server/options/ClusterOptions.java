@@ -96,6 +96,19 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	}
 
 	/**
+	 * Returns the options of the autopilot.
+	 * @return {@code null} for a single server, and for a cluster without autopilot
+	 */
+	public @Nullable AutopilotOptions autopilot() {
+		return (this.peers != null) ? this.peers.autopilot() : null;
+	}
+
+	/** Returns a copy with other {@link #peers()}. */
+	public ClusterOptions withPeers(@Nullable PeerOptions value) {
+		return new ClusterOptions(this.peerUrls, this.token, this.port, value, this.maxLearners, this.growth);
+	}
+
+	/**
 	 * Whether to reject changes of members after which too few members would be running.
 	 * @return {@code true} for a single server
 	 */

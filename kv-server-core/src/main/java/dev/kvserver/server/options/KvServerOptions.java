@@ -55,8 +55,11 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 				inProcessName != null
 						|| port.listenAddresses().stream().anyMatch((address) -> address.serves() == Serves.ALL),
 				"addresses", port.listenAddresses(), "at least one for gRPC");
-		Checks.require((cluster.peers() == null && cluster.growth() == null) || store.dataDirectory() != null,
-				"cluster", cluster.peerUrls(), "members only together with dataDirectory");
+		PeerOptions peers = cluster.peers();
+		boolean member = (peers != null) ? (peers.autopilot() == null || peers.initialMembers().containsKey(name))
+				: cluster.growth() != null;
+		Checks.require(!member || store.dataDirectory() != null, "cluster", cluster.peerUrls(),
+				"members only together with dataDirectory");
 		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
 		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
 		Checks.notNegative(shutdownGrace, "shutdownGrace");
@@ -73,6 +76,17 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 				this.store, this.log, this.compaction, this.lease, this.endpoints, this.services, this.maxTxnOps,
 				this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace, this.auth,
 				this.clock);
+	}
+
+	/**
+	 * Returns the same options without restoring a snapshot.
+	 * @return the options
+	 */
+	public KvServerOptions withoutRestore() {
+		return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
+				this.advertisedUrls, this.store.withRestore(null), this.log, this.compaction, this.lease,
+				this.endpoints, this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure,
+				this.requestLog, this.shutdownGrace, this.auth, this.clock);
 	}
 
 	/**

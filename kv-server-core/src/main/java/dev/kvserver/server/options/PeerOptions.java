@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The options of a member of a cluster, as etcd's flags for clustering.
  *
@@ -29,10 +31,13 @@ import java.util.TreeMap;
  * the log is truncated
  * @param catchUpEntries how many log entries the leader keeps for a member that is
  * behind. One that needs older entries receives the whole state, which takes longer
+ * @param autopilot how the cluster changes its members by itself, {@code null} if only
+ * clients change them, as in etcd
  */
 public record PeerOptions(Map<String, List<String>> initialMembers, boolean existing, boolean startWithMajority,
 		Duration electionTimeout, Duration heartbeatInterval, boolean forceNewCluster, boolean strictReconfigCheck,
-		Duration corruptCheckInterval, boolean initialCorruptCheck, int snapshotEntries, int catchUpEntries) {
+		Duration corruptCheckInterval, boolean initialCorruptCheck, int snapshotEntries, int catchUpEntries,
+		@Nullable AutopilotOptions autopilot) {
 
 	/** The election timeout must be at least this many heartbeat intervals. */
 	public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
@@ -63,9 +68,22 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 	 * @return the options
 	 */
 	public PeerOptions withForceNewCluster(boolean value) {
-		return new PeerOptions(this.initialMembers, this.existing, this.startWithMajority, this.electionTimeout,
-				this.heartbeatInterval, value, this.strictReconfigCheck, this.corruptCheckInterval,
-				this.initialCorruptCheck, this.snapshotEntries, this.catchUpEntries);
+		return with(this.initialMembers, this.existing, value);
+	}
+
+	/**
+	 * Returns the same options for a member that joins an existing cluster.
+	 * @param members the value for {@link #initialMembers()}
+	 * @return the options
+	 */
+	public PeerOptions joining(Map<String, List<String>> members) {
+		return with(members, true, this.forceNewCluster);
+	}
+
+	private PeerOptions with(Map<String, List<String>> members, boolean joining, boolean forcing) {
+		return new PeerOptions(members, joining, this.startWithMajority, this.electionTimeout, this.heartbeatInterval,
+				forcing, this.strictReconfigCheck, this.corruptCheckInterval, this.initialCorruptCheck,
+				this.snapshotEntries, this.catchUpEntries, this.autopilot);
 	}
 
 	/**
@@ -103,6 +121,8 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		private int snapshotEntries = 10_000;
 
 		private int catchUpEntries = 500_000;
+
+		private @Nullable AutopilotOptions autopilot;
 
 		private Builder(Map<String, List<String>> initialMembers) {
 			this.initialMembers = initialMembers;
@@ -168,6 +188,12 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 			return this;
 		}
 
+		/** See {@link PeerOptions#autopilot()}. */
+		public Builder autopilot(@Nullable AutopilotOptions value) {
+			this.autopilot = value;
+			return this;
+		}
+
 		/**
 		 * Creates the options.
 		 * @return the options
@@ -176,7 +202,7 @@ public record PeerOptions(Map<String, List<String>> initialMembers, boolean exis
 		public PeerOptions build() {
 			return new PeerOptions(this.initialMembers, this.existing, this.startWithMajority, this.electionTimeout,
 					this.heartbeatInterval, this.forceNewCluster, this.strictReconfigCheck, this.corruptCheckInterval,
-					this.initialCorruptCheck, this.snapshotEntries, this.catchUpEntries);
+					this.initialCorruptCheck, this.snapshotEntries, this.catchUpEntries, this.autopilot);
 		}
 
 	}

@@ -50,7 +50,8 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	private final Reconnection reconnection;
+	/** None if the channel was given. */
+	private final @Nullable Reconnection reconnection;
 
 	private final GrpcCalls calls;
 
@@ -62,6 +63,13 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 		this.calls = new GrpcCalls(this.channel, this.timeout, builder.user(), builder.password());
 		this.reconnection = new Reconnection(this.channel, builder.firstBackoff(), builder.longestBackoff());
 		this.reconnection.start();
+	}
+
+	private GrpcKvStore(ManagedChannel channel, Duration timeout) {
+		this.channel = channel;
+		this.timeout = timeout;
+		this.calls = new GrpcCalls(channel, timeout, null, "");
+		this.reconnection = null;
 	}
 
 	private GrpcKvStore(GrpcKvStore store, GrpcCalls calls) {
@@ -85,6 +93,17 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	public static GrpcKvStoreBuilder builder(List<String> endpoints) {
 		return new GrpcKvStoreBuilder(endpoints);
+	}
+
+	/**
+	 * Creates a store on a channel whose connections, credentials and retries the caller
+	 * has set up.
+	 * @param channel the channel, which is closed with the store
+	 * @param requestTimeout the timeout of a call, above 0
+	 * @return the store
+	 */
+	public static GrpcKvStore on(ManagedChannel channel, Duration requestTimeout) {
+		return new GrpcKvStore(channel, requestTimeout);
 	}
 
 	/**
@@ -172,7 +191,9 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		this.reconnection.close();
+		if (this.reconnection != null) {
+			this.reconnection.close();
+		}
 		this.channel.shutdownNow();
 	}
 

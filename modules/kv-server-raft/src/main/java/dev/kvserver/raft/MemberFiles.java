@@ -172,7 +172,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		if (!log.claim(progress.owner())) {
 			throw Damage.ofMember(log(member.directory()) + " belongs to another data directory");
 		}
-		progress = votes.verify(forced ? progress.withLast(0, 0).withCommitted(0) : progress, last.getTerm());
+		progress = votes.verify(forced ? progress.forced() : progress, last.getTerm());
 		ProgressKeeper keeper = new ProgressKeeper(member.identity().memberId(), member.progress(), progress, log,
 				(last.compareTo(snapshots.id()) > 0) ? last : snapshots.id());
 		if (keeper.isLogBehind()) {

@@ -1,19 +1,24 @@
 package dev.kvserver.raft;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
+import dev.kvserver.raft.peer.GrpcReplicaLink;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.snapshot.ReceivedSnapshot;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +40,9 @@ public final class RaftProvider implements ConsensusProvider {
 
 	/** The same for all members, so that a received snapshot is counted. */
 	private volatile @Nullable ClusterMetrics metrics;
+
+	/** The member of these metrics, which changes when it is replaced. */
+	private volatile long memberId;
 
 	@Override
 	public List<ServerServiceDefinition> services() {
@@ -59,10 +67,16 @@ public final class RaftProvider implements ConsensusProvider {
 	}
 
 	@Override
+	public ReplicaLink link(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
+		return new GrpcReplicaLink(url, address, tls, timeout);
+	}
+
+	@Override
 	public Consensus open(ClusterMember member, StateMachine state) {
 		MemberFiles.prepare(member, state);
 		ClusterMetrics counted = this.metrics;
-		if (counted == null) {
+		if (counted == null || this.memberId != member.identity().memberId()) {
+			this.memberId = member.identity().memberId();
 			counted = new ClusterMetrics(member.identity().memberId());
 			this.metrics = counted;
 		}

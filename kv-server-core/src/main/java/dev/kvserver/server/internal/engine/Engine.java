@@ -272,6 +272,11 @@ public final class Engine implements AutoCloseable {
 				new EmbeddedWatches(this.watches, authorizer));
 	}
 
+	/** Whether the embedded store takes calls without waiting for a leader first. */
+	public boolean hasCaughtUp() {
+		return this.replication.embeddedGate().isOpen();
+	}
+
 	public KvStore embedded() {
 		StartGate gate = this.replication.embeddedGate();
 		return gate.isOpen() ? this.embedded : new GatedKvStore(this.embedded, gate);

@@ -38,7 +38,7 @@ public final class Workers implements AutoCloseable {
 
 	private final GatewayJobs gatewayJobs;
 
-	Workers(MemoryBudget memory) {
+	public Workers(MemoryBudget memory) {
 		this.gatewayJobs = new GatewayJobs(this.gateway.executor(), memory);
 	}
 

@@ -55,14 +55,25 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * 'kv.cluster.tls.bundle' or 'kv.cluster.tls.auto' is set, and port 2381 for health
 	 * probes. In a pod of a StatefulSet with the dependency 'kv-server-raft', it defaults
 	 * to the Service of the pod, unless other addresses of members are set or the data
-	 * belongs to a single server. An empty value turns that off.
+	 * belongs to a single server. An empty value turns that off. Other pods, such as
+	 * those of a Deployment, become clients of that cluster.
 	 */
 	private @Nullable String service;
 
 	/**
-	 * Number of pods that begin the cluster when 'kv.cluster.service' is set.
+	 * Number of voting members, from 1 to 9: the first pods of 'kv.cluster.service', or
+	 * the first of 'kv.cluster.members'. Further replicas are their clients, with the
+	 * same rights, and need no data directory. Defaults to 3 pods, or to all that are
+	 * listed. The autopilot follows a change when all replicas have it.
 	 */
-	private int size = 3;
+	private @Nullable Integer size;
+
+	/**
+	 * Whether the cluster changes its members by itself: it replaces those that have lost
+	 * their data, and follows 'kv.cluster.size'. Otherwise only clients change them, as
+	 * in etcd, and all replicas must be members.
+	 */
+	private boolean autopilot = true;
 
 	/**
 	 * Whether the cluster is new, or an existing one to which this member was added
@@ -121,11 +132,11 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private boolean initialCorruptCheck;
 
 	/**
-	 * Whether to start a new cluster with the data of this member and without the other
-	 * members, after a majority was lost permanently (etcd: --force-new-cluster). Remove
-	 * this property after one start.
+	 * Name of the member that continues with its data and without the other members,
+	 * after a majority was lost permanently (etcd: --force-new-cluster). Takes effect
+	 * once, and not on an empty data directory. Remove it when the cluster works again.
 	 */
-	private boolean forceNewCluster;
+	private @Nullable String forceNewCluster;
 
 	/**
 	 * Peer URLs of the member (etcd: --initial-advertise-peer-urls). They determine the
@@ -173,6 +184,17 @@ public class KvClusterProperties implements KvPropertyGroup {
 	@NestedConfigurationProperty
 	private final PeerTlsProperties tls = new PeerTlsProperties();
 
+	/** Whether this pod uses the Service of a StatefulSet to which it does not belong. */
+	private boolean outsider;
+
+	boolean usesOtherPods() {
+		return this.outsider;
+	}
+
+	void useOtherPods() {
+		this.outsider = true;
+	}
+
 	/** Whether a property says where the members are, or that there are no others. */
 	boolean hasAddresses() {
 		return this.service != null || !this.members.isEmpty() || StringUtils.hasText(this.discoverySrv)
@@ -219,12 +241,20 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.service = service;
 	}
 
-	public int getSize() {
+	public @Nullable Integer getSize() {
 		return this.size;
 	}
 
-	public void setSize(int size) {
+	public void setSize(@Nullable Integer size) {
 		this.size = size;
+	}
+
+	public boolean isAutopilot() {
+		return this.autopilot;
+	}
+
+	public void setAutopilot(boolean autopilot) {
+		this.autopilot = autopilot;
 	}
 
 	public ClusterState getState() {
@@ -299,12 +329,13 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.initialCorruptCheck = initialCorruptCheck;
 	}
 
-	public boolean isForceNewCluster() {
+	public @Nullable String getForceNewCluster() {
 		return this.forceNewCluster;
 	}
 
-	public void setForceNewCluster(boolean forceNewCluster) {
-		this.forceNewCluster = forceNewCluster;
+	public void setForceNewCluster(@Nullable String forceNewCluster) {
+		boolean none = !StringUtils.hasText(forceNewCluster) || "false".equalsIgnoreCase(forceNewCluster);
+		this.forceNewCluster = none ? null : forceNewCluster;
 	}
 
 	public List<String> getPeerUrls() {
@@ -372,7 +403,6 @@ public class KvClusterProperties implements KvPropertyGroup {
 			.set("election-timeout", this.electionTimeout, PeerOptions.Builder::electionTimeout)
 			.set("state", this.state, (options, value) -> options.existing(value == ClusterState.EXISTING))
 			.set("start-with-majority", this.startWithMajority, PeerOptions.Builder::startWithMajority)
-			.set("force-new-cluster", this.forceNewCluster, PeerOptions.Builder::forceNewCluster)
 			.set("strict-reconfig-check", this.strictReconfigCheck, PeerOptions.Builder::strictReconfigCheck)
 			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
 			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)

@@ -69,11 +69,23 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		}
 		if (StringUtils.hasText(cluster.getService())) {
 			if (cluster.getName() == null && server.getName() == null) {
-				cluster.setName(this.host.get().replaceFirst("\\..*", ""));
+				name(cluster);
 			}
 			if (server.getListen().getMetricsAddresses().isEmpty()) {
 				server.getListen().setMetricsAddresses(List.of(PROBES));
 			}
+		}
+	}
+
+	private void name(KvClusterProperties cluster) {
+		String qualified = this.host.get();
+		String name = qualified.replaceFirst("\\..*", "");
+		Matcher own = HOST.matcher(qualified);
+		cluster.setName(name);
+		// The Service can be named without the domains that the resolver adds.
+		boolean ofOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
+		if (this.kubernetes && (ofOtherService || !InitialMembers.POD.matcher(name).matches())) {
+			cluster.useOtherPods();
 		}
 	}
 

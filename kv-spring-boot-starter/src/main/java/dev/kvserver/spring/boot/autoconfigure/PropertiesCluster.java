@@ -3,21 +3,28 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.spring.boot.autoconfigure.InitialMembers.Replicas;
 import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties.ClusterState;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
  * Maps the cluster properties to options. A server without other members does not need a
  * consensus engine, unless its data belongs to a member of a cluster.
  */
 final class PropertiesCluster {
+
+	private static final String FORCE = "kv.cluster.force-new-cluster";
 
 	private final KvClusterProperties properties;
 
@@ -56,28 +63,67 @@ final class PropertiesCluster {
 		// The properties are checked even if the server is not part of a cluster.
 		this.properties.peerOptions(self());
 		Path data = this.store.dataDirectory();
-		boolean clustered = data != null && new KvDataDirectory(data, this.store.walDirectory()).isOfCluster();
-		Map<String, List<String>> members = initial.members(this.name, security.hasCertificates(), clustered);
-		List<String> urls = members.isEmpty() ? this.properties.getPeerUrls() : members.get(this.name);
-		if (urls == null) {
-			throw new IllegalArgumentException(
-					"They do not contain this member: 'kv.cluster.name' is '" + this.name + "'");
-		}
-		boolean alone = members.size() <= 1 && this.properties.getState() == ClusterState.NEW
-				&& !this.properties.isForceNewCluster() && !clustered;
-		if (!alone && data == null) {
+		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, this.store.walDirectory()) : null;
+		boolean clustered = directory != null && directory.isOfCluster();
+		Replicas replicas = initial.replicas(this.name, security.hasCertificates(), clustered);
+		Map<String, List<String>> members = replicas.voters();
+		List<String> urls = Objects.requireNonNullElse(replicas.own(), this.properties.getPeerUrls());
+		String forced = forcedMember(replicas);
+		boolean alone = !initial.hasOthers() && this.properties.getState() == ClusterState.NEW && forced == null
+				&& !clustered;
+		boolean client = !members.isEmpty() && !members.containsKey(this.name);
+		if (!alone && !client && data == null) {
 			throw new IllegalArgumentException("Members of a cluster require 'kv.server.store.data-dir'");
 		}
-		PeerOptions peers = alone ? null : peers(members.isEmpty() ? self() : members).build();
+		boolean used = clustered || (directory != null && directory.isOfSingleServer());
+		boolean unlisted = client && replicas.own() == null;
+		if (unlisted && used) {
+			throw new IllegalArgumentException("They do not contain '" + this.name + "', which has data in " + data
+					+ ". To remove a member, list it after the first 'kv.cluster.size' members. To use this replica "
+					+ "as a client, remove its data");
+		}
+		PeerOptions peers = alone ? null : peers(replicas, initial.hasOthers(), forced, used);
 		if (!alone && !security.hasTls() && urls.stream().anyMatch(PeerAddresses::isSecure)) {
 			throw new IllegalArgumentException("URLs with 'https' require 'kv.cluster.secret' or "
 					+ "'kv.cluster.tls.bundle'; 'kv.server.tls' does not apply to members");
 		}
-		List<PortAddress> addresses = (alone || !listen.isEmpty()) ? listen : PeerAddresses.of(urls, members.values());
+		List<PortAddress> addresses = (alone || unlisted || !listen.isEmpty()) ? listen
+				: PeerAddresses.of(urls, members.values());
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		return new ClusterOptions(urls, this.properties.getToken(), security.port(addresses), peers)
 			.withMaxLearners(this.properties.getMaxLearners())
 			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
+	}
+
+	/** Returns the name of the member on which a new cluster is forced, if any. */
+	private @Nullable String forcedMember(Replicas replicas) {
+		String forced = this.properties.getForceNewCluster();
+		boolean shared = replicas.voters().size() + replicas.spares().size() > 1;
+		if (forced == null || (!shared && "true".equalsIgnoreCase(forced))) {
+			return (forced != null) ? this.name : null;
+		}
+		// With DNS records, the names of the others are not known.
+		boolean known = forced.equals(this.name) || replicas.voters().containsKey(forced)
+				|| replicas.spares().containsKey(forced) || (!"true".equalsIgnoreCase(forced)
+						&& (replicas.own() == null || this.properties.getDiscoverySrv() != null) && shared);
+		if (!known) {
+			throw new InvalidConfigurationPropertyValueException(FORCE, forced,
+					"It must be the name of the one member " + "that continues, such as '" + this.name
+							+ "'. The logs of the running members say which of them " + "has the newest data.");
+		}
+		return forced;
+	}
+
+	private PeerOptions peers(Replicas replicas, boolean hasOthers, @Nullable String forced, boolean hasData) {
+		PeerOptions.Builder peers = peers(replicas.voters().isEmpty() ? self() : replicas.voters());
+		if (this.properties.isAutopilot() && hasOthers) {
+			return peers.autopilot(new AutopilotOptions(replicas.spares(), forced)).build();
+		}
+		if (this.name.equals(forced) && !hasData) {
+			throw new InvalidConfigurationPropertyValueException(FORCE, forced,
+					"This member has no data. Name one that has. To start a new cluster, remove the property.");
+		}
+		return peers.forceNewCluster(this.name.equals(forced)).build();
 	}
 
 	private PeerOptions.Builder peers(Map<String, List<String>> members) {

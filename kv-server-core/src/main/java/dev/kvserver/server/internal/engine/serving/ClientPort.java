@@ -5,11 +5,14 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
@@ -25,6 +28,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvClusterStatus;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +44,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private final KvServerOptions options;
 
-	private final Engine engine;
+	private final Backend backend;
 
 	private final GrpcHealth grpcHealth;
 
@@ -48,8 +52,6 @@ public final class ClientPort implements AutoCloseable {
 	private final List<ServerServiceDefinition> own;
 
 	private volatile @Nullable Reflection reflection;
-
-	private final Services etcd;
 
 	private final HttpRoutes routes;
 
@@ -60,29 +62,35 @@ public final class ClientPort implements AutoCloseable {
 	/** Whether all handlers and services of the application are known. */
 	private volatile boolean complete;
 
-	private Runnable unregister = () -> {
-	};
+	/** None without autopilot. */
+	private final @Nullable Autopilot autopilot;
 
 	public ClientPort(KvServerOptions options, PortOptions portOptions, Engine engine, KvServerExtensions added) {
+		this(options, portOptions, engine, null, added);
+	}
+
+	/** Creates the port of a server that has an engine, an autopilot, or both. */
+	public ClientPort(KvServerOptions options, PortOptions portOptions, @Nullable Engine engine,
+			@Nullable Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
-		this.engine = engine;
-		this.grpcHealth = new GrpcHealth(() -> !engine.consensus().hang().isEmpty());
-		this.etcd = new Services(options, engine, this::advertisedUrls);
+		this.autopilot = autopilot;
+		this.backend = (engine != null) ? new EngineBackend(options, engine, this::advertisedUrls)
+				: new ReplicaBackend(options, requireNonNull(autopilot));
+		this.grpcHealth = new GrpcHealth(this.backend::isStalled);
 		this.own = ownServices();
 		List<ServerServiceDefinition> services = new ArrayList<>(this.own);
 		if (options.port().reflection()) {
 			describe(List.of());
 			services.addAll(Reflection.services(() -> requireNonNull(this.reflection)));
 		}
-		List<ServerInterceptor> interceptors = Services.interceptors(options, engine, added.interceptors(),
-				added.authenticator());
-		CallMetrics calls = engine.metrics().calls();
+		List<ServerInterceptor> interceptors = this.backend.interceptors(added);
+		CallMetrics calls = this.backend.calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				engine.memory(), KvPort.holdings(portOptions, () -> engine.auth().store().state().enabled()));
+				this.backend.memory(), KvPort.holdings(portOptions, this.backend::requiresLogin));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
-		this.port.onFailure(() -> engine.failure().report("kv-serve", failure));
+		this.port.onFailure(() -> this.backend.fail(failure));
 		String name = options.inProcessName();
 		this.inProcess = (name != null) ? new InProcessPort(name, InProcessPort.guard(services, interceptors, calls))
 				: null;
@@ -101,20 +109,20 @@ public final class ClientPort implements AutoCloseable {
 	/** Adds the handlers and services of the application when all of them are known. */
 	public void complete(KvServerExtensions added) {
 		List<ServerServiceDefinition> services = added.services();
-		ExtensionThreads threads = this.engine.workers().extensions();
+		ExtensionThreads threads = this.backend.workers().extensions();
 		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
 		List<ServerInterceptor> interceptors = List.of(threads.entry());
 		describe(services);
 		this.routes.complete(handlers.routes(), handlers.trees());
 		this.port.complete(KvPort.intercept(services, interceptors));
 		if (this.inProcess != null) {
-			this.inProcess.complete(InProcessPort.guard(services, interceptors, this.engine.metrics().calls()));
+			this.inProcess.complete(InProcessPort.guard(services, interceptors, this.backend.calls()));
 		}
 		this.complete = true;
 	}
 
 	private List<ServerServiceDefinition> ownServices() {
-		List<ServerServiceDefinition> services = new ArrayList<>(this.etcd.bind());
+		List<ServerServiceDefinition> services = new ArrayList<>(this.backend.services());
 		if (this.options.services().health()) {
 			services.add(this.grpcHealth.bindService());
 		}
@@ -128,14 +136,26 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
-		List<HttpRoute> routes = new Endpoints(this.options, this.engine, () -> !this.complete).routes();
+		List<HttpRoute> routes = this.backend.routes(() -> !this.complete);
+		if (this.autopilot != null && this.options.endpoints().health()) {
+			routes.add(toleranceRoute(this.autopilot));
+		}
 		List<HttpTree> trees = new ArrayList<>();
 		if (this.options.endpoints().gateway()) {
 			List<ServerInterceptor> counted = new ArrayList<>(interceptors);
-			counted.add(0, new CallCounting(this.engine.metrics().calls()));
-			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.engine.workers().gateway()));
+			counted.add(0, new CallCounting(this.backend.calls()));
+			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.backend.workers().gateway()));
 		}
-		return new HttpRoutes(routes, trees, () -> this.engine.auth().store().state().enabled());
+		return new HttpRoutes(routes, trees, this.backend::requiresLogin);
+	}
+
+	/** Not a part of {@code /readyz}, or one failed member would make all unready. */
+	private static HttpRoute toleranceRoute(Autopilot autopilot) {
+		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
+			KvClusterStatus status = autopilot.status();
+			return CompletableFuture.completedFuture(status.complete() ? HttpReply.error(200, "ok")
+					: HttpReply.error(503, "[-]fault_tolerance failed: " + String.join(". ", status.warnings())));
+		});
 	}
 
 	/**
@@ -161,7 +181,7 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	private void start() {
-		this.unregister = this.engine.failure().onDown(this::down);
+		this.backend.begin(this.grpcHealth::fail);
 		this.port.start();
 		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
 		if (!configured.isEmpty() && !this.options.port().speaksTls(configured.get(0))) {
@@ -170,15 +190,7 @@ public final class ClientPort implements AutoCloseable {
 		if (this.inProcess != null) {
 			this.inProcess.start();
 		}
-		this.etcd.advertise();
-	}
-
-	/** Called after a failure of the engine, by any thread. */
-	private void down() {
-		this.grpcHealth.fail();
-		if (this.engine.failure().isBroken()) {
-			this.etcd.endStreams();
-		}
+		this.backend.advertise();
 	}
 
 	/** Returns the client URLs. */
@@ -222,7 +234,7 @@ public final class ClientPort implements AutoCloseable {
 		if (this.inProcess != null) {
 			this.inProcess.shutdown();
 		}
-		this.etcd.endStreams();
+		this.backend.endStreams();
 		long deadline = System.nanoTime() + grace.toNanos();
 		this.port.awaitDrained(grace);
 		if (this.inProcess != null) {
@@ -232,11 +244,11 @@ public final class ClientPort implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.unregister.run();
 		if (this.inProcess != null) {
 			this.inProcess.close();
 		}
 		this.port.close();
+		this.backend.close();
 	}
 
 }

@@ -20,7 +20,7 @@ import dev.kvserver.server.internal.transport.http.HealthCheck;
 /** The health of an engine for the health endpoints. */
 final class EngineHealth implements HealthCheck {
 
-	private static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
+	static final RangeRequest LINEARIZABLE = RangeRequest.newBuilder()
 		.setKey(ByteString.copyFromUtf8("health"))
 		.setLimit(1)
 		.setKeysOnly(true)

@@ -6,6 +6,13 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
@@ -28,6 +35,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,9 +61,7 @@ public final class Services {
 
 	private final LockService locks;
 
-	/** The client URLs are read when they are needed, since they can change. */
-	public Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
-		engine.beforeClients();
+	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
@@ -66,6 +72,40 @@ public final class Services {
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().access()));
 		this.elections = new ElectionService(engine::callerStore);
 		this.locks = new LockService(engine::callerStore);
+	}
+
+	/** The client URLs are read when they are needed, since they can change. */
+	public static Services forClients(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		engine.beforeClients();
+		return new Services(options, engine, clientUrls);
+	}
+
+	/**
+	 * Creates the services on the peer port, to which other replicas pass the calls of
+	 * their applications. Like the embedded store, they have all permissions, and pass no
+	 * interceptors of the application.
+	 */
+	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls) {
+		List<ServiceDescriptor> offered = List.of(KVGrpc.getServiceDescriptor(), WatchService.DESCRIPTOR,
+				LeaseGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(),
+				ClusterGrpc.getServiceDescriptor());
+		return new AttachedServices(offered, (engine) -> new Services(options, engine, clientUrls),
+				(engine) -> List.of(new FailureInterceptor(engine.failure()::isBroken),
+						engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
+	}
+
+	/** Returns the descriptors of the services in {@link #bind()}. */
+	public static List<ServiceDescriptor> descriptors(KvServerOptions options) {
+		List<ServiceDescriptor> descriptors = new ArrayList<>(List.of(KVGrpc.getServiceDescriptor(),
+				WatchService.DESCRIPTOR, LeaseGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
+				MaintenanceGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor()));
+		if (options.services().election()) {
+			descriptors.add(ElectionGrpc.getServiceDescriptor());
+		}
+		if (options.services().lock()) {
+			descriptors.add(LockGrpc.getServiceDescriptor());
+		}
+		return descriptors;
 	}
 
 	/** Returns the services, without interceptors. */

@@ -87,8 +87,14 @@ public final class DirectoryOpener {
 	 */
 	public static boolean isWaiting(Path dataDirectory, @Nullable Path walDirectory) {
 		Path directory = ofCluster(dataDirectory, walDirectory);
-		return Files.isDirectory(directory) && !DataDirectory.hasTerm(dataDirectory)
-				&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
+		try {
+			return Files.isDirectory(directory) && !DataDirectory.hasTerm(dataDirectory)
+					&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
+		}
+		catch (StorageException ex) {
+			// The damage is reported when the directory is opened.
+			return false;
+		}
 	}
 
 	OpenedData open(boolean restoring) {

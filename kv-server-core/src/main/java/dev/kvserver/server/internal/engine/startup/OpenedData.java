@@ -76,7 +76,8 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		}
 		else {
 			forced.forget();
-			if (!peers.existing() && peers.initialMembers().size() > 1 && members.members().size() == 1) {
+			if (peers.autopilot() == null && !peers.existing() && peers.initialMembers().size() > 1
+					&& members.members().size() == 1) {
 				logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
 						+ "'kv.cluster.members' (etcd: --initial-cluster) is ignored. To keep the data, run "
 						+ "'etcdctl member add' for the others. For a new cluster, delete the data directory");

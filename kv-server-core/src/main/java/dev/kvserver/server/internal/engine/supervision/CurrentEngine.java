@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine.supervision;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -9,12 +10,16 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.engine.DiskAlarm;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.EngineFailure;
+import dev.kvserver.server.internal.engine.autopilot.Autopilot;
+import dev.kvserver.server.internal.engine.serving.AttachedServices;
+import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
@@ -23,11 +28,14 @@ import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.transport.peer.PeerMember;
 import dev.kvserver.server.internal.transport.peer.PeerPort;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.KvServerHealth;
+import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +73,15 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private final LoopThread supervision;
 
+	/** None for a single server, and for a cluster that only clients change. */
+	private final @Nullable Autopilot autopilot;
+
+	/** The services for the other replicas of a cluster with autopilot. */
+	private final AttachedServices forReplicas;
+
+	/** How the autopilot has opened the member. */
+	private volatile @Nullable PeerOptions placed;
+
 	/** Held while the engine is used by {@link #read}, and while it is removed. */
 	private final Object reading = new Object();
 
@@ -99,6 +116,9 @@ public final class CurrentEngine implements AutoCloseable {
 		ConsensusProvider consensus = provider(first.cluster());
 		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
+		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
+				? new Autopilot(new PilotedServer(), consensus) : null;
+		this.forReplicas = Services.forReplicas(first, dependents::clientUrls);
 		this.peers = openPeerPort(first);
 		this.growing = consensus != null && mayGrow(first, consensus);
 		FailurePolicy policy = first.onFailure();
@@ -116,8 +136,7 @@ public final class CurrentEngine implements AutoCloseable {
 				(failure) -> {
 				});
 		try {
-			this.engine = open();
-			this.peers.serve(this::peerMember, (consensus != null) ? consensus.services() : List.of());
+			start((consensus != null) ? consensus.services() : List.of());
 			this.supervision.start();
 		}
 		catch (Throwable ex) {
@@ -125,9 +144,24 @@ public final class CurrentEngine implements AutoCloseable {
 			if (opened != null) {
 				opened.close();
 			}
+			if (this.autopilot != null) {
+				this.autopilot.close();
+			}
 			this.peers.close();
 			throw ex;
 		}
+	}
+
+	private void start(List<ServerServiceDefinition> ofConsensus) {
+		if (this.autopilot == null) {
+			this.engine = open(options());
+			this.peers.serve(this::peerMember, ofConsensus);
+			return;
+		}
+		List<ServerServiceDefinition> services = new ArrayList<>(ofConsensus);
+		services.add(this.autopilot.service());
+		services.addAll(KvPort.intercept(this.forReplicas.definitions(), List.of(this.autopilot.admission())));
+		this.autopilot.start(() -> this.peers.serve(this::peerMember, services));
 	}
 
 	/** Returns {@code null} for a single server that remains one. */
@@ -159,11 +193,15 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private KvServerOptions options() {
 		KvServerOptions first = this.options.get();
+		PeerOptions member = this.placed;
+		if (member != null) {
+			return first.withCluster(first.cluster().withPeers(member));
+		}
 		return this.grown ? first.withCluster(first.cluster().grown()) : first;
 	}
 
-	private Engine open() {
-		Engine opened = Engine.open(options(), this.opener, this.supervision::wakeUp);
+	private Engine open(KvServerOptions used) {
+		Engine opened = Engine.open(used, this.opener, this.supervision::wakeUp);
 		opened.consensus().leadership().onChange(this::leaderChanged);
 		return opened;
 	}
@@ -221,6 +259,24 @@ public final class CurrentEngine implements AutoCloseable {
 		return this.engine;
 	}
 
+	/** Returns the store for the next call of the application, null if there is none. */
+	public @Nullable KvStore store() {
+		if (this.autopilot != null) {
+			return this.autopilot.store();
+		}
+		Engine current = this.engine;
+		return (current != null) ? current.embedded() : null;
+	}
+
+	/** None for a single server, and for a cluster that only clients change. */
+	public @Nullable Autopilot autopilot() {
+		return this.autopilot;
+	}
+
+	private boolean isVacant() {
+		return this.autopilot != null && !this.autopilot.isMember();
+	}
+
 	/**
 	 * Returns the engine, even if it has failed.
 	 * @throws IllegalStateException if the server is closed or a new engine is being
@@ -229,8 +285,8 @@ public final class CurrentEngine implements AutoCloseable {
 	public Engine require() {
 		Engine current = this.engine;
 		if (current == null) {
-			throw new IllegalStateException(
-					this.closed ? "The server is closed" : "The server is being reopened: " + this.supervisor.reason());
+			throw new IllegalStateException(this.closed ? "The server is closed" : isVacant()
+					? "This replica is not a member" : "The server is being reopened: " + this.supervisor.reason());
 		}
 		return current;
 	}
@@ -238,8 +294,12 @@ public final class CurrentEngine implements AutoCloseable {
 	/**
 	 * Like {@link #require()}, but waits while a new engine is being opened. Called under
 	 * the lock, which other threads can use meanwhile.
+	 * @return {@code null} if there is none, and the autopilot serves instead
 	 */
-	public Engine await() {
+	public @Nullable Engine await() {
+		if (this.autopilot != null && !this.closed) {
+			return this.engine;
+		}
 		long begin = System.nanoTime();
 		try {
 			while (this.engine == null && !this.closed && System.nanoTime() - begin < OPENING_NANOS) {
@@ -270,12 +330,15 @@ public final class CurrentEngine implements AutoCloseable {
 
 	public KvServerHealth health() {
 		Engine current = this.engine;
+		if (current == null && this.autopilot != null && !this.closed && this.liveness.isUp()) {
+			return KvServerHealth.running(this.autopilot.reason());
+		}
 		if (current == null) {
 			return KvServerHealth.down(this.liveness.isLive(), this.supervisor.reason());
 		}
 		if (current.isUp()) {
 			String hang = current.consensus().hang();
-			return hang.isEmpty() ? KvServerHealth.running(this.missingLeader.reason(current))
+			return hang.isEmpty() ? KvServerHealth.running(reason(current))
 					: KvServerHealth.readOnly(this.liveness.isLive(), hang);
 		}
 		EngineFailure failure = current.failure();
@@ -283,10 +346,16 @@ public final class CurrentEngine implements AutoCloseable {
 				: KvServerHealth.readOnly(this.liveness.isLive(), failure.toString());
 	}
 
+	private String reason(Engine current) {
+		String reason = this.missingLeader.reason(current);
+		return (this.autopilot != null && !reason.isEmpty()) ? this.autopilot.explain(reason) : reason;
+	}
+
 	/** Throws the exception of a member that had to leave its cluster. */
 	public void requireMember() {
 		Engine current = this.engine;
-		if (current != null && current.failure().cause() instanceof MembershipException reason) {
+		if (current != null && current.failure().cause() instanceof MembershipException reason
+				&& !(this.autopilot != null && reason.isReplaceable())) {
 			throw reason;
 		}
 	}
@@ -298,6 +367,7 @@ public final class CurrentEngine implements AutoCloseable {
 	/** Closes the engine and everything that uses it. Closing again has no effect. */
 	@Override
 	public void close() {
+		drainReplicas();
 		synchronized (this.lock) {
 			if (this.closed) {
 				return;
@@ -307,13 +377,71 @@ public final class CurrentEngine implements AutoCloseable {
 			closeEngine();
 		}
 		this.supervision.close();
+		if (this.autopilot != null) {
+			this.autopilot.close();
+		}
 		this.peers.close();
 		this.opener.close();
+	}
+
+	private void drainReplicas() {
+		try {
+			if (this.autopilot != null) {
+				this.autopilot.drain(this.options.get().shutdownGrace());
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/** With an autopilot, the port stays open for the probes. */
+	private void vacate() {
+		synchronized (this.lock) {
+			if (this.closed) {
+				return;
+			}
+			closeEngine();
+			if (this.autopilot != null) {
+				this.dependents.attach(null);
+			}
+		}
+		leaderChanged();
+	}
+
+	/** Opens an engine while there is none. After an exception there is still none. */
+	private void occupy(KvServerOptions used) {
+		if (this.closed) {
+			return;
+		}
+		Engine next = open(used);
+		synchronized (this.lock) {
+			boolean attached = false;
+			try {
+				if (!this.closed) {
+					this.dependents.detach();
+					this.dependents.attach(next);
+					if (this.autopilot != null) {
+						this.forReplicas.attach(next);
+					}
+					this.engine = next;
+					attached = true;
+					leaderChanged();
+				}
+			}
+			finally {
+				if (!attached) {
+					this.dependents.detach();
+					next.close();
+				}
+			}
+		}
 	}
 
 	/** Under the lock. */
 	private void closeEngine() {
 		this.dependents.detach();
+		this.forReplicas.detach();
 		Engine current;
 		synchronized (this.reading) {
 			current = this.engine;
@@ -328,10 +456,10 @@ public final class CurrentEngine implements AutoCloseable {
 	public interface Dependents {
 
 		/**
-		 * Opens everything with a new engine. After an exception, {@link #detach()} is
-		 * called.
+		 * Opens everything with a new engine, or with the autopilot alone. After an
+		 * exception, {@link #detach()} is called.
 		 */
-		void attach(Engine next);
+		void attach(@Nullable Engine next);
 
 		/** Closes everything that is open. */
 		void detach();
@@ -360,6 +488,23 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 
 		@Override
+		public boolean steer() {
+			Autopilot pilot = CurrentEngine.this.autopilot;
+			if (pilot != null) {
+				pilot.act();
+			}
+			return isVacant();
+		}
+
+		@Override
+		public boolean handOver(@Nullable Throwable failure) {
+			Autopilot pilot = CurrentEngine.this.autopilot;
+			Engine current = CurrentEngine.this.engine;
+			return pilot != null
+					&& pilot.takes((failure == null && current != null) ? current.failure().cause() : failure);
+		}
+
+		@Override
 		public boolean isOutgrown() {
 			return CurrentEngine.this.joined && !CurrentEngine.this.grown;
 		}
@@ -372,31 +517,43 @@ public final class CurrentEngine implements AutoCloseable {
 
 		@Override
 		public void reopen() {
-			synchronized (CurrentEngine.this.lock) {
-				if (CurrentEngine.this.closed) {
-					return;
-				}
-				closeEngine();
+			vacate();
+			occupy(options());
+		}
+
+	}
+
+	/** The interface for the autopilot. */
+	private final class PilotedServer implements Autopilot.Server {
+
+		@Override
+		public KvServerOptions options() {
+			return CurrentEngine.this.options.get();
+		}
+
+		@Override
+		public @Nullable Engine engine() {
+			return CurrentEngine.this.engine;
+		}
+
+		@Override
+		public void open(KvServerOptions member) {
+			CurrentEngine.this.placed = member.cluster().peers();
+			occupy(member);
+		}
+
+		@Override
+		public void leave() {
+			Engine current = CurrentEngine.this.engine;
+			if (current != null) {
+				current.shutDown();
 			}
-			leaderChanged();
-			Engine next = open();
-			synchronized (CurrentEngine.this.lock) {
-				boolean attached = false;
-				try {
-					if (!CurrentEngine.this.closed) {
-						CurrentEngine.this.dependents.attach(next);
-						CurrentEngine.this.engine = next;
-						attached = true;
-						leaderChanged();
-					}
-				}
-				finally {
-					if (!attached) {
-						CurrentEngine.this.dependents.detach();
-						next.close();
-					}
-				}
-			}
+			vacate();
+		}
+
+		@Override
+		public void wakeUp() {
+			CurrentEngine.this.supervision.wakeUp();
 		}
 
 	}

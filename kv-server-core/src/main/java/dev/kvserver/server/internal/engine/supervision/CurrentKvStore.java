@@ -8,30 +8,29 @@ import java.util.function.Supplier;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of the current engine, for the application. Its callbacks never run on a
- * thread of the engine. Without an engine, calls fail with the error of a stopped server,
- * and watches end.
+ * The store of the current engine, or of the autopilot, for the application. Its
+ * callbacks never run on a thread of the engine. Without a store, calls fail with the
+ * error of a stopped server, and watches end.
  */
 public final class CurrentKvStore extends ForwardingKvStore {
 
-	private final Supplier<@Nullable Engine> engine;
+	private final Supplier<@Nullable KvStore> store;
 
 	private final Executor callbacks;
 
-	public CurrentKvStore(Supplier<@Nullable Engine> engine, Executor callbacks) {
-		this.engine = engine;
+	public CurrentKvStore(Supplier<@Nullable KvStore> store, Executor callbacks) {
+		this.store = store;
 		this.callbacks = callbacks;
 	}
 
 	@Override
 	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
-		Engine current = this.engine.get();
-		return (current != null) ? completedBy(this.callbacks, method.apply(current.embedded()))
+		KvStore current = this.store.get();
+		return (current != null) ? completedBy(this.callbacks, method.apply(current))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 
@@ -55,10 +54,10 @@ public final class CurrentKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		Engine current = this.engine.get();
+		KvStore current = this.store.get();
 		if (current != null) {
 			CallbackWatch watch = new CallbackWatch(listener, this.callbacks);
-			watch.open(current.embedded(), request);
+			watch.open(current, request);
 			return watch;
 		}
 		listener.onEnded(EtcdError.STOPPED.exception());

@@ -109,7 +109,13 @@ final class Supervisor implements Agent {
 		if (this.supervised.isClosed()) {
 			return 0;
 		}
+		if (this.supervised.steer()) {
+			this.down = false;
+			this.liveness.up();
+			return 0;
+		}
 		if (isUp()) {
+			this.down = false;
 			if (this.supervised.isOutgrown()) {
 				grow();
 				return 1;
@@ -120,6 +126,9 @@ final class Supervisor implements Agent {
 			return 0;
 		}
 		if (!this.down) {
+			if (this.supervised.handOver(null)) {
+				return 1;
+			}
 			reportFailure();
 			this.down = true;
 		}
@@ -225,6 +234,9 @@ final class Supervisor implements Agent {
 			logger.info("The KV server was reopened");
 		}
 		catch (Throwable ex) {
+			if (this.supervised.handOver(ex)) {
+				return;
+			}
 			this.reason = "reopening failed: " + ex;
 			this.liveness.down();
 			logger.error("The KV server could not be reopened. This is tried again", ex);
@@ -242,6 +254,20 @@ final class Supervisor implements Agent {
 
 		/** Returns the engine, even if it has failed; null if there is none. */
 		@Nullable Engine engine();
+
+		/**
+		 * Lets the autopilot open or close the member. Blocks.
+		 * @return whether it has decided that this replica has none
+		 */
+		boolean steer();
+
+		/**
+		 * Lets the autopilot replace a member that has failed. Blocks.
+		 * @param failure the failure to open an engine, {@code null} for that of the
+		 * current one
+		 * @return {@code false} if that is no remedy, or if there is no autopilot
+		 */
+		boolean handOver(@Nullable Throwable failure);
 
 		/**
 		 * Whether a single server has to become a member of a cluster, since another one

@@ -1,10 +1,13 @@
 package dev.kvserver.server.internal.replication.consensus;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
+import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,16 @@ public interface ConsensusProvider {
 	 * @throws dev.kvserver.server.failure.StorageException if the data cannot be used
 	 */
 	Consensus open(ClusterMember member, StateMachine state);
+
+	/**
+	 * Creates a connection to another replica. Blocks to load the credentials.
+	 * @param url its peer URL, whose scheme says whether to use TLS
+	 * @param address the resolved address of that URL
+	 * @param tls the options of the peer port, {@code null} for none
+	 * @param timeout the time for a call of its store
+	 * @return the link, which connects with the first call
+	 */
+	ReplicaLink link(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout);
 
 	/**
 	 * A saved state.

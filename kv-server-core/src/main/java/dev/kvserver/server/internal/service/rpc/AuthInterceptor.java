@@ -88,6 +88,17 @@ public final class AuthInterceptor implements ServerInterceptor {
 		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
 	}
 
+	/** Returns an interceptor that gives all calls the permissions of the application. */
+	public static ServerInterceptor ofEmbedder() {
+		return AuthInterceptor::asEmbedder;
+	}
+
+	private static <Q, A> ServerCall.Listener<Q> asEmbedder(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return Contexts.interceptCall(Context.current().withValue(CREDENTIALS, Credentials.EMBEDDER), call, headers,
+				next);
+	}
+
 	/** The credentials in the current gRPC context. */
 	static Credentials credentials() {
 		return CREDENTIALS.get();

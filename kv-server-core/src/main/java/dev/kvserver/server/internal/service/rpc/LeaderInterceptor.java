@@ -91,6 +91,17 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 		return wantsLeader ? new Stream<>(call).start(next, headers) : next.startCall(call, headers);
 	}
 
+	/** Returns an interceptor with which unary calls wait for the end of an election. */
+	public ServerInterceptor forStreams() {
+		return this::interceptStream;
+	}
+
+	private <Q, A> ServerCall.Listener<Q> interceptStream(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return (call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY)
+				? next.startCall(call, headers) : interceptCall(call, headers, next);
+	}
+
 	@Override
 	public int doWork() {
 		if (this.leadership.hasLeader()) {

@@ -33,6 +33,12 @@ public final class WatchService implements BindableService {
 		.setSchemaDescriptor(WatchGrpc.getWatchMethod().getSchemaDescriptor())
 		.build();
 
+	/** The service, with responses that are encoded already. */
+	public static final ServiceDescriptor DESCRIPTOR = ServiceDescriptor.newBuilder(WatchGrpc.SERVICE_NAME)
+		.setSchemaDescriptor(WatchGrpc.getServiceDescriptor().getSchemaDescriptor())
+		.addMethod(WATCH)
+		.build();
+
 	private final WatchLoop loop;
 
 	private final Supplier<WatchAuthorizer> authorizers;
@@ -54,11 +60,7 @@ public final class WatchService implements BindableService {
 
 	@Override
 	public ServerServiceDefinition bindService() {
-		ServiceDescriptor service = ServiceDescriptor.newBuilder(WatchGrpc.SERVICE_NAME)
-			.setSchemaDescriptor(WatchGrpc.getServiceDescriptor().getSchemaDescriptor())
-			.addMethod(WATCH)
-			.build();
-		return ServerServiceDefinition.builder(service).addMethod(WATCH, this::start).build();
+		return ServerServiceDefinition.builder(DESCRIPTOR).addMethod(WATCH, this::start).build();
 	}
 
 	private ServerCall.Listener<WatchRequest> start(ServerCall<WatchRequest, InputStream> call, Metadata headers) {

@@ -42,7 +42,7 @@ public final class Damage {
 	 */
 	public static StorageException ofMember(String problem) {
 		// The cause has the problem and the remedy as separate texts.
-		MembershipException cause = new MembershipException(problem, OF_MEMBER);
+		MembershipException cause = new MembershipException(problem, OF_MEMBER, true);
 		return new StorageException(String.valueOf(cause.getMessage()), cause);
 	}
 

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   restore  exists while data is being restored, and if that was interrupted
  * </pre>
  *
- * The meta file is written last. If it exists, everything else must exist, too, and is
- * lost if it does not. If it does not exist, nothing has been acknowledged.
+ * The autopilot adds further files, see {@link MemberData}. The meta file is written
+ * last. If it exists, everything else must exist, too, and is lost if it does not. If it
+ * does not exist, nothing has been acknowledged.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -202,7 +203,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 	}
 
-	private static Disk.Lock lock(Disk disk, Path directory, String name) {
+	static Disk.Lock lock(Disk disk, Path directory, String name) {
 		disk.createDirectories(directory);
 		Disk.Lock lock = disk.tryLock(directory.resolve(LOCK));
 		if (lock == null) {
@@ -281,7 +282,7 @@ public final class DataDirectory implements AutoCloseable {
 	private static void requireEmpty(Path directory, List<Path> present, Path logDirectory) {
 		for (int i = 0; i < present.size(); i++) {
 			Path file = present.get(i);
-			if (!file.endsWith(LOCK) && !file.endsWith(LOST_AND_FOUND) && !file.equals(logDirectory)) {
+			if (!MemberData.KEPT.contains(String.valueOf(file.getFileName())) && !file.equals(logDirectory)) {
 				throw new RestoreException(
 						"The directory %s is not empty: it contains %s. Data can only be restored into an empty "
 							.formatted(directory, file.getFileName())
@@ -395,7 +396,7 @@ public final class DataDirectory implements AutoCloseable {
 				() -> setFormat(MetaFile.MEMBER_FORMAT));
 	}
 
-	private static List<Path> progressPaths(Path directory) {
+	static List<Path> progressPaths(Path directory) {
 		return List.of(directory.resolve(PROGRESS), directory.resolve(DATABASE).resolve(PROGRESS));
 	}
 

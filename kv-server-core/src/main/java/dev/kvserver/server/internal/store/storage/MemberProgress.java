@@ -61,6 +61,20 @@ public record MemberProgress(long owner, History history, long term, long votedF
 				index);
 	}
 
+	/**
+	 * The progress after a new cluster was forced. Its history differs from that of the
+	 * old members, also of those that this one does not know.
+	 */
+	public MemberProgress forced() {
+		History next = new History(this.history.origin, new SecureRandom().nextLong(), true);
+		return withHistory(next).withLast(0, 0).withCommitted(0);
+	}
+
+	/** Whether the member has received an entry since its cluster was formed. */
+	public boolean hasEntries() {
+		return this.history.confirmed || this.lastIndex > (this.history.isRestored() ? RESTORED : 0);
+	}
+
 	/** Whether a log that ends with an entry lacks what this member has acknowledged. */
 	public boolean isAfter(long index, long entryTerm) {
 		return this.lastTerm > entryTerm || (this.lastTerm == entryTerm && this.lastIndex > index);

@@ -84,7 +84,7 @@ class HoldingPortTests {
 
 	private KvPort open() {
 		List<ServerServiceDefinition> services = new ArrayList<>(
-				new Services(this.options, this.engine, List::of).bind());
+				Services.forClients(this.options, this.engine, List::of).bind());
 		services.add(new GrpcHealth(() -> false).bindService());
 		List<ServerInterceptor> interceptors = new ArrayList<>(
 				Services.interceptors(this.options, this.engine, List.of(), null));

@@ -29,8 +29,13 @@ final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		if (!health.reason().isEmpty()) {
 			builder.withDetail("reason", health.reason());
 		}
-		if (health.readable()) {
-			describe(builder, this.server.status());
+		try {
+			if (health.readable()) {
+				describe(builder, this.server.status());
+			}
+		}
+		catch (IllegalStateException ex) {
+			// This replica has no member.
 		}
 	}
 

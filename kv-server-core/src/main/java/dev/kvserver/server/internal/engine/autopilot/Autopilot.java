@@ -1,0 +1,351 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.url.PeerUrls;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Runs a cluster without an operator. Each replica asks the others for their states once
+ * a second, and derives everything from that {@link Survey}:
+ * <ul>
+ * <li>whether it runs a member itself ({@link Placement});
+ * <li>on the leader, the next change of members ({@link Plan});
+ * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
+ * <li>what the operator should know ({@link ClusterReport}).
+ * </ul>
+ * Raft's safety does not depend on any of it: changes pass the same checks as those of
+ * clients. Thread-safe, unless stated otherwise.
+ */
+public final class Autopilot implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(Autopilot.class);
+
+	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** While something changes. */
+	private static final long SHORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+	private final Server server;
+
+	private final Placement placement;
+
+	private final OwnState own;
+
+	private final Surveyor surveyor;
+
+	private final RoutedKvStore routed;
+
+	private final Rounds rounds = new Rounds();
+
+	private final LoopThread thread = new LoopThread("kv-autopilot", this.rounds, (failure) -> {
+	});
+
+	/** The survey that the placement has not seen yet. */
+	private final AtomicReference<@Nullable Survey> unseen = new AtomicReference<>();
+
+	private volatile KvClusterStatus status;
+
+	/** Whether this member is going to be removed, and another one takes its calls. */
+	private volatile boolean leaving;
+
+	/** Blocks on the disk. */
+	public Autopilot(Server server, ConsensusProvider provider) {
+		PeerOptions peers = requireNonNull(server.options().cluster().peers());
+		// As long as a member takes for a request without a result, and a little more.
+		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
+		this.server = server;
+		this.placement = new Placement(server);
+		this.own = new OwnState(server, this.placement);
+		this.surveyor = new Surveyor((url) -> {
+			TlsOptions tls = server.options().cluster().port().tls();
+			return new Contact(url, tls, (tried, address) -> provider.link(tried, address,
+					server.options().cluster().port().tls(), timeout));
+		}, peers.electionTimeout().plusSeconds(1), peers.existing());
+		this.routed = new RoutedKvStore(server::engine, timeout.minusSeconds(1));
+		this.status = new ClusterReport(new Survey(List.of(this.own.get()), Map.of(), false)).status(List.of());
+	}
+
+	/** Returns the service with which other replicas ask this one. */
+	public ServerServiceDefinition service() {
+		return this.own.bindService();
+	}
+
+	/**
+	 * Returns the first interceptor for the calls that other replicas pass to this one.
+	 */
+	public ServerInterceptor admission() {
+		return this.own.calls();
+	}
+
+	/**
+	 * Opens the member if this replica has one, and starts the thread. Called once,
+	 * before {@link #act()}. Blocks, but does not wait for a cluster.
+	 * @param publish makes {@link #service()} available, when the data is known
+	 * @throws RuntimeException if the configuration or the data directory is wrong
+	 */
+	public void start(Runnable publish) {
+		this.placement.inspect();
+		publish.run();
+		this.placement.begin();
+		if (!isMember()) {
+			Survey first = this.rounds.survey(true);
+			requireUnique(first);
+			this.placement.act(first);
+		}
+		this.thread.start();
+	}
+
+	private static void requireUnique(Survey survey) {
+		Place self = survey.self().getPlace();
+		if (Survey.wantsToVote(survey.self())
+				&& survey.replicas().stream().skip(1).anyMatch((other) -> other.getPlace().equals(self))) {
+			throw MembershipException.ofDuplicate(self.getName(), self.getPeerUrlsList());
+		}
+	}
+
+	/**
+	 * Opens or closes the member if the last survey asks for that. Only called by the
+	 * thread that replaces engines. Blocks.
+	 */
+	public void act() {
+		Survey survey = this.unseen.getAndSet(null);
+		try {
+			if (survey != null) {
+				this.placement.act(survey);
+			}
+		}
+		catch (RuntimeException ex) {
+			this.placement.failed(ex);
+		}
+	}
+
+	/**
+	 * Closes the member if it can be replaced after a failure. Only called by the thread
+	 * that replaces engines. Blocks.
+	 * @return {@code false} if the failure has another cause
+	 */
+	public boolean takes(@Nullable Throwable failure) {
+		return this.placement.takes(failure);
+	}
+
+	/** Whether this replica has a member, even if its engine is being opened again. */
+	public boolean isMember() {
+		return this.placement.standing().state() == Placement.State.MEMBER;
+	}
+
+	/** Returns the store for the next call of the application. */
+	public KvStore store() {
+		Engine engine = this.leaving ? null : this.own.serving();
+		return (engine != null) ? engine.embedded() : this.routed;
+	}
+
+	public KvClusterStatus status() {
+		return this.status;
+	}
+
+	/** Returns why a replica without an engine is not ready; empty if it is. */
+	public String reason() {
+		KvClusterStatus now = this.status;
+		if (now.leaderId() == 0) {
+			return String.join(". ", now.warnings());
+		}
+		return (now.role() == KvClusterStatus.Role.CLIENT) ? ""
+				: explain("This replica is joining the cluster, and passes its calls to the members meanwhile");
+	}
+
+	/** Adds the warnings to the reason why a replica is not ready. */
+	public String explain(String reason) {
+		return Stream.concat(Stream.of(reason), this.status.warnings().stream()).collect(Collectors.joining(". "));
+	}
+
+	/**
+	 * Lets the calls of other replicas finish, and sends later ones elsewhere. Blocks.
+	 */
+	public void drain(Duration grace) throws InterruptedException {
+		this.own.calls().drain(grace);
+	}
+
+	/** Called after the engine was closed. Blocks. */
+	@Override
+	public void close() {
+		this.routed.close();
+		this.surveyor.stop();
+		this.thread.close();
+		this.surveyor.close();
+	}
+
+	/** The server of the replica. */
+	public interface Server {
+
+		/** Returns the options as they are configured. */
+		KvServerOptions options();
+
+		/** Returns the engine, even if it has failed; null if there is none. */
+		@Nullable Engine engine();
+
+		/** Opens the engine of a member. Blocks. After an exception there is none. */
+		void open(KvServerOptions member);
+
+		/** Closes the engine, if there is one, and continues without. Blocks. */
+		void leave();
+
+		/** Makes the thread that replaces engines call {@link Autopilot#act()}. */
+		void wakeUp();
+
+	}
+
+	/** The work of the thread. */
+	private final class Rounds implements Agent {
+
+		private final Notices notices = new Notices();
+
+		private @Nullable Survey last;
+
+		private boolean settled;
+
+		/** Why the last change of members has failed. */
+		private String refusal = "";
+
+		private long dueNanos = System.nanoTime();
+
+		@Override
+		public int doWork() {
+			if (System.nanoTime() - this.dueNanos < 0) {
+				return 0;
+			}
+			boolean changing = false;
+			try {
+				Survey survey = survey(false);
+				Autopilot.this.unseen.set(survey);
+				Autopilot.this.server.wakeUp();
+				changing = lead(survey) || survey.leader() == null
+						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
+						|| (Survey.leads(survey.self()) && !this.settled);
+			}
+			catch (Throwable ex) {
+				logFailure(ex);
+			}
+			this.dueNanos = System.nanoTime() + (changing ? SHORT_INTERVAL_NANOS : INTERVAL_NANOS);
+			return 0;
+		}
+
+		/** Without memory, even logging can fail. */
+		private static void logFailure(Throwable failure) {
+			try {
+				logger.warn("The autopilot could not check the cluster. This is tried again", failure);
+			}
+			catch (Throwable again) {
+				// There may be memory in the next round.
+			}
+		}
+
+		@Override
+		public long idleNanos() {
+			return Math.max(1, this.dueNanos - System.nanoTime());
+		}
+
+		/** Asks the others, and publishes what follows from their responses. */
+		Survey survey(boolean withOwnUrls) {
+			ReplicaState self = Autopilot.this.own.get();
+			Survey before = this.last;
+			boolean withSpares = before == null || before.leader() == null || (Survey.leads(self) && !this.settled);
+			Set<String> urls = urls(self, withSpares);
+			if (!withOwnUrls && self.getVotersCount() > 0) {
+				self.getPlace().getPeerUrlsList().forEach(urls::remove);
+			}
+			Survey survey = Autopilot.this.surveyor.survey(self, urls, withSpares);
+			this.last = survey;
+			route(survey);
+			Autopilot.this.own.update(survey);
+			ClusterReport report = new ClusterReport(survey);
+			Placement place = Autopilot.this.placement;
+			this.settled = report.isSettled();
+			Autopilot.this.status = report
+				.status(List.of(place.problem(), place.force().warning(survey), this.refusal));
+			this.notices.update(Autopilot.this.status, System.nanoTime());
+			return survey;
+		}
+
+		private Set<String> urls(ReplicaState self, boolean withSpares) {
+			Set<String> urls = new HashSet<>();
+			self.getMembersList().forEach((member) -> urls.addAll(member.getPeerURLsList()));
+			self.getVotersList().forEach((place) -> urls.addAll(place.getPeerUrlsList()));
+			if (withSpares) {
+				PeerOptions peers = requireNonNull(Autopilot.this.server.options().cluster().peers());
+				peers.initialMembers().values().forEach((each) -> urls.addAll(PeerUrls.parse(each)));
+				requireNonNull(peers.autopilot()).spares()
+					.values()
+					.forEach((each) -> urls.addAll(PeerUrls.parse(each)));
+			}
+			if (this.last != null) {
+				this.last.members().forEach((member) -> urls.addAll(member.getPeerURLsList()));
+				this.last.replicas()
+					.forEach((each) -> each.getVotersList().forEach((place) -> urls.addAll(place.getPeerUrlsList())));
+			}
+			return urls;
+		}
+
+		/**
+		 * Prefers members that stay, then those with a leader, then the leader itself.
+		 */
+		private void route(Survey survey) {
+			ReplicaState leader = survey.leader();
+			List<ReplicaState> serving = survey.replicas()
+				.stream()
+				.skip(1)
+				.filter((each) -> each.getServing() && survey.isRelated(each)
+						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
+				.sorted(Comparator.comparing(Survey::wantsToVote).thenComparing(Survey::leads).reversed())
+				.toList();
+			Autopilot.this.routed
+				.routeTo(serving.stream().map(Autopilot.this.surveyor::of).filter(Objects::nonNull).toList());
+			Autopilot.this.leaving = !Survey.wantsToVote(survey.self())
+					&& serving.stream().anyMatch(Survey::wantsToVote);
+		}
+
+		/** Takes the next step if this member leads. Returns whether there was one. */
+		private boolean lead(Survey survey) {
+			Engine engine = Autopilot.this.server.engine();
+			this.refusal = "";
+			if (engine == null || !Survey.leads(survey.self())) {
+				return false;
+			}
+			Plan.Step step = new Plan(survey, (id) -> engine.consensus().peer(id).active()).next().orElse(null);
+			if (step != null) {
+				this.refusal = MemberChanges.take(step, engine);
+			}
+			return step != null;
+		}
+
+	}
+
+}

@@ -1,0 +1,178 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
+import org.jspecify.annotations.Nullable;
+
+/** Explains a survey to the operator. */
+final class ClusterReport {
+
+	private final Survey survey;
+
+	private final @Nullable ReplicaState leader;
+
+	private final List<Member> members;
+
+	private final List<Member> voters;
+
+	ClusterReport(Survey survey) {
+		this.survey = survey;
+		this.leader = survey.leader();
+		this.members = survey.members().stream().sorted(Comparator.comparing(ClusterReport::name)).toList();
+		this.voters = this.members.stream().filter((member) -> !member.getIsLearner()).toList();
+	}
+
+	/** A member has no name until it has run. */
+	static String name(Member member) {
+		return member.getName().isEmpty() ? String.join(", ", member.getPeerURLsList()) : member.getName();
+	}
+
+	/** Takes the warnings about this replica itself, of which empty ones are left out. */
+	KvClusterStatus status(List<String> own) {
+		List<String> warnings = new ArrayList<>(own);
+		warnings.addAll((this.leader != null) ? withLeader() : withoutLeader());
+		warnings.removeIf(String::isEmpty);
+		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.survey.self()).getClusterId(),
+				(this.leader != null) ? this.leader.getMemberId() : 0, this.members.stream().map(this::status).toList(),
+				failuresTolerated(), isComplete(), warnings);
+	}
+
+	private MemberStatus status(Member member) {
+		ReplicaState replica = this.survey.running(member);
+		return new MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(), member.getClientURLsList(),
+				member.getIsLearner(), this.survey.isCurrent(member),
+				(replica != null) ? replica.getAppliedIndex() : 0);
+	}
+
+	private Role role() {
+		ReplicaState self = this.survey.self();
+		Member own = self.getMembersList()
+			.stream()
+			.filter((member) -> member.getID() == self.getMemberId())
+			.findFirst()
+			.orElse(null);
+		if (own != null && !own.getIsLearner() && self.getHasData()) {
+			return Role.VOTER;
+		}
+		return (!self.getVacant() || (Survey.wantsToVote(self) && !this.survey.isSpare(self.getPlace()))) ? Role.JOINING
+				: Role.CLIENT;
+	}
+
+	private int failuresTolerated() {
+		int current = (int) this.voters.stream().filter(this.survey::isCurrent).count();
+		return (this.leader != null) ? Math.max(0, current - (this.voters.size() / 2 + 1)) : -1;
+	}
+
+	private boolean isComplete() {
+		return this.leader != null && this.survey.unfilled().isEmpty() && this.voters.equals(this.members)
+				&& this.voters.stream().allMatch(this.survey::isCurrent);
+	}
+
+	/** Whether the leader has nothing to change. */
+	boolean isSettled() {
+		return isComplete() && this.members.stream().allMatch(this.survey::isWanted)
+				&& this.members.stream().noneMatch(this.survey::isSpare) && !differ();
+	}
+
+	private boolean differ() {
+		return this.survey.replicas()
+			.stream()
+			.map(ReplicaState::getVotersCount)
+			.filter((size) -> size > 0)
+			.distinct()
+			.count() > 1;
+	}
+
+	private List<String> withLeader() {
+		List<String> warnings = new ArrayList<>();
+		if (!isComplete()) {
+			Stream<String> missing = Stream.concat(
+					this.members.stream()
+						.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))
+						.map((member) -> describe(name(member), member.getPeerURLsList())),
+					this.survey.unfilled().stream().map((place) -> describe(place.getName(), place.getPeerUrlsList())));
+			int tolerated = failuresTolerated();
+			warnings.add("The cluster can bear %s. Missing: %s".formatted(
+					(tolerated == 0) ? "no further failure"
+							: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
+					missing.collect(Collectors.joining(", "))));
+		}
+		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList()))) {
+			warnings.add("A voting member has no address any more. If the replicas were reduced, restore their number, "
+					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and reduce them when that is rolled out");
+		}
+		if (differ()) {
+			warnings.add("The replicas have different sizes of the cluster. It changes when all of them agree");
+		}
+		return warnings;
+	}
+
+	private String describe(String name, List<String> urls) {
+		Silence silence = this.survey.silence(urls);
+		return "%s (%s)".formatted(name, (silence != null) ? silence.reason() : "catching up");
+	}
+
+	private boolean isGone(List<String> urls) {
+		Silence silence = this.survey.silence(urls);
+		return silence != null && silence.unknownHost();
+	}
+
+	private List<String> withoutLeader() {
+		List<Place> expected = this.survey.self().getVotersList();
+		String silent = expected.stream()
+			.filter((place) -> this.survey.silence(place.getPeerUrlsList()) != null)
+			.map((place) -> describe(place.getName(), place.getPeerUrlsList()))
+			.collect(Collectors.joining(", "));
+		if (expected.isEmpty() && this.survey.replicas().size() == 1) {
+			return List.of("No member of the cluster responds: " + this.survey.silent()
+				.keySet()
+				.stream()
+				.map((url) -> describe(url, List.of(url)))
+				.collect(Collectors.joining(", ")));
+		}
+		List<String> warnings = new ArrayList<>();
+		warnings.add("The cluster has no majority" + (silent.isEmpty() ? "" : ". Waiting for " + silent));
+		if (expected.stream()
+			.anyMatch((place) -> isGone(place.getPeerUrlsList()) && place.getPeerUrls(0).contains(".svc"))) {
+			warnings.add("Other pods have no address. The StatefulSet needs 'podManagementPolicy: Parallel' instead of "
+					+ "OrderedReady, since no pod is ready without a majority, and at least " + expected.size()
+					+ " replicas. Its Service needs 'publishNotReadyAddresses: true'");
+		}
+		warnings.add(newest());
+		return warnings;
+	}
+
+	/** Compares logs as an election does. */
+	private String newest() {
+		Comparator<ReplicaState> byLog = Comparator.comparing(ReplicaState::getLastTerm)
+			.thenComparing(ReplicaState::getLastIndex)
+			.thenComparing((each) -> each.getPlace().getName(), Comparator.reverseOrder());
+		List<ReplicaState> holders = this.survey.replicas()
+			.stream()
+			.filter((each) -> each.getHasData() && this.survey.isRelated(each))
+			.toList();
+		// Each replica reads the end of its log in its first round without a leader.
+		if (holders.stream().anyMatch((each) -> !each.getVacant() && each.getLastTerm() == 0)) {
+			return "";
+		}
+		return holders.stream()
+			.max(Comparator.comparing((ReplicaState each) -> !each.getVacant()).thenComparing(byLog))
+			.map((each) -> ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). If the others "
+					+ "are lost for good, set 'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and "
+					+ "restart it")
+				.formatted(each.getPlace().getName(), each.getLastTerm(), each.getLastIndex()))
+			.orElse("");
+	}
+
+}

@@ -1,0 +1,198 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+import javax.net.ssl.SSLSession;
+
+import com.google.common.base.Throwables;
+import dev.kvserver.proto.replicapb.DescribeRequest;
+import dev.kvserver.proto.replicapb.ReplicaGrpc;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the replica at one URL for its state, and keeps the link to it. A link that fails
+ * is replaced, since the name can have a new address. Thread-safe, but one thread asks at
+ * a time.
+ */
+final class Contact implements AutoCloseable {
+
+	/** A busy machine needs long for its first TLS handshakes. */
+	private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
+
+	/** After this time without a response, the calls on a link are given up. */
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	/** The name of a Service has the addresses of all its pods. */
+	private static final int ADDRESSES_MAX = 3;
+
+	private final String url;
+
+	private final @Nullable TlsOptions tls;
+
+	private final BiFunction<String, InetSocketAddress, ReplicaLink> links;
+
+	/** Written under the lock of this. */
+	private volatile @Nullable ReplicaLink link;
+
+	/** Whether the replica has taken calls at its last response, and since then. */
+	private volatile boolean serving;
+
+	private volatile Failure failure = Failure.none();
+
+	/** Guarded by this. */
+	private boolean closed;
+
+	Contact(String url, @Nullable TlsOptions tls, BiFunction<String, InetSocketAddress, ReplicaLink> links) {
+		this.url = url;
+		this.tls = tls;
+		this.links = links;
+	}
+
+	/** Blocks. Returns {@code null} without a response, see {@link #silence()}. */
+	@Nullable ReplicaState ask() {
+		ReplicaLink open = this.link;
+		if (open != null) {
+			return ask(open, TIMEOUT);
+		}
+		for (InetSocketAddress address : addresses()) {
+			for (String tried : TlsOptions.urlsOfMember(this.tls, this.url)) {
+				ReplicaLink next = this.links.apply(tried, address);
+				replace(next);
+				ReplicaState state = ask(next, FIRST_TIMEOUT);
+				if (this.link != null) {
+					return state;
+				}
+			}
+		}
+		return null;
+	}
+
+	private List<InetSocketAddress> addresses() {
+		InetSocketAddress named = EtcdUrl.address(this.url).orElse(null);
+		if (named == null) {
+			fail("the URL has no host and port", false);
+			return List.of();
+		}
+		try {
+			List<InetAddress> all = new ArrayList<>(List.of(InetAddress.getAllByName(named.getHostString())));
+			Collections.shuffle(all);
+			return all.stream()
+				.limit(ADDRESSES_MAX)
+				.map((each) -> new InetSocketAddress(each, named.getPort()))
+				.toList();
+		}
+		catch (UnknownHostException ex) {
+			fail("no such host", true);
+			return List.of();
+		}
+	}
+
+	private @Nullable ReplicaState ask(ReplicaLink open, Duration timeout) {
+		try {
+			ClientCall<DescribeRequest, ReplicaState> call = open.channel()
+				.newCall(ReplicaGrpc.getDescribeMethod(),
+						CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+			ReplicaState state = ClientCalls.futureUnaryCall(call, DescribeRequest.getDefaultInstance()).get();
+			SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+			if (this.tls != null && session != null) {
+				this.tls.checkMember(session);
+			}
+			this.serving = state.getServing();
+			this.failure = Failure.none();
+			return state;
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			return null;
+		}
+		catch (ExecutionException | CertificateException | RuntimeException ex) {
+			Status.Code code = Status.fromThrowable(ex).getCode();
+			if (code == Status.Code.UNIMPLEMENTED) {
+				fail("it runs without autopilot", false);
+				return null;
+			}
+			replace(null);
+			fail((code == Status.Code.DEADLINE_EXCEEDED) ? Failure.NO_RESPONSE : reason(ex), false);
+			return null;
+		}
+	}
+
+	private static String reason(Exception failure) {
+		Throwable cause = Throwables.getRootCause(failure);
+		// Netty adds the address, which changes while the reason stays the same.
+		return (cause instanceof ConnectException) ? "connection refused" : String.valueOf(cause.getMessage());
+	}
+
+	private void fail(String reason, boolean unknownHost) {
+		Failure last = this.failure;
+		this.serving = false;
+		this.failure = new Failure(reason, unknownHost,
+				(last.unknownHost == unknownHost) ? last.sinceNanos : System.nanoTime());
+	}
+
+	private synchronized void replace(@Nullable ReplicaLink next) {
+		ReplicaLink last = this.link;
+		this.serving = false;
+		this.link = this.closed ? null : next;
+		if (last != null) {
+			last.close();
+		}
+		if (this.closed && next != null) {
+			next.close();
+		}
+	}
+
+	/** Returns why there was no response, or why there is none yet. */
+	Silence silence() {
+		Failure last = this.failure;
+		return new Silence(last.reason, last.unknownHost, Duration.ofNanos(System.nanoTime() - last.sinceNanos));
+	}
+
+	/** Returns the link if the replica takes calls. */
+	@Nullable ReplicaLink serving() {
+		return this.serving ? this.link : null;
+	}
+
+	/** Notes that a call has failed, so that others go elsewhere until it responds. */
+	void avoid() {
+		this.serving = false;
+	}
+
+	@Override
+	public synchronized void close() {
+		this.closed = true;
+		replace(null);
+	}
+
+	private record Failure(String reason, boolean unknownHost, long sinceNanos) {
+
+		static final String NO_RESPONSE = "no response in time";
+
+		static Failure none() {
+			return new Failure(NO_RESPONSE, false, System.nanoTime());
+		}
+
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.report.KvClusterStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the warnings that last, at growing intervals. Short ones are normal during a
+ * restart or an election. Not thread-safe.
+ */
+final class Notices {
+
+	private static final Logger logger = LoggerFactory.getLogger(Notices.class);
+
+	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	private final Map<String, Due> due = new HashMap<>();
+
+	private boolean warned;
+
+	void update(KvClusterStatus status, long nowNanos) {
+		List<String> warnings = status.warnings();
+		this.due.keySet().retainAll(warnings);
+		for (String warning : warnings) {
+			Due next = this.due.computeIfAbsent(warning, (absent) -> Due.after(INTERVAL_MIN_NANOS, nowNanos));
+			if (nowNanos - next.nanos >= 0) {
+				logger.warn(warning);
+				this.warned |= !status.complete();
+				this.due.put(warning, Due.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
+			}
+		}
+		if (this.warned && status.complete()) {
+			this.warned = false;
+			logger.info("The cluster has all its {} members", status.members().size());
+		}
+	}
+
+	private record Due(long nanos, long intervalNanos) {
+
+		static Due after(long intervalNanos, long nowNanos) {
+			return new Due(nowNanos + intervalNanos, intervalNanos);
+		}
+
+	}
+
+}

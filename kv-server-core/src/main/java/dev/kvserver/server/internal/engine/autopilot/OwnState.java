@@ -1,0 +1,156 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.proto.replicapb.DescribeRequest;
+import dev.kvserver.proto.replicapb.Place;
+import dev.kvserver.proto.replicapb.ReplicaGrpc;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.autopilot.Placement.Standing;
+import dev.kvserver.server.internal.engine.autopilot.Placement.State;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.support.url.PeerUrls;
+import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The state of this replica, and the service that tells it to the others. Thread-safe.
+ * Does not block, unless stated otherwise.
+ */
+final class OwnState extends ReplicaGrpc.ReplicaImplBase {
+
+	private final Autopilot.Server server;
+
+	private final Placement placement;
+
+	private final ReplicaState configured;
+
+	private final ReplicaCalls calls = new ReplicaCalls(() -> serving() != null);
+
+	/** The entry that this member must have applied to count as current. */
+	private volatile long requiredIndex;
+
+	private volatile @Nullable MemberProgress progress;
+
+	/** The committed index of the leader in the last round, 0 if it had none. */
+	private long committedIndex;
+
+	OwnState(Autopilot.Server server, Placement placement) {
+		KvServerOptions options = server.options();
+		this.server = server;
+		this.placement = placement;
+		Map<String, List<String>> voters = requireNonNull(options.cluster().peers()).initialMembers();
+		Map<String, List<String>> spares = requireNonNull(options.cluster().autopilot()).spares();
+		ReplicaState.Builder state = ReplicaState.newBuilder()
+			.setPlace(place(options.name(), options.cluster().peerUrls()))
+			.setToken(options.cluster().token())
+			.setProcess(new SecureRandom().nextLong());
+		// A replica that is in neither list only finds the cluster by them.
+		if (voters.containsKey(options.name()) || spares.containsKey(options.name())) {
+			state.addAllVoters(places(voters)).addAllSpares(places(spares));
+		}
+		this.configured = state.build();
+	}
+
+	private static List<Place> places(Map<String, List<String>> urls) {
+		return urls.entrySet().stream().map((each) -> place(each.getKey(), each.getValue())).toList();
+	}
+
+	private static Place place(String name, List<String> urls) {
+		return Place.newBuilder().setName(name).addAllPeerUrls(PeerUrls.parse(urls)).build();
+	}
+
+	ReplicaCalls calls() {
+		return this.calls;
+	}
+
+	@Override
+	public void describe(DescribeRequest request, StreamObserver<ReplicaState> response) {
+		response.onNext(get());
+		response.onCompleted();
+	}
+
+	ReplicaState get() {
+		Standing standing = this.placement.standing();
+		ReplicaState.Builder state = this.configured.toBuilder()
+			.setHasData(standing.hasData())
+			.setVacant(standing.state() == State.EMPTY || standing.state() == State.UNUSABLE)
+			.setForcing(standing.hasData() && this.placement.force().isForcing());
+		Engine engine = this.server.engine();
+		MemberIdentity identity = (engine != null) ? engine.data().identity() : standing.identity();
+		if (identity != null) {
+			state.setClusterId(identity.clusterId()).setMemberId(identity.memberId());
+		}
+		MemberProgress known = this.progress;
+		if (known != null) {
+			state.setLastTerm(known.lastTerm()).setLastIndex(known.lastIndex());
+		}
+		if (engine != null && engine.isUp()) {
+			describe(engine, state);
+		}
+		return state.build();
+	}
+
+	private void describe(Engine engine, ReplicaState.Builder state) {
+		Leadership leadership = engine.consensus().leadership();
+		// A new leader has the members only when it has applied its log.
+		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isFounded();
+		state.setRunning(true)
+			.setHasData(state.getHasData() || leadership.hasLeader())
+			.setCurrent(led && isCurrent(engine))
+			.setServing(this.calls.isServing())
+			.setLeaderId(led ? leadership.leaderId() : Leadership.NO_LEADER)
+			.setTerm(leadership.term())
+			.setCommittedIndex(engine.consensus().committedIndex())
+			.setAppliedIndex(appliedIndex(engine))
+			.addAllMembers(engine.membership().members());
+	}
+
+	private static long appliedIndex(Engine engine) {
+		return engine.consensus().appliedIndex(engine.store().view().appliedIndex());
+	}
+
+	private boolean isCurrent(Engine engine) {
+		return engine.isUp() && engine.hasCaughtUp() && appliedIndex(engine) >= this.requiredIndex;
+	}
+
+	/** Returns the engine if it can serve calls without a delay. */
+	@Nullable Engine serving() {
+		Engine engine = this.server.engine();
+		return (engine != null && isCurrent(engine) && !engine.membership().isLearner()) ? engine : null;
+	}
+
+	/**
+	 * Takes the result of a round. A member is behind if it lacks what the leader had a
+	 * round ago, or if it does not follow that leader. One thread; blocks on the disk.
+	 */
+	void update(Survey survey) {
+		ReplicaState leader = survey.leader();
+		boolean follows = leader != null && leader.getMemberId() == survey.self().getLeaderId();
+		if (leader == null || Survey.leads(survey.self())) {
+			this.requiredIndex = 0;
+		}
+		else if (!follows && survey.self().getRunning() && !hasLeader()) {
+			this.requiredIndex = Long.MAX_VALUE;
+		}
+		else {
+			this.requiredIndex = (this.committedIndex > 0) ? this.committedIndex : leader.getCommittedIndex();
+		}
+		this.committedIndex = follows ? requireNonNull(leader).getCommittedIndex() : 0;
+		this.progress = (leader == null) ? this.placement.progress() : null;
+	}
+
+	private boolean hasLeader() {
+		Engine engine = this.server.engine();
+		return engine != null && engine.consensus().leadership().hasLeader();
+	}
+
+}

@@ -1,0 +1,178 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+
+/**
+ * Chooses the next change of members on the leader. Replicas do not ask for changes. The
+ * leader asks them, at their URLs, so only whoever has the address and the credentials of
+ * a member can take its place.
+ * <p>
+ * During a rolling update, replicas have different sizes. A replica is only added if none
+ * has it as a spare, and a running member only removed if none has it as a voter. So the
+ * size changes when the last pod is updated, and cannot swing back.
+ * <p>
+ * Silence never replaces a member, which may only be restarting.
+ */
+final class Plan {
+
+	/** Longer than a pod needs to get its name back after a restart. */
+	static final Duration GONE = Duration.ofSeconds(30);
+
+	private final Survey survey;
+
+	private final LongPredicate connected;
+
+	/** The last name first, as a StatefulSet deletes its pods. */
+	private final List<Member> members;
+
+	/**
+	 * Creates the plan.
+	 * @param survey a survey of the leader. Its members are older than the responses, so
+	 * a replica that is vacant at the URL of one of them has really lost it
+	 * @param connected whether a process answers the leader as a member, at any address
+	 */
+	Plan(Survey survey, LongPredicate connected) {
+		this.survey = survey;
+		this.connected = connected;
+		this.members = survey.self()
+			.getMembersList()
+			.stream()
+			.sorted(Comparator.comparing(Member::getName).reversed())
+			.toList();
+	}
+
+	/** Returns the next step, if there is one that can be taken now. */
+	Optional<Step> next() {
+		Optional<Member> learner = this.members.stream().filter(Member::getIsLearner).findFirst();
+		if (learner.isPresent()) {
+			return next(learner.get());
+		}
+		return move().or(this::add)
+			.or(() -> remove(this::isLost, "which has lost its data"))
+			.or(() -> remove(this::isScaledAway, "which is beyond the size of the cluster and does not run"))
+			.or(() -> remove(this::isSurplus, "which is beyond the size of the cluster"));
+	}
+
+	/** Nothing else is changed until a learner votes. */
+	private Optional<Step> next(Member learner) {
+		if (isLost(learner) || isScaledAway(learner) || isSurplus(learner)) {
+			return Optional.of(new Step(Action.REMOVE, learner, "which cannot become a voting member any more"));
+		}
+		if (this.survey.isCurrent(learner) && hasRun(learner) && this.survey.isWanted(learner)) {
+			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
+		}
+		boolean blocks = add().isPresent() || this.members.stream().anyMatch(this::isLost);
+		return (blocks && isSilent(learner, (silence) -> silence.duration().compareTo(GONE) >= 0))
+				? Optional.of(new Step(Action.REMOVE, learner, "which does not run and holds up others"))
+				: Optional.empty();
+	}
+
+	/** A single server can have been started with other URLs, at which none finds it. */
+	private Optional<Step> move() {
+		List<String> urls = this.survey.self().getPlace().getPeerUrlsList();
+		Member self = this.members.get(0);
+		return (this.members.size() == 1 && !Set.copyOf(urls).equals(Set.copyOf(self.getPeerURLsList())))
+				? Optional.of(new Step(Action.UPDATE, self.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
+						"as it is configured"))
+				: Optional.empty();
+	}
+
+	private Optional<Step> add() {
+		return this.survey.replicas()
+			.stream()
+			.filter((each) -> this.survey.withSpares() && each.getVacant() && Survey.wantsToVote(each))
+			.map(ReplicaState::getPlace)
+			.filter((place) -> !this.survey.isSpare(place) && this.members.stream()
+				.noneMatch((member) -> Survey.isAt(member, place) || member.getName().equals(place.getName())))
+			.min(Comparator.comparing((place) -> place.getName()))
+			.map((place) -> new Step(Action.ADD,
+					Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build(),
+					"as a learner"));
+	}
+
+	private Optional<Step> remove(Predicate<Member> due, String reason) {
+		// The leader is the last, since it has to hand over.
+		return this.members.stream()
+			.filter(due)
+			.min(Comparator.comparing((member) -> member.getID() == this.survey.self().getMemberId()))
+			.map((member) -> new Step(Action.REMOVE, member, reason));
+	}
+
+	/** A member that has never run is waiting for the replica at its URL to join. */
+	private boolean isLost(Member member) {
+		return !answers(member) && this.survey.replicas()
+			.stream()
+			.anyMatch((each) -> each.getVacant() && Survey.isAt(member, each.getPlace())
+					&& (hasRun(member) || each.getMemberId() == member.getID() || !Survey.wantsToVote(each)));
+	}
+
+	private boolean isScaledAway(Member member) {
+		boolean wanted = this.survey.isWanted(member);
+		return this.survey.withSpares() && this.survey.isSpare(member) && isSilent(member, (silence) -> wanted
+				? silence.unknownHost() && silence.duration().compareTo(GONE) >= 0 : areOthersCurrent());
+	}
+
+	private boolean isSurplus(Member member) {
+		return this.survey.withSpares() && this.survey.running(member) != null && !this.survey.isWanted(member)
+				&& areOthersCurrent();
+	}
+
+	/** One that is down can be the last pod of a rolling update, with the old size. */
+	private boolean areOthersCurrent() {
+		List<Member> staying = this.members.stream().filter(this.survey::isWanted).toList();
+		return !staying.isEmpty() && this.survey.unfilled().isEmpty()
+				&& staying.stream().allMatch(this.survey::isCurrent);
+	}
+
+	private boolean isSilent(Member member, Predicate<Silence> how) {
+		Silence silence = this.survey.silence(member.getPeerURLsList());
+		return silence != null && !answers(member) && how.test(silence);
+	}
+
+	private boolean answers(Member member) {
+		return this.survey.running(member) != null || this.connected.test(member.getID());
+	}
+
+	static boolean hasRun(Member member) {
+		return !member.getName().isEmpty();
+	}
+
+	/** The kinds of changes. */
+	enum Action {
+
+		/** Adds a learner. */
+		ADD,
+
+		/** Lets a learner vote. */
+		PROMOTE,
+
+		/** Removes a member. */
+		REMOVE,
+
+		/** Changes the peer URLs of a member. */
+		UPDATE
+
+	}
+
+	/**
+	 * A change of members.
+	 *
+	 * @param action its kind
+	 * @param member the member; without an id if it is added
+	 * @param reason completes the sentence in the log
+	 */
+	record Step(Action action, Member member, String reason) {
+
+	}
+
+}

@@ -1,0 +1,174 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.transport.port.CallCounting;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * etcd's services for a gRPC server that outlives engines. Calls go to the engine that is
+ * attached, and are rejected while there is none. Thread-safe.
+ */
+public final class AttachedServices {
+
+	private final Function<Engine, Services> source;
+
+	private final Function<Engine, List<ServerInterceptor>> interceptors;
+
+	private final List<ServerServiceDefinition> definitions;
+
+	/** Removes the listener for failures of the engine. Guarded by this. */
+	private Runnable unregister = () -> {
+	};
+
+	/** None while there is no engine. Guarded by this. */
+	private @Nullable Engine engine;
+
+	/** None while there is no engine. */
+	private volatile @Nullable Running running;
+
+	/** Guarded by this. */
+	private boolean drained;
+
+	/** Whether the client URLs are advertised. Guarded by this. */
+	private boolean advertised;
+
+	/**
+	 * Creates the services without an engine.
+	 * @param descriptors the services to offer
+	 * @param source creates the services of an engine
+	 * @param interceptors creates the interceptors of an engine
+	 */
+	public AttachedServices(List<ServiceDescriptor> descriptors, Function<Engine, Services> source,
+			Function<Engine, List<ServerInterceptor>> interceptors) {
+		this.source = source;
+		this.interceptors = interceptors;
+		this.definitions = descriptors.stream().map(this::delegating).toList();
+	}
+
+	/** Uses a new engine. */
+	public synchronized void attach(Engine next) {
+		this.engine = next;
+		this.running = run(next);
+		if (this.drained) {
+			endStreams();
+		}
+		advertise();
+		this.unregister = next.failure().onDown(() -> down(next));
+	}
+
+	private Running run(Engine on) {
+		List<ServerInterceptor> interceptors = new ArrayList<>(this.interceptors.apply(on));
+		interceptors.add(0, new CallCounting(on.metrics().calls()));
+		Services services = this.source.apply(on);
+		return new Running(services,
+				services.bind()
+					.stream()
+					.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
+					.toList());
+	}
+
+	private void down(Engine failed) {
+		if (failed.failure().isBroken()) {
+			endStreams();
+		}
+	}
+
+	private ServerServiceDefinition delegating(ServiceDescriptor service) {
+		ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
+		service.getMethods().forEach((method) -> add(builder, method));
+		return builder.build();
+	}
+
+	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
+		builder.addMethod(method, (call, headers) -> start(method.getFullMethodName(), call, headers));
+	}
+
+	private <Q, A> ServerCall.Listener<Q> start(String method, ServerCall<Q, A> call, Metadata headers) {
+		Running now = this.running;
+		return (now != null) ? now.<Q, A>handler(method).startCall(call, headers) : FailureInterceptor.reject(call);
+	}
+
+	public List<ServerServiceDefinition> definitions() {
+		return this.definitions;
+	}
+
+	/** Ends all streams, including later ones. */
+	public synchronized void drain() {
+		this.drained = true;
+		endStreams();
+	}
+
+	private void endStreams() {
+		Running now = this.running;
+		if (now != null) {
+			now.services.endStreams();
+		}
+	}
+
+	/** Accepts streams again, and advertises the client URLs from now on. */
+	public synchronized void resume() {
+		if (this.drained && this.engine != null) {
+			this.running = run(this.engine);
+		}
+		this.drained = false;
+		this.advertised = true;
+		advertise();
+	}
+
+	private void advertise() {
+		Running now = this.running;
+		if (this.advertised && now != null) {
+			now.services.advertise();
+		}
+	}
+
+	/** Rejects all calls until there is a new engine. */
+	public synchronized void detach() {
+		endStreams();
+		this.unregister.run();
+		this.engine = null;
+		this.running = null;
+	}
+
+	/** The services of an engine and the handlers of their methods. */
+	private static final class Running {
+
+		private final Services services;
+
+		private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+
+		Running(Services services, List<ServerServiceDefinition> definitions) {
+			this.services = services;
+			for (ServerServiceDefinition service : definitions) {
+				service.getMethods()
+					.forEach((method) -> this.handlers.put(method.getMethodDescriptor().getFullMethodName(),
+							method.getServerCallHandler()));
+			}
+		}
+
+		@SuppressWarnings("unchecked")
+		<Q, A> ServerCallHandler<Q, A> handler(String method) {
+			ServerCallHandler<?, ?> handler = this.handlers.get(method);
+			if (handler == null) {
+				throw new IllegalStateException("no handler of " + method);
+			}
+			return (ServerCallHandler<Q, A>) handler;
+		}
+
+	}
+
+}

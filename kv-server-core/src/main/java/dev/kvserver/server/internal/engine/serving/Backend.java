@@ -1,0 +1,52 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+
+/** What a {@link ClientPort} serves: an engine, or a replica without one. */
+interface Backend extends AutoCloseable {
+
+	/** Returns etcd's services, without interceptors. */
+	List<ServerServiceDefinition> services();
+
+	/** Returns their interceptors, in the order in which a call passes them. */
+	List<ServerInterceptor> interceptors(KvServerExtensions added);
+
+	/** Returns the HTTP routes besides the gateway. */
+	List<HttpRoute> routes(BooleanSupplier starting);
+
+	CallMetrics calls();
+
+	MemoryBudget memory();
+
+	Workers workers();
+
+	boolean requiresLogin();
+
+	/** Whether gRPC's health check has to fail for now. */
+	boolean isStalled();
+
+	/** Reports the failure of a thread of the port. Must not allocate memory. */
+	void fail(Throwable failure);
+
+	/** Called before the port opens, with what to run after a failure of the engine. */
+	void begin(Runnable onDown);
+
+	/** Called when the port is open. */
+	void advertise();
+
+	/** Ends all streams, and all later ones when they begin. */
+	void endStreams();
+
+	@Override
+	void close();
+
+}

@@ -1,0 +1,105 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+
+/** An engine behind the client port. */
+final class EngineBackend implements Backend {
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final Services etcd;
+
+	private Runnable unregister = () -> {
+	};
+
+	EngineBackend(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		this.options = options;
+		this.engine = engine;
+		this.etcd = Services.forClients(options, engine, clientUrls);
+	}
+
+	@Override
+	public List<ServerServiceDefinition> services() {
+		return this.etcd.bind();
+	}
+
+	@Override
+	public List<ServerInterceptor> interceptors(KvServerExtensions added) {
+		return Services.interceptors(this.options, this.engine, added.interceptors(), added.authenticator());
+	}
+
+	@Override
+	public List<HttpRoute> routes(BooleanSupplier starting) {
+		return new Endpoints(this.options, this.engine, starting).routes();
+	}
+
+	@Override
+	public CallMetrics calls() {
+		return this.engine.metrics().calls();
+	}
+
+	@Override
+	public MemoryBudget memory() {
+		return this.engine.memory();
+	}
+
+	@Override
+	public Workers workers() {
+		return this.engine.workers();
+	}
+
+	@Override
+	public boolean requiresLogin() {
+		return this.engine.auth().store().state().enabled();
+	}
+
+	@Override
+	public boolean isStalled() {
+		return !this.engine.consensus().hang().isEmpty();
+	}
+
+	@Override
+	public void fail(Throwable failure) {
+		this.engine.failure().report("kv-serve", failure);
+	}
+
+	@Override
+	public void begin(Runnable onDown) {
+		this.unregister = this.engine.failure().onDown(() -> {
+			onDown.run();
+			if (this.engine.failure().isBroken()) {
+				endStreams();
+			}
+		});
+	}
+
+	@Override
+	public void advertise() {
+		this.etcd.advertise();
+	}
+
+	@Override
+	public void endStreams() {
+		this.etcd.endStreams();
+	}
+
+	@Override
+	public void close() {
+		this.unregister.run();
+	}
+
+}

@@ -1,0 +1,29 @@
+package dev.kvserver.server.internal.replication.consensus;
+
+import dev.kvserver.api.KvStore;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+
+/**
+ * A connection to the peer port of another replica, with the credentials of a member.
+ * Calls fail at once if it cannot be opened. Thread-safe.
+ */
+public interface ReplicaLink extends AutoCloseable {
+
+	/**
+	 * In the metadata of each call. It keeps etcd's clients from getting all permissions
+	 * by using an unprotected peer port by mistake.
+	 */
+	Metadata.Key<String> OF_REPLICA = Metadata.Key.of("kv-replica", Metadata.ASCII_STRING_MARSHALLER);
+
+	/** Returns the channel for any service of that port. */
+	Channel channel();
+
+	/** Returns the store of the replica, with all permissions. */
+	KvStore store();
+
+	/** Closes the connection. Calls in progress fail. */
+	@Override
+	void close();
+
+}
