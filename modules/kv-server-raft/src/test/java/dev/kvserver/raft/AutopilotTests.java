@@ -6,8 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
@@ -65,9 +67,11 @@ class AutopilotTests {
 			cluster.startAll();
 			List<Long> before = ids(cluster.awaitVoters(3));
 			cluster.put(0, "key");
+			cluster.get(2).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
 			cluster.lose(2);
 			cluster.start(2);
 			assertThat(cluster.has(2, "key")).isTrue();
+			cluster.put(2, "when the alarm of the lost member has ended");
 			await().until(() -> !ids(cluster.awaitVoters(3)).contains(before.get(2)));
 			cluster.stop(1);
 			Files.writeString(cluster.directory(1).resolve("progress"), "damaged");

@@ -339,7 +339,9 @@ public final class Autopilot implements AutoCloseable {
 			if (engine == null || !Survey.leads(survey.self())) {
 				return false;
 			}
-			Plan.Step step = new Plan(survey, (id) -> engine.consensus().peer(id).active()).next().orElse(null);
+			Plan.Step step = MemberChanges.orphanedAlarm(engine)
+				.or(new Plan(survey, (id) -> engine.consensus().peer(id).active())::next)
+				.orElse(null);
 			if (step != null) {
 				this.refusal = MemberChanges.take(step, engine);
 			}

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
+import java.time.Duration;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.Member;
@@ -26,6 +27,9 @@ final class ForceRequest {
 	private static final Logger logger = LoggerFactory.getLogger(ForceRequest.class);
 
 	private static final String OPTION = "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster)";
+
+	/** How long the others get to start, if all were restarted for the request. */
+	private static final Duration GRACE = Duration.ofSeconds(10);
 
 	private final @Nullable String member;
 
@@ -65,7 +69,7 @@ final class ForceRequest {
 	/** Whether this replica has to force a cluster now. */
 	boolean isDue(Survey survey) {
 		if (!this.pending || !this.own || this.decided || survey.leader() != null || !survey.self().getHasData()
-				|| System.nanoTime() - this.beginNanos < Placement.GRACE.toNanos()) {
+				|| System.nanoTime() - this.beginNanos < GRACE.toNanos()) {
 			return false;
 		}
 		List<Long> voters = survey.members()

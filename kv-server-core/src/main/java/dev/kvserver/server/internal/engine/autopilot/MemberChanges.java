@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.engine.autopilot;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,8 @@ import java.util.function.Consumer;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
@@ -31,6 +34,17 @@ final class MemberChanges {
 	private static final int TIMEOUT_SECONDS = 10;
 
 	private MemberChanges() {
+	}
+
+	/** Each member ends its own alarm, which one that was removed cannot do. */
+	static Optional<Plan.Step> orphanedAlarm(Engine engine) {
+		return engine.alarms()
+			.active(AlarmType.NOSPACE)
+			.stream()
+			.filter((alarm) -> engine.membership().removed().contains(alarm.getMemberID()))
+			.findFirst()
+			.map((alarm) -> new Plan.Step(Plan.Action.DISARM, Member.newBuilder().setID(alarm.getMemberID()).build(),
+					"which was removed"));
 	}
 
 	/**
@@ -70,6 +84,10 @@ final class MemberChanges {
 				.setMemberUpdate(
 						MemberUpdateRequest.newBuilder().setID(member.getID()).addAllPeerURLs(member.getPeerURLsList()))
 				.build();
+			case DISARM -> request.setAlarm(AlarmRequest.newBuilder()
+				.setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+				.setAlarm(AlarmType.NOSPACE)
+				.setMemberID(member.getID())).build();
 		};
 	}
 
@@ -80,6 +98,7 @@ final class MemberChanges {
 			case PROMOTE -> "promotes " + member + ", " + step.reason();
 			case REMOVE -> "removes " + member + ", " + step.reason();
 			case UPDATE -> "moves " + member + " to " + step.member().getPeerURLsList() + ", " + step.reason();
+			case DISARM -> "disarms the alarm NOSPACE of member %x, %s".formatted(step.member().getID(), step.reason());
 		};
 	}
 

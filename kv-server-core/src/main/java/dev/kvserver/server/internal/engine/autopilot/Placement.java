@@ -43,8 +43,11 @@ final class Placement {
 
 	private static final Logger logger = LoggerFactory.getLogger(Placement.class);
 
-	/** How long replicas that are starting get to show that they have data. */
-	static final Duration GRACE = Duration.ofSeconds(10);
+	/**
+	 * How long spares that are starting get to show that they have data. Longer than the
+	 * JVM remembers that a name has no address.
+	 */
+	private static final Duration GRACE = Duration.ofSeconds(20);
 
 	private static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -332,9 +335,11 @@ final class Placement {
 			return "This replica has no data, and forms no new cluster, since there is data on "
 					+ String.join(", ", holders);
 		}
+		// Several voters wait for each other, by which time all pods have their names.
+		boolean alone = survey.self().getVotersCount() == 1;
 		for (Place spare : survey.self().getSparesList()) {
 			Silence silence = survey.silence(spare.getPeerUrlsList());
-			if (!survey.withSpares() || (silence != null && !silence.unknownHost()
+			if (!survey.withSpares() || (silence != null && (alone || !silence.unknownHost())
 					&& System.nanoTime() - this.beginNanos < GRACE.toNanos())) {
 				return "This replica has no data, and waits to learn whether " + spare.getName() + " has any";
 			}

@@ -160,7 +160,10 @@ final class Plan {
 		REMOVE,
 
 		/** Changes the peer URLs of a member. */
-		UPDATE
+		UPDATE,
+
+		/** Ends the alarm NOSPACE of a member that was removed. */
+		DISARM
 
 	}
 

@@ -44,7 +44,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private final KvServerOptions options;
 
-	private final Backend backend;
+	private final PortBackend backend;
 
 	private final GrpcHealth grpcHealth;
 

@@ -15,7 +15,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 
 /** An engine behind the client port. */
-final class EngineBackend implements Backend {
+final class EngineBackend implements PortBackend {
 
 	private final KvServerOptions options;
 

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A replica that has no engine behind the client port, for now or for good. */
-final class ReplicaBackend implements Backend {
+final class ReplicaBackend implements PortBackend {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaBackend.class);
 

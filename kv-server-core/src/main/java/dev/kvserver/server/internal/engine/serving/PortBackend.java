@@ -12,7 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 
 /** What a {@link ClientPort} serves: an engine, or a replica without one. */
-interface Backend extends AutoCloseable {
+interface PortBackend extends AutoCloseable {
 
 	/** Returns etcd's services, without interceptors. */
 	List<ServerServiceDefinition> services();
