@@ -45,6 +45,9 @@ public final class Nesting {
 		if (entry.hasPut()) {
 			return fits(entry.getPut().getUnknownFields(), LEVELS_MAX);
 		}
+		if (entry.hasDeleteRange()) {
+			return fits(entry.getDeleteRange().getUnknownFields(), LEVELS_MAX);
+		}
 		return entry.hasTxn() ? fits(entry.getTxn()) : fits((Message) entry, LEVELS_MAX + 1);
 	}
 
