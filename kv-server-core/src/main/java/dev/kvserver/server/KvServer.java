@@ -23,7 +23,9 @@ import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
+import dev.kvserver.server.internal.engine.serving.Forwarder;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
+import dev.kvserver.server.internal.engine.serving.OwnCalls;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
@@ -34,6 +36,7 @@ import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -245,9 +248,13 @@ public final class KvServer implements AutoCloseable {
 			@Nullable KvAuthenticator authenticator) {
 		List<ServerInterceptor> added = List.copyOf(interceptors);
 		synchronized (this.lock) {
+			Autopilot autopilot = this.engine.autopilot();
+			Forwarder forwarder = (autopilot != null)
+					? new Forwarder(this.options, autopilot, KvPort.memory(this.options.port()), added, authenticator)
+					: null;
 			AttachedServices services = new AttachedServices(Services.descriptors(this.options),
 					(on) -> Services.forClients(this.options, on, this::clientUrls),
-					(on) -> Services.interceptors(this.options, on, added, authenticator));
+					(on) -> Services.interceptors(this.options, on, added, authenticator, forwarder), forwarder);
 			Engine current = this.engine.await();
 			if (current != null) {
 				services.attach(current);
@@ -260,7 +267,7 @@ public final class KvServer implements AutoCloseable {
 	private void forget(AttachedServices services) {
 		synchronized (this.lock) {
 			this.grpcServices.remove(services);
-			services.detach();
+			services.close();
 		}
 	}
 
@@ -315,6 +322,15 @@ public final class KvServer implements AutoCloseable {
 	 */
 	public int port() {
 		return addresses().get(0).getPort();
+	}
+
+	/**
+	 * Returns the operations on the cluster and its members.
+	 * @return the operations, which fail after {@link #close()}
+	 */
+	public KvOperations operations() {
+		return new KvOperations(
+				new OwnCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
 	}
 
 	/**
@@ -400,8 +416,8 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Returns the same metrics as {@code /metrics}. Any thread; can block on the disk.
-	 * @return the metrics sorted by name; empty while the server is closed or being
-	 * reopened. Counters start at 0 again after it was reopened
+	 * @return the metrics sorted by name; empty while the server is closed, being
+	 * reopened or not a member. Counters start at 0 again after it was reopened
 	 */
 	public List<MetricFamily> metrics() {
 		return this.engine.read((current) -> current.metrics().registry().gather(), List.of());

@@ -8,11 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -52,6 +55,12 @@ final class PilotedCluster implements AutoCloseable {
 
 	@Nullable Path snapshot;
 
+	UnaryOperator<PortOptions.Builder> clientPort = UnaryOperator.identity();
+
+	AuthOptions auth = AuthOptions.DEFAULTS;
+
+	KvServerExtensions extensions = KvServerExtensions.NONE;
+
 	PilotedCluster(Path directory, int replicas, int size) {
 		this.directory = directory;
 		this.replicas = replicas;
@@ -74,7 +83,7 @@ final class PilotedCluster implements AutoCloseable {
 		for (int replica : started) {
 			KvServer server = KvServer.open(options(replica));
 			this.servers.put(replica, server);
-			server.listen();
+			server.listen(this.extensions);
 		}
 	}
 
@@ -93,7 +102,8 @@ final class PilotedCluster implements AutoCloseable {
 			.name(name(replica))
 			.dataDirectory(directory(replica))
 			.restore((this.snapshot != null) ? new RestoreOptions(this.snapshot, 0) : null)
-			.port(port(replica, 0).build())
+			.port(this.clientPort.apply(port(replica, 0)).build())
+			.auth(this.auth)
 			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(TLS).build(), peers))
 			.build();
 	}

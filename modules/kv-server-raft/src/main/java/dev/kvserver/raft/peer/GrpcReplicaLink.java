@@ -45,6 +45,7 @@ public final class GrpcReplicaLink implements ReplicaLink {
 		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
 			.overrideAuthority(uri.getRawAuthority())
 			.maxInboundMessageSize(Integer.MAX_VALUE)
+			.flowControlWindow(WINDOW_BYTES)
 			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
 			.intercept(new FailFast(), MetadataUtils.newAttachHeadersInterceptor(headers))
 			.build(), timeout);

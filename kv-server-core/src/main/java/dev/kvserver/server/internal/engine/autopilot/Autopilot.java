@@ -1,11 +1,11 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -62,6 +63,8 @@ public final class Autopilot implements AutoCloseable {
 
 	private final Surveyor surveyor;
 
+	private final Routes routes;
+
 	private final RoutedKvStore routed;
 
 	private final Rounds rounds = new Rounds();
@@ -90,7 +93,8 @@ public final class Autopilot implements AutoCloseable {
 			return new Contact(url, tls, (tried, address) -> provider.link(tried, address,
 					server.options().cluster().port().tls(), timeout));
 		}, peers.electionTimeout().plusSeconds(1), peers.existing());
-		this.routed = new RoutedKvStore(server::engine, timeout.minusSeconds(1));
+		this.routes = new Routes(timeout.minusSeconds(1));
+		this.routed = new RoutedKvStore(server::engine, this.routes);
 		this.status = new ClusterReport(new Survey(List.of(this.own.get()), Map.of(), false)).status(List.of());
 	}
 
@@ -168,6 +172,26 @@ public final class Autopilot implements AutoCloseable {
 		return (engine != null) ? engine.embedded() : this.routed;
 	}
 
+	/** Whether the next call of a client has to go to another member. */
+	public boolean forwards() {
+		if (!this.leaving && this.own.serving() != null) {
+			return false;
+		}
+		Engine engine = this.server.engine();
+		return engine == null || engine.membership().isLearner() || this.routes.find(Routes.ANY) != null;
+	}
+
+	public Routes routes() {
+		return this.routes;
+	}
+
+	/** Adds the metrics of the cluster. */
+	public void register(MetricRegistry registry) {
+		registry.gauge("kvserver_cluster_failures_tolerated",
+				"How many more voting members can fail before the majority is lost. -1 without a majority.",
+				() -> this.status.failuresTolerated());
+	}
+
 	public KvClusterStatus status() {
 		return this.status;
 	}
@@ -197,7 +221,7 @@ public final class Autopilot implements AutoCloseable {
 	/** Called after the engine was closed. Blocks. */
 	@Override
 	public void close() {
-		this.routed.close();
+		this.routes.close();
 		this.surveyor.stop();
 		this.thread.close();
 		this.surveyor.close();
@@ -326,8 +350,14 @@ public final class Autopilot implements AutoCloseable {
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
 				.sorted(Comparator.comparing(Survey::wantsToVote).thenComparing(Survey::leads).reversed())
 				.toList();
-			Autopilot.this.routed
-				.routeTo(serving.stream().map(Autopilot.this.surveyor::of).filter(Objects::nonNull).toList());
+			List<Routes.Target> targets = new ArrayList<>();
+			for (ReplicaState member : serving) {
+				Contact contact = Autopilot.this.surveyor.of(member);
+				if (contact != null) {
+					targets.add(new Routes.Target(member.getMemberId(), contact));
+				}
+			}
+			Autopilot.this.routes.update(targets);
 			Autopilot.this.leaving = !Survey.wantsToVote(survey.self())
 					&& serving.stream().anyMatch(Survey::wantsToVote);
 		}

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -28,7 +28,7 @@ final class ReplicaCalls implements ServerInterceptor {
 
 	private final BooleanSupplier serving;
 
-	/** The unary calls that have not ended. Guarded by this. */
+	/** The running calls that end by themselves. Guarded by this. */
 	private int active;
 
 	private volatile boolean draining;
@@ -48,11 +48,11 @@ final class ReplicaCalls implements ServerInterceptor {
 			return Statuses.refuse(call, NO_REPLICA);
 		}
 		ResponseHolder.CURRENT.get().holding().logIn();
-		boolean unary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
-		if (!admit(unary)) {
+		boolean counted = KvPort.endsByItself(call.getMethodDescriptor());
+		if (!admit(counted)) {
 			return Statuses.refuse(call, Status.UNAVAILABLE.withDescription(NOT_SERVING));
 		}
-		if (!unary) {
+		if (!counted) {
 			return next.startCall(call, headers);
 		}
 		try {
@@ -78,7 +78,7 @@ final class ReplicaCalls implements ServerInterceptor {
 		}
 	}
 
-	/** Refuses further calls, and waits until the unary ones have their responses. */
+	/** Refuses further calls, and waits for those that end by themselves. */
 	synchronized void drain(Duration grace) throws InterruptedException {
 		this.draining = true;
 		long deadline = System.nanoTime() + grace.toNanos();

@@ -1,8 +1,5 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
-import java.net.ConnectException;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -10,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import com.google.common.base.Throwables;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
@@ -19,8 +15,8 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
-import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import io.grpc.Context;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -36,36 +32,11 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	private final Duration timeout;
+	private final Routes routes;
 
-	/** The best one first. */
-	private volatile List<Contact> members = List.of();
-
-	private volatile boolean closed;
-
-	RoutedKvStore(Supplier<@Nullable Engine> engine, Duration timeout) {
+	RoutedKvStore(Supplier<@Nullable Engine> engine, Routes routes) {
 		this.engine = engine;
-		this.timeout = timeout;
-	}
-
-	void routeTo(List<Contact> next) {
-		this.members = next;
-	}
-
-	/** Returns the link to the best member that takes calls. */
-	@Nullable ReplicaLink link() {
-		Route route = route();
-		return (route != null) ? route.link : null;
-	}
-
-	private @Nullable Route route() {
-		for (Contact member : this.members) {
-			ReplicaLink link = member.serving();
-			if (link != null) {
-				return new Route(member, link);
-			}
-		}
-		return null;
+		this.routes = routes;
 	}
 
 	@Override
@@ -85,15 +56,15 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		ReplicaLink link = link();
-		if (link != null) {
-			return detached(() -> link.store().watch(request, listener));
+		Route route = this.routes.find(Routes.ANY);
+		if (route != null) {
+			return detached(() -> route.link().store().watch(request, listener));
 		}
 		Engine own = this.engine.get();
 		if (own != null) {
 			return own.embedded().watch(request, listener);
 		}
-		listener.onEnded((this.closed ? EtcdError.STOPPED : EtcdError.NO_LEADER).exception());
+		listener.onEnded((this.routes.isClosed() ? EtcdError.STOPPED : EtcdError.NO_LEADER).exception());
 		return () -> {
 		};
 	}
@@ -109,16 +80,6 @@ final class RoutedKvStore extends ForwardingKvStore {
 		}
 	}
 
-	/** Fails the calls that wait, and later ones. */
-	void close() {
-		this.closed = true;
-		this.members = List.of();
-	}
-
-	private record Route(Contact contact, ReplicaLink link) {
-
-	}
-
 	/** A call and its attempts. */
 	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
 	private final class Call<T> {
@@ -127,7 +88,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 		private final boolean repeatable;
 
-		private final long deadlineNanos = System.nanoTime() + RoutedKvStore.this.timeout.toNanos();
+		private final long deadlineNanos = RoutedKvStore.this.routes.deadlineNanos();
 
 		private final CompletableFuture<T> result = new CompletableFuture<>();
 
@@ -142,17 +103,17 @@ final class RoutedKvStore extends ForwardingKvStore {
 		}
 
 		private void attempt() {
-			Route route = route();
+			Route route = RoutedKvStore.this.routes.find(Routes.ANY);
 			Engine own = RoutedKvStore.this.engine.get();
-			if (RoutedKvStore.this.closed) {
+			if (RoutedKvStore.this.routes.isClosed()) {
 				this.result.completeExceptionally(EtcdError.STOPPED.exception());
 			}
 			else if (System.nanoTime() - this.deadlineNanos > 0) {
 				this.result.completeExceptionally(EtcdError.NO_LEADER.exception());
 			}
 			else if (route != null) {
-				detached(() -> this.method.apply(route.link.store()))
-					.whenComplete((response, failure) -> respond(route.contact, response, failure));
+				detached(() -> this.method.apply(route.link().store()))
+					.whenComplete((response, failure) -> respond(route, response, failure));
 			}
 			else if (own != null && own.hasCaughtUp()) {
 				this.method.apply(own.embedded()).whenComplete(this::complete);
@@ -162,21 +123,16 @@ final class RoutedKvStore extends ForwardingKvStore {
 			}
 		}
 
-		private void respond(Contact member, T response, @Nullable Throwable failure) {
+		private void respond(Route member, T response, @Nullable Throwable failure) {
 			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
 			if (cause instanceof KvException known && known.code() == Status.Code.UNAVAILABLE
-					&& (this.repeatable || wasRefused(known))) {
+					&& (this.repeatable || Routes.wasRefused(known))) {
 				member.avoid();
 				attempt();
 			}
 			else {
 				complete(response, cause);
 			}
-		}
-
-		private static boolean wasRefused(KvException failure) {
-			return Throwables.getCausalChain(failure).stream().anyMatch(ConnectException.class::isInstance)
-					|| ReplicaCalls.NOT_SERVING.equals(Status.fromThrowable(failure).getDescription());
 		}
 
 		private void complete(T response, @Nullable Throwable failure) {

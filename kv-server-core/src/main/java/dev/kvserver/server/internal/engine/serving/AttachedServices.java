@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's services for a gRPC server that outlives engines. Calls go to the engine that is
- * attached, and are rejected while there is none. Thread-safe.
+ * attached. While there is none, they are forwarded to another member, or else rejected.
+ * Thread-safe.
  */
 public final class AttachedServices {
 
@@ -29,6 +30,8 @@ public final class AttachedServices {
 	private final Function<Engine, List<ServerInterceptor>> interceptors;
 
 	private final List<ServerServiceDefinition> definitions;
+
+	private final @Nullable Forwarder forwarder;
 
 	/** Removes the listener for failures of the engine. Guarded by this. */
 	private Runnable unregister = () -> {
@@ -51,9 +54,11 @@ public final class AttachedServices {
 	 * @param descriptors the services to offer
 	 * @param source creates the services of an engine
 	 * @param interceptors creates the interceptors of an engine
+	 * @param forwarder takes the calls while there is no engine, {@code null} for none
 	 */
 	public AttachedServices(List<ServiceDescriptor> descriptors, Function<Engine, Services> source,
-			Function<Engine, List<ServerInterceptor>> interceptors) {
+			Function<Engine, List<ServerInterceptor>> interceptors, @Nullable Forwarder forwarder) {
+		this.forwarder = forwarder;
 		this.source = source;
 		this.interceptors = interceptors;
 		this.definitions = descriptors.stream().map(this::delegating).toList();
@@ -99,7 +104,10 @@ public final class AttachedServices {
 
 	private <Q, A> ServerCall.Listener<Q> start(String method, ServerCall<Q, A> call, Metadata headers) {
 		Running now = this.running;
-		return (now != null) ? now.<Q, A>handler(method).startCall(call, headers) : FailureInterceptor.reject(call);
+		if (now != null) {
+			return now.<Q, A>handler(method).startCall(call, headers);
+		}
+		return (this.forwarder != null) ? this.forwarder.start(call, headers) : FailureInterceptor.reject(call);
 	}
 
 	public List<ServerServiceDefinition> definitions() {
@@ -110,6 +118,9 @@ public final class AttachedServices {
 	public synchronized void drain() {
 		this.drained = true;
 		endStreams();
+		if (this.forwarder != null) {
+			this.forwarder.endStreams();
+		}
 	}
 
 	private void endStreams() {
@@ -124,6 +135,9 @@ public final class AttachedServices {
 		if (this.drained && this.engine != null) {
 			this.running = run(this.engine);
 		}
+		if (this.forwarder != null) {
+			this.forwarder.resume();
+		}
 		this.drained = false;
 		this.advertised = true;
 		advertise();
@@ -136,12 +150,20 @@ public final class AttachedServices {
 		}
 	}
 
-	/** Rejects all calls until there is a new engine. */
+	/** Ends the streams of the engine, and continues without it. */
 	public synchronized void detach() {
 		endStreams();
 		this.unregister.run();
 		this.engine = null;
 		this.running = null;
+	}
+
+	/** Ends all streams, and rejects later calls. */
+	public synchronized void close() {
+		detach();
+		if (this.forwarder != null) {
+			this.forwarder.close();
+		}
 	}
 
 	/** The services of an engine and the handlers of their methods. */

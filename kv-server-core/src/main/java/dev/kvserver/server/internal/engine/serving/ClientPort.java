@@ -74,8 +74,8 @@ public final class ClientPort implements AutoCloseable {
 			@Nullable Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
-		this.backend = (engine != null) ? new EngineBackend(options, engine, this::advertisedUrls)
-				: new ReplicaBackend(options, requireNonNull(autopilot));
+		this.backend = (engine != null) ? new EngineBackend(options, engine, autopilot, added, this::advertisedUrls)
+				: new ReplicaBackend(options, requireNonNull(autopilot), added);
 		this.grpcHealth = new GrpcHealth(this.backend::isStalled);
 		this.own = ownServices();
 		List<ServerServiceDefinition> services = new ArrayList<>(this.own);
@@ -83,7 +83,7 @@ public final class ClientPort implements AutoCloseable {
 			describe(List.of());
 			services.addAll(Reflection.services(() -> requireNonNull(this.reflection)));
 		}
-		List<ServerInterceptor> interceptors = this.backend.interceptors(added);
+		List<ServerInterceptor> interceptors = this.backend.interceptors();
 		CallMetrics calls = this.backend.calls();
 		this.routes = routes(services, interceptors);
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,

@@ -7,12 +7,14 @@ import java.util.function.Supplier;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.Workers;
+import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
 
 /** An engine behind the client port. */
 final class EngineBackend implements PortBackend {
@@ -23,13 +25,23 @@ final class EngineBackend implements PortBackend {
 
 	private final Services etcd;
 
+	private final KvServerExtensions added;
+
+	/** None without autopilot. */
+	private final @Nullable Forwarder forwarder;
+
 	private Runnable unregister = () -> {
 	};
 
-	EngineBackend(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+	EngineBackend(KvServerOptions options, Engine engine, @Nullable Autopilot autopilot, KvServerExtensions added,
+			Supplier<List<String>> clientUrls) {
 		this.options = options;
 		this.engine = engine;
 		this.etcd = Services.forClients(options, engine, clientUrls);
+		this.added = added;
+		this.forwarder = (autopilot != null)
+				? new Forwarder(options, autopilot, engine.memory(), added.interceptors(), added.authenticator())
+				: null;
 	}
 
 	@Override
@@ -38,8 +50,9 @@ final class EngineBackend implements PortBackend {
 	}
 
 	@Override
-	public List<ServerInterceptor> interceptors(KvServerExtensions added) {
-		return Services.interceptors(this.options, this.engine, added.interceptors(), added.authenticator());
+	public List<ServerInterceptor> interceptors() {
+		return Services.interceptors(this.options, this.engine, this.added.interceptors(), this.added.authenticator(),
+				this.forwarder);
 	}
 
 	@Override
@@ -82,7 +95,7 @@ final class EngineBackend implements PortBackend {
 		this.unregister = this.engine.failure().onDown(() -> {
 			onDown.run();
 			if (this.engine.failure().isBroken()) {
-				endStreams();
+				this.etcd.endStreams();
 			}
 		});
 	}
@@ -95,11 +108,17 @@ final class EngineBackend implements PortBackend {
 	@Override
 	public void endStreams() {
 		this.etcd.endStreams();
+		if (this.forwarder != null) {
+			this.forwarder.endStreams();
+		}
 	}
 
 	@Override
 	public void close() {
 		this.unregister.run();
+		if (this.forwarder != null) {
+			this.forwarder.close();
+		}
 	}
 
 }

@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.engine.serving;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
@@ -18,7 +17,7 @@ interface PortBackend extends AutoCloseable {
 	List<ServerServiceDefinition> services();
 
 	/** Returns their interceptors, in the order in which a call passes them. */
-	List<ServerInterceptor> interceptors(KvServerExtensions added);
+	List<ServerInterceptor> interceptors();
 
 	/** Returns the HTTP routes besides the gateway. */
 	List<HttpRoute> routes(BooleanSupplier starting);

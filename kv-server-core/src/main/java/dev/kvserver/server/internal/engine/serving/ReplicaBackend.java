@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine.serving;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -8,68 +9,127 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
+import dev.kvserver.server.internal.engine.autopilot.Routes;
+import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
+import dev.kvserver.server.internal.support.metrics.MetricRegistry;
+import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
+import dev.kvserver.server.internal.support.metrics.ServerMetrics;
 import dev.kvserver.server.internal.transport.http.HealthCheck;
 import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.MetricsRoute;
 import dev.kvserver.server.internal.transport.http.ProbeRoutes;
+import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
 import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica that has no engine behind the client port, for now or for good. */
+/**
+ * A replica that has no engine behind the client port, for now or for good. It forwards
+ * the calls of etcd's services.
+ */
 final class ReplicaBackend implements PortBackend {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaBackend.class);
+
+	private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(5);
 
 	private final KvServerOptions options;
 
 	private final Autopilot autopilot;
 
-	private final CallMetrics calls = new CallMetrics(false);
+	private final CallMetrics calls;
 
 	private final MemoryBudget memory;
 
 	private final Workers workers;
 
-	ReplicaBackend(KvServerOptions options, Autopilot autopilot) {
+	private final Forwarder forwarder;
+
+	ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
 		this.memory = KvPort.memory(options.port());
 		this.workers = new Workers(this.memory);
+		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
+		this.forwarder = new Forwarder(options, autopilot, this.memory, added.interceptors(), added.authenticator());
 	}
 
 	@Override
 	public List<ServerServiceDefinition> services() {
-		return new AttachedServices(Services.descriptors(this.options), (engine) -> {
-			throw new IllegalStateException("never attached");
-		}, (engine) -> List.of()).definitions();
+		return Services.descriptors(this.options).stream().map(this::forwarding).toList();
+	}
+
+	private ServerServiceDefinition forwarding(ServiceDescriptor service) {
+		ServerServiceDefinition.Builder builder = ServerServiceDefinition.builder(service);
+		service.getMethods().forEach((method) -> add(builder, method));
+		return builder.build();
+	}
+
+	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
+		builder.addMethod(method, this.forwarder::forward);
 	}
 
 	@Override
-	public List<ServerInterceptor> interceptors(KvServerExtensions added) {
-		return List.of();
+	public List<ServerInterceptor> interceptors() {
+		return List.of(this.forwarder.interceptor());
 	}
 
 	@Override
 	public List<HttpRoute> routes(BooleanSupplier starting) {
+		HttpEndpoints wanted = this.options.endpoints();
+		HealthMetrics checks = new HealthMetrics();
 		List<HttpRoute> routes = new ArrayList<>();
-		if (this.options.endpoints().health()) {
+		if (wanted.version()) {
+			routes.add(HttpRoute.get("/version", (query) -> versions().thenApply(Versions::reply)));
+		}
+		if (wanted.health()) {
 			HealthCheck health = new Health(starting);
-			HealthMetrics metrics = new HealthMetrics();
-			routes.addAll(ProbeRoutes.of(health, metrics));
-			routes.add(HealthRoute.of(health, metrics));
+			routes.addAll(ProbeRoutes.of(health, checks));
+			routes.add(HealthRoute.of(health, checks));
+		}
+		if (wanted.metrics()) {
+			MetricRegistry registry = new MetricRegistry();
+			ScrapeMetrics scrapes = ScrapeMetrics.create();
+			ServerMetrics.register(registry, this.calls, checks, scrapes);
+			this.autopilot.register(registry);
+			routes.add(MetricsRoute.of(registry, scrapes, wanted.openMetrics(), this.workers.scrapes()));
 		}
 		return routes;
+	}
+
+	/**
+	 * Clients choose their API by the version of the cluster, which only members know.
+	 */
+	private CompletionStage<Versions> versions() {
+		Versions unknown = new Versions(this.options.version(), "not_decided", "unknown");
+		Route route = this.autopilot.routes().find(Routes.ANY);
+		if (route == null) {
+			return CompletableFuture.completedFuture(unknown);
+		}
+		return new MemberCall<>(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), Metadata::new,
+				VERSION_TIMEOUT)
+			.send(route.link().channel())
+			.thenApply(
+					(status) -> new Versions(unknown.server(), status.getStorageVersion(), status.getStorageVersion()))
+			.exceptionally((failure) -> unknown);
 	}
 
 	@Override
@@ -89,7 +149,7 @@ final class ReplicaBackend implements PortBackend {
 
 	@Override
 	public boolean requiresLogin() {
-		return false;
+		return this.forwarder.requiresLogin();
 	}
 
 	@Override
@@ -114,11 +174,12 @@ final class ReplicaBackend implements PortBackend {
 
 	@Override
 	public void endStreams() {
-		// All are refused.
+		this.forwarder.endStreams();
 	}
 
 	@Override
 	public void close() {
+		this.forwarder.close();
 		this.workers.close();
 	}
 

@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
@@ -27,12 +28,17 @@ import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
 import dev.kvserver.server.internal.service.rpc.MaintenanceService;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
+import dev.kvserver.server.internal.service.rpc.ReportedCaller;
 import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.service.rpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
@@ -51,6 +57,9 @@ public final class Services {
 
 	private final Supplier<List<String>> clientUrls;
 
+	/** Services besides etcd's. */
+	private final List<ServerServiceDefinition> others;
+
 	private final ClusterService cluster;
 
 	private final LeaseService leases;
@@ -61,10 +70,12 @@ public final class Services {
 
 	private final LockService locks;
 
-	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			List<ServerServiceDefinition> others) {
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
+		this.others = others;
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
 				engine.auth().access(), InstantSource.system());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
@@ -77,21 +88,43 @@ public final class Services {
 	/** The client URLs are read when they are needed, since they can change. */
 	public static Services forClients(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
 		engine.beforeClients();
-		return new Services(options, engine, clientUrls);
+		return new Services(options, engine, clientUrls, List.of());
 	}
 
 	/**
-	 * Creates the services on the peer port, to which other replicas pass the calls of
-	 * their applications. Like the embedded store, they have all permissions, and pass no
-	 * interceptors of the application.
+	 * Creates the services on the peer port, to which other replicas pass calls. Those of
+	 * their applications have all permissions, like the embedded store. Those of their
+	 * clients have passed the first interceptors there ({@link Forwarder}).
 	 */
 	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls) {
-		List<ServiceDescriptor> offered = List.of(KVGrpc.getServiceDescriptor(), WatchService.DESCRIPTOR,
-				LeaseGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(),
-				ClusterGrpc.getServiceDescriptor());
-		return new AttachedServices(offered, (engine) -> new Services(options, engine, clientUrls),
-				(engine) -> List.of(new FailureInterceptor(engine.failure()::isBroken),
-						engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
+		List<ServiceDescriptor> offered = descriptors(options);
+		offered.add(ReportedCaller.SERVICE);
+		return new AttachedServices(offered, (engine) -> withoutPort(options, engine, clientUrls),
+				(engine) -> List.of(new OfReplicas(ofEmbedder(engine), ofForwarded(engine))), null);
+	}
+
+	/** Returns the services with all permissions, including their interceptors. */
+	static List<ServerServiceDefinition> forEmbedder(KvServerOptions options, Engine engine,
+			Supplier<List<String>> clientUrls) {
+		return KvPort.intercept(withoutPort(options, engine, clientUrls).bind(), List.of(ofEmbedder(engine)));
+	}
+
+	/** Such services are not told when the client port opens. */
+	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		Services services = new Services(options, engine, clientUrls,
+				List.of(ReportedCaller.service(engine.auth().access())));
+		services.cluster.advertise(clientUrls);
+		return services;
+	}
+
+	private static Chain ofEmbedder(Engine engine) {
+		return new Chain(List.of(new FailureInterceptor(engine.failure()::isBroken),
+				engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
+	}
+
+	private static Chain ofForwarded(Engine engine) {
+		return new Chain(List.of(new AnnouncedResponses(), new Chain(ofMember(engine)),
+				ReportedCaller.interceptor(engine.auth().store())));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -123,14 +156,17 @@ public final class Services {
 		if (this.options.services().lock()) {
 			services.add(this.locks);
 		}
-		return services.stream().map(BindableService::bindService).toList();
+		return Stream.concat(services.stream().map(BindableService::bindService), this.others.stream()).toList();
 	}
 
 	/** Returns the interceptors in the order in which a call passes them. */
 	public static List<ServerInterceptor> interceptors(KvServerOptions options, Engine engine,
-			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator, @Nullable Forwarder forwarder) {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
+		if (forwarder != null) {
+			interceptors.add(forwarder.beforeEngine());
+		}
 		if (!added.isEmpty() || authenticator != null) {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
 			interceptors.add(auth.first());
@@ -138,18 +174,21 @@ public final class Services {
 			interceptors.add(new ClosedCalls());
 		}
 		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
-		interceptors.add(new FailureInterceptor(engine.failure()::isBroken));
-		if (!engine.consensus().leadership().isAlone()) {
-			interceptors.add(engine.leaderInterceptor());
-			interceptors.add(new CatchUpInterceptor(engine.gate(), engine.auth().store(), engine.barrier(),
-					() -> engine.store().view().appliedIndex()));
-			if (authenticator != null) {
-				// A call that has waited continues on a thread of the server.
-				interceptors.addAll(engine.workers().extensions().around(List.of()));
-			}
+		interceptors.addAll(ofMember(engine));
+		if (authenticator != null && !engine.consensus().leadership().isAlone()) {
+			// A call that has waited continues on a thread of the server.
+			interceptors.addAll(engine.workers().extensions().around(List.of()));
 		}
 		interceptors.add(auth);
 		return interceptors;
+	}
+
+	/** The interceptors that reject or delay the calls that a member cannot serve now. */
+	private static List<ServerInterceptor> ofMember(Engine engine) {
+		ServerInterceptor failure = new FailureInterceptor(engine.failure()::isBroken);
+		return engine.consensus().leadership().isAlone() ? List.of(failure)
+				: List.of(failure, engine.leaderInterceptor(), new CatchUpInterceptor(engine.gate(),
+						engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
 	}
 
 	private KvService kv() {
@@ -172,7 +211,7 @@ public final class Services {
 	/** Updates the client URLs in the list of members. */
 	public void advertise() {
 		List<String> urls = this.clientUrls.get();
-		this.cluster.advertise(urls);
+		this.cluster.advertise(() -> urls);
 		this.engine.advertise(urls);
 	}
 
@@ -182,6 +221,17 @@ public final class Services {
 		this.locks.drain();
 		this.leases.drain();
 		this.watch.drain(EtcdError.STOPPED.status());
+	}
+
+	/** Chooses the interceptors for a call of another replica. */
+	private record OfReplicas(Chain ofEmbedder, Chain ofClient) implements ServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return (ReportedCaller.isIn(headers) ? this.ofClient : this.ofEmbedder).interceptCall(call, headers, next);
+		}
+
 	}
 
 }

@@ -203,6 +203,9 @@ public final class CurrentEngine implements AutoCloseable {
 	private Engine open(KvServerOptions used) {
 		Engine opened = Engine.open(used, this.opener, this.supervision::wakeUp);
 		opened.consensus().leadership().onChange(this::leaderChanged);
+		if (this.autopilot != null) {
+			this.autopilot.register(opened.metrics().registry());
+		}
 		return opened;
 	}
 

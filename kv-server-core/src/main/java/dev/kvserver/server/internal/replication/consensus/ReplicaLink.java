@@ -16,6 +16,9 @@ public interface ReplicaLink extends AutoCloseable {
 	 */
 	Metadata.Key<String> OF_REPLICA = Metadata.Key.of("kv-replica", Metadata.ASCII_STRING_MARSHALLER);
 
+	/** How many bytes of responses a call receives before they are asked for. */
+	int WINDOW_BYTES = 128 << 10;
+
 	/** Returns the channel for any service of that port. */
 	Channel channel();
 

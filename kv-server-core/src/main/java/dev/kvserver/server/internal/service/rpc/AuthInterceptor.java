@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.service.rpc;
 
-import java.util.Iterator;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -10,7 +9,6 @@ import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.server.internal.store.auth.AuthState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Credentials;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -20,7 +18,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Determines the credentials of a call, passes them to the service, and rejects callers
@@ -29,20 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuthInterceptor implements ServerInterceptor {
 
-	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(AuthInterceptor.class));
-
-	private static final Metadata.Key<String> TOKEN = key("token");
-
-	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
-
-	/**
-	 * Set by the JSON gateway. The certificate is then that of the gateway, not of the
-	 * caller.
-	 */
-	private static final Metadata.Key<String> GATEWAY = key("grpcgateway-accept");
-
-	private static final String BEARER = "Bearer ";
-
 	private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("kv-credentials",
 			Credentials.NONE);
 
@@ -50,9 +33,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
 	private final Access access;
 
-	private final Function<ServerCall<?, ?>, @Nullable String> commonName;
-
-	private final BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user;
+	private final CredentialsReader reader;
 
 	/**
 	 * Creates the interceptor.
@@ -61,15 +42,13 @@ public final class AuthInterceptor implements ServerInterceptor {
 	 * call, or {@code null}; called on the network thread, must not block
 	 */
 	public AuthInterceptor(AuthStore auth, Function<ServerCall<?, ?>, @Nullable String> commonName) {
-		this(auth, commonName, (call, headers) -> null);
+		this(auth, new CredentialsReader(commonName, (call, headers) -> null));
 	}
 
-	private AuthInterceptor(AuthStore auth, Function<ServerCall<?, ?>, @Nullable String> commonName,
-			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
+	private AuthInterceptor(AuthStore auth, CredentialsReader reader) {
 		this.auth = auth;
 		this.access = new Access(auth);
-		this.commonName = commonName;
-		this.user = user;
+		this.reader = reader;
 	}
 
 	/**
@@ -81,11 +60,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 	 * @return a new interceptor
 	 */
 	public AuthInterceptor withUsers(BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> known) {
-		return new AuthInterceptor(this.auth, this.commonName, known);
-	}
-
-	private static Metadata.Key<String> key(String name) {
-		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+		return new AuthInterceptor(this.auth, new CredentialsReader(this.reader.commonName(), known));
 	}
 
 	/** Returns an interceptor that gives all calls the permissions of the application. */
@@ -113,7 +88,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 		if (!guarded && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
 			return next.startCall(call, headers);
 		}
-		Credentials credentials = read(call, headers);
+		Credentials credentials = this.reader.read(call, headers);
 		Caller caller = Caller.CURRENT.get();
 		if (caller != null) {
 			caller.setChecked(credentials);
@@ -151,47 +126,17 @@ public final class AuthInterceptor implements ServerInterceptor {
 	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		if (this.auth.state().enabled()) {
-			noteLogin(shown(call, headers));
+			noteLogin(this.reader.shown(call, headers));
 		}
-		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this)), call, headers,
-				next);
+		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this::user)), call,
+				headers, next);
 	}
 
 	/** See {@link Caller#user}. */
-	String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
+	private String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
 		AuthState state = this.auth.state();
-		return state.enabled() ? this.auth.identify((known != null) ? known : read(call, headers), state).user() : "";
-	}
-
-	private Credentials read(ServerCall<?, ?> call, Metadata headers) {
-		try {
-			String known = this.user.apply(call, headers);
-			return (known != null) ? Credentials.of(null, known) : shown(call, headers);
-		}
-		catch (RuntimeException ex) {
-			FAILURES.report("The caller of " + call.getMethodDescriptor().getFullMethodName()
-					+ " could not be identified; the call is rejected", ex);
-			return Credentials.of("", null);
-		}
-	}
-
-	private Credentials shown(ServerCall<?, ?> call, Metadata headers) {
-		return Credentials.of(token(headers), headers.containsKey(GATEWAY) ? null : this.commonName.apply(call));
-	}
-
-	/** The token in the metadata of a call, without prefix. */
-	static @Nullable String token(Metadata headers) {
-		String token = first(headers, TOKEN);
-		if (token == null) {
-			token = first(headers, AUTHORIZATION);
-		}
-		return (token != null && token.startsWith(BEARER)) ? token.substring(BEARER.length()) : token;
-	}
-
-	private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
-		Iterable<String> values = headers.getAll(key);
-		Iterator<String> iterator = (values != null) ? values.iterator() : null;
-		return (iterator != null && iterator.hasNext()) ? iterator.next() : null;
+		return state.enabled()
+				? this.auth.identify((known != null) ? known : this.reader.read(call, headers), state).user() : "";
 	}
 
 	private void check(MethodRule rule, Credentials credentials, boolean get) {

@@ -15,13 +15,13 @@ final class Caller {
 
 	static final Context.Key<@Nullable Caller> CURRENT = Context.key("kv-caller");
 
-	private final AuthInterceptor auth;
+	private final Users users;
 
 	/** The credentials whose permissions are checked, once the call has come so far. */
 	private volatile @Nullable Credentials checked;
 
-	Caller(AuthInterceptor auth) {
-		this.auth = auth;
+	Caller(Users users) {
+		this.users = users;
 	}
 
 	void setChecked(Credentials credentials) {
@@ -30,12 +30,21 @@ final class Caller {
 
 	/**
 	 * Returns the user. An early result is not kept, since later interceptors can
-	 * authenticate the caller or change the metadata. Blocks if the authenticator does.
+	 * authenticate the caller or change the metadata. Blocks if the authenticator does,
+	 * and on a replica that asks a member ({@link RemoteAuth}).
 	 * @return the name, empty without a user and while auth is disabled
 	 * @throws EtcdException if the token is invalid
 	 */
 	String user(ServerCall<?, ?> call, Metadata headers) {
-		return this.auth.user(call, headers, this.checked);
+		return this.users.user(call, headers, this.checked);
+	}
+
+	/** Finds the user of a call, by its credentials if they were read already. */
+	@FunctionalInterface
+	interface Users {
+
+		String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known);
+
 	}
 
 }

@@ -97,7 +97,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 			// Another member has disabled it, and this one is about to enable it again.
 			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
-		String token = this.auth.state().enabled() ? AuthInterceptor.token(headers) : null;
+		String token = this.auth.state().enabled() ? CredentialsReader.token(headers) : null;
 		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {
 			return next.startCall(call, headers);
 		}

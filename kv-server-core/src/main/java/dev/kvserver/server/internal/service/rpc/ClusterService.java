@@ -48,7 +48,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	private final InstantSource time;
 
-	private volatile List<String> clientUrls = List.of();
+	private volatile Supplier<List<String>> clientUrls = List::of;
 
 	/**
 	 * Creates the service.
@@ -70,8 +70,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	/** Sets the client URLs of this member. Any thread. */
-	public void advertise(List<String> urls) {
-		this.clientUrls = List.copyOf(urls);
+	public void advertise(Supplier<List<String>> urls) {
+		this.clientUrls = urls;
 	}
 
 	@Override
@@ -199,7 +199,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	}
 
 	private List<Member> members() {
-		return this.membership.members(this.clientUrls);
+		return this.membership.members(this.clientUrls.get());
 	}
 
 }

@@ -29,7 +29,8 @@ import io.grpc.health.v1.HealthGrpc;
  */
 public final class LeaderInterceptor implements ServerInterceptor, Agent {
 
-	private static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader",
+	/** With the value {@code true}, a call requires a leader. */
+	public static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader",
 			Metadata.ASCII_STRING_MARSHALLER);
 
 	/**

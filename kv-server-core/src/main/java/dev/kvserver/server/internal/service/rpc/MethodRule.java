@@ -43,6 +43,7 @@ enum MethodRule {
 				"RoleList", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission");
 		rules("v3electionpb.Election", PER_REQUEST, "Campaign", "Proclaim", "Leader", "Observe", "Resign");
 		rules("v3lockpb.Lock", PER_REQUEST, "Lock", "Unlock");
+		rules("replicapb.Callers", USER, "Identify");
 		rules("grpc.health.v1.Health", ANYONE, "Check", "List", "Watch");
 		rules("grpc.reflection.v1.ServerReflection", ANYONE, "ServerReflectionInfo");
 		rules("grpc.reflection.v1alpha.ServerReflection", ANYONE, "ServerReflectionInfo");

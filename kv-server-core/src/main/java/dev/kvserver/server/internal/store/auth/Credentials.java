@@ -38,11 +38,11 @@ public final class Credentials {
 		return (token == null && commonName == null) ? NONE : new Credentials(token, commonName, false);
 	}
 
-	@Nullable String token() {
+	public @Nullable String token() {
 		return this.token;
 	}
 
-	@Nullable String commonName() {
+	public @Nullable String commonName() {
 		return this.commonName;
 	}
 

@@ -29,10 +29,16 @@ public record ServerMetrics(StoreMetrics store, LogMetrics log, ProposalMetrics 
 		this.apply.register(registry, this.store);
 		this.leases.register(registry);
 		this.watches.register(registry);
-		this.calls.register(registry);
-		this.health.register(registry);
-		this.scrapes.register(registry);
 		UnusedFamilies.register(registry);
+		register(registry, this.calls, this.health, this.scrapes);
+	}
+
+	/** Registers the metrics that a replica without a member has, too. */
+	public static void register(MetricRegistry registry, CallMetrics calls, HealthMetrics health,
+			ScrapeMetrics scrapes) {
+		calls.register(registry);
+		health.register(registry);
+		scrapes.register(registry);
 		ProcessMetrics.register(registry);
 		JvmMetrics.register(registry);
 	}

@@ -27,12 +27,8 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 		return descriptor().getType() == MethodDescriptor.MethodType.UNARY;
 	}
 
-	/**
-	 * Whether the call ends without the help of another client. A lock or a campaign
-	 * waits for any time, and so may a method of the application.
-	 */
 	boolean endsByItself() {
-		return isUnary() && descriptor().getFullMethodName().startsWith("etcdserverpb.");
+		return KvPort.endsByItself(descriptor());
 	}
 
 	/** The memory for the objects of the current message of a reader. */

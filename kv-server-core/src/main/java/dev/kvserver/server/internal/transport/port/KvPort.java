@@ -20,6 +20,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.Attributes;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -138,6 +139,15 @@ public final class KvPort implements AutoCloseable {
 			List<? extends ServerInterceptor> interceptors) {
 		List<ServerInterceptor> all = List.copyOf(interceptors);
 		return services.stream().map((service) -> ServerInterceptors.interceptForward(service, all)).toList();
+	}
+
+	/**
+	 * Whether calls of a method end without the help of another client. A lock or a
+	 * campaign waits for any time, and so may a method of the application.
+	 */
+	public static boolean endsByItself(MethodDescriptor<?, ?> method) {
+		return method.getType() == MethodDescriptor.MethodType.UNARY
+				&& method.getFullMethodName().startsWith("etcdserverpb.");
 	}
 
 	/** Creates a memory budget with the size that the options define. */

@@ -1,0 +1,232 @@
+package dev.kvserver.server;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+
+import com.google.common.base.CharMatcher;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest;
+import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.DefragmentRequest;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.etcdserverpb.MemberListRequest;
+import dev.kvserver.proto.etcdserverpb.MemberPromoteRequest;
+import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.etcdserverpb.StatusResponse;
+import dev.kvserver.server.internal.engine.autopilot.Routes;
+import dev.kvserver.server.internal.engine.serving.OwnCalls;
+import dev.kvserver.server.report.KvMember;
+import io.grpc.MethodDescriptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What operators otherwise do with {@code etcdctl}. Operations work on any replica and on
+ * a single server, need no open port and no login, and pass no interceptors. All but
+ * {@link #members()} are logged.
+ * <p>
+ * A member is given by its name or its id in hexadecimal. In a cluster without autopilot,
+ * only the leader can move the leadership, and a member only defragments itself.
+ * <p>
+ * Thread-safe. All methods block, and fail with a {@link KvException}: with etcd's errors
+ * as an {@link EtcdException}, and with the code UNAVAILABLE without a majority.
+ */
+public final class KvOperations {
+
+	private static final Logger logger = LoggerFactory.getLogger(KvOperations.class);
+
+	/** Members give up earlier by themselves. */
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+	/** For work on all data. */
+	private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+
+	private final OwnCalls calls;
+
+	KvOperations(OwnCalls calls) {
+		this.calls = calls;
+	}
+
+	/**
+	 * Lists the members, as a majority confirms them.
+	 * @return the members in the order of their names
+	 */
+	public List<KvMember> members() {
+		long leaderId = leaderId();
+		return list().stream()
+			.map((member) -> new KvMember(member.getID(), member.getName(), member.getPeerURLsList(),
+					member.getClientURLsList(), member.getIsLearner(), member.getID() == leaderId))
+			.sorted(Comparator.comparing(KvMember::name))
+			.toList();
+	}
+
+	/**
+	 * Removes a member. With autopilot, a replica that should vote then sets its data
+	 * aside and joins as a new member.
+	 * @param member its name or id
+	 * @return its id
+	 */
+	public long remove(String member) {
+		return logged("remove " + member, () -> {
+			long id = find(member).getID();
+			call(ClusterGrpc.getMemberRemoveMethod(), MemberRemoveRequest.newBuilder().setID(id).build());
+			return id;
+		});
+	}
+
+	/**
+	 * Lets a learner vote. The autopilot does that by itself.
+	 * @param member its name or id
+	 * @return its id
+	 */
+	public long promote(String member) {
+		return logged("promote " + member, () -> {
+			long id = find(member).getID();
+			call(ClusterGrpc.getMemberPromoteMethod(), MemberPromoteRequest.newBuilder().setID(id).build());
+			return id;
+		});
+	}
+
+	/**
+	 * Makes a voting member the leader.
+	 * @param member its name or id
+	 * @return its id
+	 */
+	public long moveLeader(String member) {
+		return logged("move the leader to " + member, () -> {
+			long id = find(member).getID();
+			try {
+				this.calls.call(leaderId(), MaintenanceGrpc.getMoveLeaderMethod(),
+						MoveLeaderRequest.newBuilder().setTargetID(id).build(), TIMEOUT);
+			}
+			catch (EtcdException ex) {
+				throw (ex.error() == EtcdError.NOT_LEADER) ? EtcdError.LEADER_CHANGED.exception() : ex;
+			}
+			return id;
+		});
+	}
+
+	/**
+	 * Discards the whole history, and keeps the current values.
+	 * @return the current revision
+	 */
+	public long compact() {
+		return logged("compact", () -> {
+			// A linearizable read, so that the status has all acknowledged writes.
+			list();
+			return compactTo(status().getHeader().getRevision());
+		});
+	}
+
+	/**
+	 * Discards the history before a revision.
+	 * @param revision the oldest revision that can still be read
+	 */
+	public void compact(long revision) {
+		logged("compact to revision " + revision, () -> compactTo(revision));
+	}
+
+	private long compactTo(long revision) {
+		this.calls.call(Routes.ANY, KVGrpc.getCompactMethod(),
+				CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(), LONG_TIMEOUT);
+		return revision;
+	}
+
+	/**
+	 * Releases the disk space of the compacted history on one member, which continues to
+	 * serve. Returns when that is done.
+	 * @param member its name or id; not a learner
+	 * @return its id
+	 */
+	public long defragment(String member) {
+		return logged("defragment " + member, () -> {
+			Member found = find(member);
+			if (found.getIsLearner()) {
+				throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
+			}
+			this.calls.call(found.getID(), MaintenanceGrpc.getDefragmentMethod(),
+					DefragmentRequest.getDefaultInstance(), LONG_TIMEOUT);
+			return found.getID();
+		});
+	}
+
+	/**
+	 * Ends all alarms. An alarm whose cause remains is raised again.
+	 * @return the alarms that were active
+	 */
+	public List<AlarmMember> disarm() {
+		return logged("disarm", () -> {
+			List<AlarmMember> alarms = call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+				.getAlarmsList();
+			for (AlarmMember alarm : alarms) {
+				call(MaintenanceGrpc.getAlarmMethod(),
+						AlarmRequest.newBuilder()
+							.setAction(AlarmAction.DEACTIVATE)
+							.setMemberID(alarm.getMemberID())
+							.setAlarm(alarm.getAlarm())
+							.build());
+			}
+			return alarms;
+		});
+	}
+
+	private Member find(String member) {
+		List<Member> found = list().stream()
+			.filter((each) -> (!member.isEmpty() && each.getName().equals(member))
+					|| Long.toHexString(each.getID()).equalsIgnoreCase(member))
+			.toList();
+		if (found.size() > 1) {
+			throw EtcdError.MEMBER_NOT_FOUND.exception("kvserver: several members have this name; use the id");
+		}
+		return found.stream().findFirst().orElseThrow(EtcdError.MEMBER_NOT_FOUND::exception);
+	}
+
+	private List<Member> list() {
+		return call(ClusterGrpc.getMemberListMethod(), MemberListRequest.newBuilder().setLinearizable(true).build())
+			.getMembersList();
+	}
+
+	private long leaderId() {
+		long id = status().getLeader();
+		if (id == 0) {
+			throw EtcdError.NO_LEADER.exception();
+		}
+		return id;
+	}
+
+	private StatusResponse status() {
+		return call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+	}
+
+	private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+		return this.calls.call(Routes.ANY, method, request, TIMEOUT);
+	}
+
+	private <T> T logged(String operation, Supplier<T> work) {
+		String text = CharMatcher.javaIsoControl().replaceFrom(operation, '?');
+		logger.info("The operation '{}' begins", text);
+		try {
+			// Without a majority, the operation would only fail after a timeout.
+			leaderId();
+			T result = work.get();
+			logger.info("The operation '{}' is done", text);
+			return result;
+		}
+		catch (KvException ex) {
+			logger.warn("The operation '{}' has failed: {}", text, ex.getMessage());
+			throw ex;
+		}
+	}
+
+}

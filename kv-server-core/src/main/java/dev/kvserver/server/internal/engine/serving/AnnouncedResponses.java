@@ -1,0 +1,82 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import com.google.protobuf.MessageLite;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+
+/**
+ * The member's part in the flow control of a {@link ForwardedCall} with one response. The
+ * headers announce its size, so that the replica can wait for memory before it reads it.
+ * Until then, it stays in the member's budget for clients, which the peer port does not
+ * use.
+ */
+final class AnnouncedResponses implements ServerInterceptor {
+
+	private static final Metadata.Key<String> SIZE = Metadata.Key.of("kv-size", Metadata.ASCII_STRING_MARSHALLER);
+
+	/** Returns the size of the response in bytes, 0 if it is small. */
+	static long size(Metadata headers) {
+		String size = headers.get(SIZE);
+		return (size != null) ? Long.parseLong(size) : 0;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+			return next.startCall(call, headers);
+		}
+		Holder holder = new Holder(ResponseHolder.CURRENT.get(), Context.current());
+		return Contexts.interceptCall(Context.current().withValue(ResponseHolder.CURRENT, holder),
+				new Announcing<>(call), headers, next);
+	}
+
+	private static final class Announcing<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+		Announcing(ServerCall<Q, A> call) {
+			super(call);
+		}
+
+		@Override
+		public void sendHeaders(Metadata headers) {
+			// They are sent with the message. etcd's services have none of their own.
+		}
+
+		@Override
+		public void sendMessage(A message) {
+			Metadata headers = new Metadata();
+			if (message instanceof MessageLite known && known.getSerializedSize() > ResponseMemory.FREE_BYTES) {
+				headers.put(SIZE, Integer.toString(known.getSerializedSize()));
+			}
+			super.sendHeaders(headers);
+			super.sendMessage(message);
+		}
+
+	}
+
+	/** The port cancels the context of a call when it has been sent, or has failed. */
+	private record Holder(ResponseHolder port, Context context) implements ResponseHolder {
+
+		@Override
+		public void hold(ResponseMemory taken) {
+			// Tells the port that this response has waited for memory.
+			this.port.hold(ResponseMemory.uncounted(0));
+			this.context.addListener((ended) -> taken.release(), Runnable::run);
+		}
+
+		@Override
+		public Holding holding() {
+			return this.port.holding();
+		}
+
+	}
+
+}

@@ -1,0 +1,167 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.StringValue;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.internal.engine.autopilot.Autopilot;
+import dev.kvserver.server.internal.engine.autopilot.Routes;
+import dev.kvserver.server.internal.service.rpc.ClosedCalls;
+import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
+import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
+import dev.kvserver.server.internal.service.rpc.RemoteAuth;
+import dev.kvserver.server.internal.service.rpc.ReportedCaller;
+import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the calls of clients to another member while this replica has none that can
+ * serve them. The chain of interceptors is cut in two: <pre>
+ * replica: the application's interceptors, its authenticator
+ *            | peer port: the request, and a ReportedCaller
+ * member:  leader, tokens, permissions, service
+ * </pre> The first part cannot run on the member. It needs the connection and the context
+ * of the call, and the member may belong to another application. Thread-safe.
+ */
+public final class Forwarder implements AutoCloseable {
+
+	private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
+
+	private final Autopilot autopilot;
+
+	private final MemoryBudget memory;
+
+	private final RemoteAuth auth;
+
+	/** Not those of the application's services, since these can wait for a member. */
+	private final ExtensionThreads threads = new ExtensionThreads();
+
+	private final ServerInterceptor chain;
+
+	/** The calls that do not end by themselves. */
+	private final Set<ForwardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean drained;
+
+	private volatile boolean closed;
+
+	/**
+	 * Creates it for one gRPC server.
+	 * @param options the options
+	 * @param autopilot knows the members
+	 * @param memory counts large responses
+	 * @param added the interceptors of the application
+	 * @param authenticator its authenticator, {@code null} for none
+	 */
+	public Forwarder(KvServerOptions options, Autopilot autopilot, MemoryBudget memory, List<ServerInterceptor> added,
+			@Nullable KvAuthenticator authenticator) {
+		this.autopilot = autopilot;
+		this.memory = memory;
+		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
+				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		if (!added.isEmpty() || authenticator != null) {
+			interceptors.add(this.auth.first());
+			interceptors.addAll(this.threads.around(added));
+			interceptors.add(new ClosedCalls());
+		}
+		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
+		this.chain = new Chain(interceptors);
+	}
+
+	private CompletableFuture<String> identify(ReportedCaller caller) {
+		return new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers, IDENTIFY_TIMEOUT)
+			.send(this.autopilot.routes(), Routes.ANY)
+			.thenApply(StringValue::getValue);
+	}
+
+	/** Returns the interceptors that precede {@link #forward}, as one. */
+	ServerInterceptor interceptor() {
+		return this.chain;
+	}
+
+	/**
+	 * Returns the first interceptor of an engine. Calls about the member itself, such as
+	 * for its status, stay with it.
+	 */
+	ServerInterceptor beforeEngine() {
+		return this::divert;
+	}
+
+	private <Q, A> ServerCall.Listener<Q> divert(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String method = call.getMethodDescriptor().getFullMethodName();
+		return (this.autopilot.forwards() && !method.startsWith("grpc.")
+				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(call, headers)
+						: next.startCall(call, headers);
+	}
+
+	/** Passes a call through the interceptors to a member. */
+	<Q, A> ServerCall.Listener<Q> start(ServerCall<Q, A> call, Metadata headers) {
+		return this.closed ? FailureInterceptor.reject(call) : this.chain.interceptCall(call, headers, this::forward);
+	}
+
+	/** Passes a call to a member, after the interceptors. */
+	<Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> call, Metadata headers) {
+		Routes routes = this.autopilot.routes();
+		boolean wantsLeader = "true".equals(headers.get(LeaderInterceptor.HAS_LEADER));
+		if (wantsLeader && routes.find(Routes.ANY) == null) {
+			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
+		}
+		ReportedCaller caller = this.auth.report(call, headers);
+		ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, () -> {
+			Metadata sent = caller.headers();
+			sent.put(LeaderInterceptor.HAS_LEADER, Boolean.toString(wantsLeader));
+			return sent;
+		}, routes, this.memory, this.streams::remove);
+		if (!KvPort.endsByItself(call.getMethodDescriptor())) {
+			this.streams.add(forwarded);
+			if (this.drained) {
+				forwarded.stop();
+			}
+		}
+		forwarded.start();
+		return forwarded;
+	}
+
+	/** Whether the cluster requires a login, as far as known. */
+	boolean requiresLogin() {
+		return this.auth.isEnabled();
+	}
+
+	/** Ends all streams, and all later ones when they begin. */
+	void endStreams() {
+		this.drained = true;
+		this.streams.forEach(ForwardedCall::stop);
+	}
+
+	/** Accepts streams again. */
+	void resume() {
+		this.drained = false;
+	}
+
+	/** Ends all streams, and rejects later calls. */
+	@Override
+	public void close() {
+		this.closed = true;
+		endStreams();
+		this.threads.close();
+	}
+
+}

@@ -1,0 +1,131 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+import com.google.common.base.Throwables;
+import com.google.common.cache.CacheBuilder;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the place of the {@link AuthInterceptor} on a replica that forwards calls, and
+ * has no users and tokens. For the audit log and the limits, it asks a member who a
+ * caller is, and remembers that for a moment. Permissions never depend on this: the
+ * member checks them for each call. Thread-safe.
+ */
+public final class RemoteAuth {
+
+	private static final int CALLERS_MAX = 1_000;
+
+	private static final int REMEMBERED_SECONDS = 2;
+
+	private final CredentialsReader reader;
+
+	private final Function<ReportedCaller, CompletableFuture<String>> member;
+
+	@SuppressWarnings("deprecation") // older releases of Guava lack the replacement
+	private final ConcurrentMap<ReportedCaller, CompletableFuture<String>> users = CacheBuilder.newBuilder()
+		.maximumSize(CALLERS_MAX)
+		.expireAfterWrite(REMEMBERED_SECONDS, TimeUnit.SECONDS)
+		.<ReportedCaller, CompletableFuture<String>>build()
+		.asMap();
+
+	private volatile boolean enabled;
+
+	/**
+	 * Creates it.
+	 * @param commonName as for an {@link AuthInterceptor}
+	 * @param user as for {@link AuthInterceptor#withUsers}
+	 * @param member calls {@link ReportedCaller#IDENTIFY}; must not block
+	 */
+	public RemoteAuth(Function<ServerCall<?, ?>, @Nullable String> commonName,
+			BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user,
+			Function<ReportedCaller, CompletableFuture<String>> member) {
+		this.reader = new CredentialsReader(commonName, user);
+		this.member = member;
+	}
+
+	/** Whether auth was enabled when a member last responded. Does not block. */
+	@SuppressWarnings("FutureReturnValueIgnored") // the response is for later callers
+	public boolean isEnabled() {
+		identify(ReportedCaller.ANONYMOUS);
+		return this.enabled;
+	}
+
+	private CompletableFuture<String> identify(ReportedCaller caller) {
+		CompletableFuture<String> known = this.users.get(caller);
+		return (known != null) ? known
+				: this.users.computeIfAbsent(caller, (absent) -> this.member.apply(caller).whenComplete(this::note));
+	}
+
+	private void note(@Nullable String user, @Nullable Throwable failure) {
+		if (user != null) {
+			this.enabled = !user.isEmpty();
+		}
+		else if (failure != null && Throwables.getRootCause(failure) instanceof EtcdException refusal
+				&& refusal.error() == EtcdError.USER_EMPTY) {
+			this.enabled = true;
+		}
+	}
+
+	/**
+	 * Returns the interceptor that precedes those of the application, and provides the
+	 * {@link Caller}. They have to run on {@link ExtensionThreads}, since it blocks.
+	 */
+	public ServerInterceptor first() {
+		return this::introduce;
+	}
+
+	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this::user)), call,
+				headers, next);
+	}
+
+	private String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
+		ReportedCaller caller = ReportedCaller.of((known != null) ? known : this.reader.read(call, headers));
+		try {
+			return caller.equals(ReportedCaller.ANONYMOUS) ? "" : identify(caller).join();
+		}
+		catch (CompletionException ex) {
+			throw (ex.getCause() instanceof EtcdException refusal) ? refusal : EtcdError.TIMEOUT.exception();
+		}
+	}
+
+	/**
+	 * Returns what to tell the member about the caller of the current call. Blocks if the
+	 * authenticator does.
+	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // without a user, it stays a stranger
+	public ReportedCaller report(ServerCall<?, ?> call, Metadata headers) {
+		Credentials credentials = this.reader.read(call, headers);
+		Caller current = Caller.CURRENT.get();
+		if (current != null) {
+			current.setChecked(credentials);
+		}
+		ReportedCaller caller = ReportedCaller.of(credentials);
+		ResponseHolder holder = ResponseHolder.CURRENT.get();
+		if (holder != null && !holder.holding().isLoggedIn() && !caller.equals(ReportedCaller.ANONYMOUS)) {
+			identify(caller).thenAccept((user) -> {
+				if (!user.isEmpty()) {
+					holder.holding().logIn();
+				}
+			});
+		}
+		return caller;
+	}
+
+}
