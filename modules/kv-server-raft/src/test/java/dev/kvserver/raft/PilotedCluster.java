@@ -157,12 +157,12 @@ final class PilotedCluster implements AutoCloseable {
 
 	/** Writes a key, also if the leader changes meanwhile. */
 	void put(int replica, String key) {
-		await("a put").ignoreException(KvException.class)
+		await("a put").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> get(replica).store().put(key, ByteString.copyFromUtf8(key), Duration.ofMinutes(1)) > 0);
 	}
 
 	boolean has(int replica, String key) {
-		return await("a get").ignoreException(KvException.class)
+		return await("a get").ignoreExceptionsInstanceOf(KvException.class)
 			.until(() -> get(replica).store().get(key, Duration.ofMinutes(1)) != null, (any) -> true);
 	}
 
