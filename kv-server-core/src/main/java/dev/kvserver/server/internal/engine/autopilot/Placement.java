@@ -211,17 +211,15 @@ final class Placement {
 		ReplicaState leader = survey.leader();
 		if (leader == null) {
 			boolean restored = this.server.options().store().restore() != null;
-			return (!restored && survey.replicas().stream().anyMatch((each) -> each.getHasData() && !isVoter(each)))
-					? "a spare replica has data" : "";
+			return (!restored && survey.replicas()
+				.stream()
+				.anyMatch((each) -> each.getHasData() && !survey.isVoter(each.getPlace()))) ? "a spare replica has data"
+						: "";
 		}
 		Member listed = survey.memberAt(survey.self().getPlace());
 		boolean expected = listed != null && listed.getID() == engine.data().memberId() && !Plan.hasRun(listed)
 				&& leader.getClusterId() == engine.data().clusterId();
 		return (expected || Survey.leads(survey.self())) ? "" : "the cluster has formed before";
-	}
-
-	private boolean isVoter(ReplicaState replica) {
-		return this.peers.initialMembers().containsKey(replica.getPlace().getName());
 	}
 
 	/**

@@ -93,7 +93,16 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	boolean isSpare(Place place) {
-		return isSpare(Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build());
+		return isSpare(asMember(place));
+	}
+
+	/** Whether the configuration of this replica says that a place should vote. */
+	boolean isVoter(Place place) {
+		return contains(self().getVotersList(), asMember(place));
+	}
+
+	private static Member asMember(Place place) {
+		return Member.newBuilder().setName(place.getName()).addAllPeerURLs(place.getPeerUrlsList()).build();
 	}
 
 	/** The URLs of a member can change before or after those in the configuration. */
