@@ -517,6 +517,10 @@ public final class KvClient implements AutoCloseable {
 	public CompletableFuture<KvLease> leaseAsync(Duration timeToLive, KvLeaseListener listener) {
 		checkOpen();
 		LeaseGrantRequest request = Requests.leaseGrant(timeToLive);
+		if (!this.responses.start().isDone()) {
+			// The lease would count as older than it is.
+			return this.responses.start().thenCompose((started) -> leaseAsync(timeToLive, listener));
+		}
 		long sent = this.parts.timer().nanoTime();
 		return this.responses.withTimeout(this.store.leaseGrant(request))
 			.thenApply((granted) -> keep(granted, sent, listener));
@@ -592,6 +596,7 @@ public final class KvClient implements AutoCloseable {
 		if (this.closed.getAndSet(true)) {
 			return;
 		}
+		this.responses.start().complete(true);
 		// Each has its own timeout, since the work of a leader may take longer than a
 		// request.
 		awaitAll(this.closeActions.stream().map(Supplier::get), Long.MAX_VALUE);

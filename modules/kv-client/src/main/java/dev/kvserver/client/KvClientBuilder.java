@@ -3,6 +3,8 @@ package dev.kvserver.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,6 +32,8 @@ public final class KvClientBuilder {
 
 	private @Nullable KvTracer tracer;
 
+	private CompletionStage<?> start = CompletableFuture.completedFuture(true);
+
 	private final List<Runnable> onClose = new ArrayList<>();
 
 	KvClientBuilder(KvStore store) {
@@ -55,6 +59,23 @@ public final class KvClientBuilder {
 	 */
 	public KvClientBuilder requestTimeout(Duration timeout) {
 		this.requestTimeout = positive("requestTimeout", timeout);
+		return this;
+	}
+
+	/**
+	 * Holds requests back while an embedded server waits for its cluster. They are sent
+	 * in their order, and their timeouts begin, when the stage is done or the client is
+	 * closed.
+	 * @param stage completes, normally or not, when requests should be sent
+	 * @return this builder
+	 * @throws IllegalStateException if the store is a {@link GrpcKvStore}, which has its
+	 * own timeouts
+	 */
+	public KvClientBuilder startAfter(CompletionStage<?> stage) {
+		if (this.store instanceof GrpcKvStore) {
+			throw new IllegalStateException("Only requests to an embedded server can be held back");
+		}
+		this.start = stage;
 		return this;
 	}
 
@@ -140,11 +161,13 @@ public final class KvClientBuilder {
 		ListenerExecutor listeners = new ListenerExecutor(threads, time, this.firstBackoff, this.longestBackoff);
 		actions.add(0, listeners::close);
 		actions.addAll(this.onClose);
-		Responses responses = new Responses(this.requestTimeout, this.store instanceof GrpcKvStore);
+		CompletableFuture<Boolean> started = this.start.toCompletableFuture().handle((result, failure) -> true);
+		KvStore target = started.isDone() ? this.store : new DelayedKvStore(this.store, started);
+		Responses responses = new Responses(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
-				? new ClientTracing(this.tracer, this.store, this.namespace, true, null) : null;
+				? new ClientTracing(this.tracer, target, this.namespace, true, null) : null;
 		KvStore background = (tracing != null) ? new TracedKvStore(tracing.background())
-				: NamespacedKvStore.of(this.store, this.namespace);
+				: NamespacedKvStore.of(target, this.namespace);
 		return new KvClient(
 				new KvClient.Parts(background, responses, time, listeners, this.firstBackoff, this.longestBackoff),
 				tracing, actions);

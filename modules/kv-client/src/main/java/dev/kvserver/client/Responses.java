@@ -20,14 +20,27 @@ final class Responses {
 
 	private final boolean bounded;
 
+	private final CompletableFuture<Boolean> start;
+
 	/**
 	 * Creates it for a store.
 	 * @param timeout the request timeout
 	 * @param bounded whether the store applies the timeout itself
 	 */
 	Responses(Duration timeout, boolean bounded) {
+		this(timeout, bounded, CompletableFuture.completedFuture(true));
+	}
+
+	/** Creates it for a store that sends no request before a start. */
+	Responses(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
 		this.timeout = timeout;
 		this.bounded = bounded;
+		this.start = start;
+	}
+
+	/** No timeout begins before this is done. It never fails. */
+	CompletableFuture<Boolean> start() {
+		return this.start;
 	}
 
 	Duration timeout() {
@@ -39,8 +52,13 @@ final class Responses {
 		if (this.bounded || future.isDone()) {
 			return future;
 		}
-		CompletableFuture<T> limited = future.copy()
-			.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
+		CompletableFuture<T> limited = future.copy();
+		if (this.start.isDone()) {
+			limit(limited);
+		}
+		else {
+			onDone(this.start, (started, failure) -> limit(limited));
+		}
 		CompletableFuture<T> outcome = limited.exceptionallyCompose((failure) -> (failure instanceof TimeoutException)
 				? expiredLater() : CompletableFuture.failedFuture(CallFailures.unwrap(failure)));
 		if (!(future instanceof TracedFuture)) {
@@ -53,6 +71,11 @@ final class Responses {
 			}
 		});
 		return future;
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // it is the same future
+	private void limit(CompletableFuture<?> future) {
+		future.orTimeout(TimeUnit.NANOSECONDS.convert(this.timeout), TimeUnit.NANOSECONDS);
 	}
 
 	/** Dependent stages must not block the JDK's only thread for timeouts. */
