@@ -43,6 +43,15 @@ groups:
           summary: Member {{ $labels.peer }} of {{ $labels.job }} is not running.
           description: Start it, or replace it. Until then, the cluster tolerates one failure less.
 
+      - alert: KvNoFailureTolerated
+        expr: max by (job) (kv_cluster_failures_tolerated) == 0 and on (job) count by (job) (kv_member_id == 1) > 1
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: The next failure of a member stops {{ $labels.job }}.
+          description: Do not restart a member. /actuator/kv says which ones are missing, and what to do.
+
       - alert: KvPeerUnreachable
         expr: |
           kv_peers_known == 1

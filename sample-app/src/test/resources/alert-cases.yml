@@ -61,6 +61,27 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvClusterSilent", job="bad"}', value: 1 }
 
+  - name: no failure is tolerated, not during a restart or with a single member
+    interval: 1m
+    input_series:
+      - { series: 'kv_cluster_failures_tolerated{job="bad", instance="a"}', values: '0x30' }
+      - { series: 'kv_member_id{job="bad", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_member_id{job="bad", instance="b", member="b"}', values: '1x30' }
+      - { series: 'kv_cluster_failures_tolerated{job="restart", instance="a"}', values: '1x15 0x14' }
+      - { series: 'kv_member_id{job="restart", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_member_id{job="restart", instance="b", member="b"}', values: '1x30' }
+      - { series: 'kv_cluster_failures_tolerated{job="single", instance="a"}', values: '0x30' }
+      - { series: 'kv_member_id{job="single", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_cluster_failures_tolerated{job="complete", instance="a"}', values: '1x30' }
+      - { series: 'kv_member_id{job="complete", instance="a", member="a"}', values: '1x30' }
+      - { series: 'kv_member_id{job="complete", instance="b", member="b"}', values: '1x30' }
+      - { series: 'kv_member_id{job="complete", instance="c", member="c"}', values: '1x30' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvNoFailureTolerated", job="bad"}', value: 1 }
+
   - name: a member is down, not a removed one
     interval: 1m
     input_series:

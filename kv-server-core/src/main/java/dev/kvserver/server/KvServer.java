@@ -385,8 +385,9 @@ public final class KvServer implements AutoCloseable {
 
 	/**
 	 * Adds a listener for changes of the leader of the cluster
-	 * ({@link KvServerStatus#leaderId()}). The leader of a single server only changes
-	 * while it is reopened.
+	 * ({@link KvServerStatus#leaderId()}, or {@link KvClusterStatus#leaderId()} on a
+	 * replica that is not a member). The leader of a single server only changes while it
+	 * is reopened.
 	 * @param listener called after a change, on a thread that applies writes; must not
 	 * block or read the status
 	 * @return removes the listener

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import org.jspecify.annotations.Nullable;
@@ -112,9 +114,22 @@ final class ClusterLeaderPublisher implements SmartLifecycle {
 				return new KvClusterLeaderEvent(leader, name, leader == status.memberId());
 			}
 			catch (IllegalStateException ex) {
+				return eventWithoutMember(ClusterLeaderPublisher.this.server.cluster());
+			}
+		}
+
+		private KvClusterLeaderEvent eventWithoutMember(@Nullable KvClusterStatus cluster) {
+			if (cluster == null || !ClusterLeaderPublisher.this.server.health().up()) {
 				// The server is being reopened.
 				return new KvClusterLeaderEvent(0, "", false);
 			}
+			String name = cluster.members()
+				.stream()
+				.filter((member) -> member.id() == cluster.leaderId())
+				.findFirst()
+				.map(MemberStatus::name)
+				.orElse("");
+			return new KvClusterLeaderEvent(cluster.leaderId(), name, false);
 		}
 
 		void stop() {

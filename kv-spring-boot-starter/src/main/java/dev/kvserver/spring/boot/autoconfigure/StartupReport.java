@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -37,8 +38,8 @@ final class StartupReport {
 	 * @param bound the configured addresses, in their order, with the actual ports
 	 */
 	void log(List<InetSocketAddress> bound) {
-		logger.info("KV server started" + listenAddresses(bound) + ", store " + store() + ", member '"
-				+ this.options.name() + "', interceptors " + this.interceptors);
+		logger
+			.info("KV server started" + listenAddresses(bound) + ", " + role() + ", interceptors " + this.interceptors);
 		List<String> exposed = texts(bound,
 				(address) -> this.options.port().speaksPlaintext(address) && !ip(address).isLoopbackAddress());
 		if (!exposed.isEmpty()) {
@@ -79,6 +80,15 @@ final class StartupReport {
 
 	private static InetAddress ip(PortAddress address) {
 		return ((InetSocketAddress) address.address()).getAddress();
+	}
+
+	private String role() {
+		PeerOptions peers = this.options.cluster().peers();
+		String name = this.options.name();
+		if (peers != null && peers.autopilot() != null && !peers.initialMembers().containsKey(name)) {
+			return "replica '" + name + "', a client of the members of its cluster";
+		}
+		return "store " + store() + ", member '" + name + "'";
 	}
 
 	private String store() {

@@ -480,6 +480,9 @@ public final class CurrentEngine implements AutoCloseable {
 	/** The interface for the supervisor. */
 	private final class SupervisedEngine implements Supervisor.Supervised {
 
+		/** The leader that the autopilot has last seen. */
+		private long surveyedLeaderId;
+
 		@Override
 		public boolean isClosed() {
 			return CurrentEngine.this.closed;
@@ -495,8 +498,17 @@ public final class CurrentEngine implements AutoCloseable {
 			Autopilot pilot = CurrentEngine.this.autopilot;
 			if (pilot != null) {
 				pilot.act();
+				follow(pilot.status().leaderId());
 			}
 			return isVacant();
+		}
+
+		/** Without an engine, nothing else reports the changes of the leader. */
+		private void follow(long leaderId) {
+			if (leaderId != this.surveyedLeaderId && CurrentEngine.this.engine == null) {
+				CurrentEngine.this.leaderListeners.forEach(Runnable::run);
+			}
+			this.surveyedLeaderId = leaderId;
 		}
 
 		@Override

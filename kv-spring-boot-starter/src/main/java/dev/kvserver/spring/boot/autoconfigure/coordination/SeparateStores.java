@@ -4,7 +4,6 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.Environment;
 
@@ -39,10 +38,13 @@ final class SeparateStores {
 		}
 	}
 
-	/** A member that receives the data of its cluster has no status meanwhile. */
+	/**
+	 * With an autopilot, other instances use even a single member. A member that receives
+	 * the data of its cluster has no status meanwhile.
+	 */
 	private static boolean isAlone(KvServer server) {
 		try {
-			return server.status().members().size() <= 1;
+			return server.cluster() == null && server.status().members().size() <= 1;
 		}
 		catch (IllegalStateException ex) {
 			return false;

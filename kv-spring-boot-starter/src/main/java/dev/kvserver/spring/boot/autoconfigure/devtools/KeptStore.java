@@ -23,7 +23,7 @@ final class KeptStore implements KvStoreFactory {
 	@Override
 	public KvServer open(KvServerOptions options) {
 		Restarter restarter = restarter();
-		if (restarter == null || options.store().dataDirectory() != null) {
+		if (restarter == null || options.store().dataDirectory() != null || options.cluster().peers() != null) {
 			return KvServer.open(options);
 		}
 		Kept kept = (Kept) restarter.getOrAddAttribute(ATTRIBUTE,

@@ -2,11 +2,14 @@ package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * contains keys, but no values, passwords or tokens.
  *
  * @param status state of the member
+ * @param cluster state of the cluster, {@code null} without autopilot
  * @param members the members of the cluster
  * @param alarms the alarms that are active
  * @param leases number of leases
@@ -28,32 +32,65 @@ import org.jspecify.annotations.Nullable;
  * @param refusedConfiguration configuration in the store that this instance does not use
  * @param interceptors names of the interceptors of the client port, in their order
  */
-public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarms, int leases, Watches watches,
-		Space space, @Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
-		List<String> interceptors) {
+public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow> members, List<Alarm> alarms,
+		int leases, Watches watches, Space space, @Nullable CoordinationReport coordination,
+		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
-	static KvReport of(KvServerStatus status, KvServerHealth health, List<SlowWatcher> slowest, Space space,
-			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals, List<String> interceptors) {
-		return new KvReport(Status.of(status, health),
-				status.members().stream().map((member) -> MemberRow.of(member, status)).toList(),
+	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
+			List<SlowWatcher> slowest, Space space, Application application) {
+		return new KvReport(Status.of(status, health), Cluster.of(cluster),
+				status.members().stream().map((member) -> MemberRow.of(member, status, cluster)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				coordination, refusals, interceptors);
+				application.coordination(), application.refusals(), application.interceptors());
 	}
 
-	/** Returns the report while no data can be read. */
-	static KvReport withoutData(KvServerOptions options, KvServerHealth health,
-			@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals, List<String> interceptors) {
-		Status status = new Status(false, health.reason(), options.name(), options.version(), null, null, null, 0, 0, 0,
-				0, 0, 0);
-		return new KvReport(status, List.of(), List.of(), 0, new Watches(0, 0, 0, 0, List.of()),
-				new Space(0, 0, null, null, null, null), coordination, refusals, interceptors);
+	/** Returns the report of a replica that has no data, or cannot read it. */
+	static KvReport withoutData(KvServerOptions options, KvServerHealth health, @Nullable KvClusterStatus cluster,
+			Application application) {
+		long leaderId = (cluster != null) ? cluster.leaderId() : 0;
+		Status status = new Status(health.up() && leaderId != 0, health.reason().isEmpty() ? null : health.reason(),
+				options.name(), options.version(), hex((cluster != null) ? cluster.clusterId() : 0), null,
+				hex(leaderId), 0, 0, 0, 0, 0, 0);
+		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
+		return new KvReport(status, Cluster.of(cluster),
+				members.stream().map((member) -> MemberRow.of(member, leaderId)).toList(), List.of(), 0,
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), application.coordination(),
+				application.refusals(), application.interceptors());
+	}
+
+	private static @Nullable String hex(long id) {
+		return (id != 0) ? Long.toHexString(id) : null;
+	}
+
+	/** The parts of a report that do not come from the server. */
+	record Application(@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals,
+			List<String> interceptors) {
+
 	}
 
 	/**
-	 * State of the member. While the server is reopened after a failure, there are no
-	 * IDs, and all numbers are 0.
+	 * What the autopilot sees.
+	 *
+	 * @param role {@code voter}, {@code joining} or {@code client}
+	 * @param failuresTolerated how many more voting members can fail before the majority
+	 * is lost; -1 without a majority
+	 * @param complete whether all replicas that should vote do so and have caught up
+	 * @param warnings what needs attention, and what to do
+	 */
+	public record Cluster(String role, int failuresTolerated, boolean complete, List<String> warnings) {
+
+		static @Nullable Cluster of(@Nullable KvClusterStatus status) {
+			return (status != null) ? new Cluster(status.role().name().toLowerCase(Locale.ROOT),
+					status.failuresTolerated(), status.complete(), status.warnings()) : null;
+		}
+
+	}
+
+	/**
+	 * State of the member. While the server is reopened after a failure, and on a replica
+	 * that is not a member, there is no ID of a member, and all numbers are 0.
 	 *
 	 * @param up whether the server works, and its cluster has a leader
 	 * @param reason why it is not up, {@code null} if there is no reason
@@ -76,10 +113,8 @@ public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarm
 		static Status of(KvServerStatus status, KvServerHealth health) {
 			return new Status(health.up() && status.leaderId() != 0, health.reason().isEmpty() ? null : health.reason(),
 					status.name(), status.version(), Long.toHexString(status.clusterId()),
-					Long.toHexString(status.memberId()),
-					(status.leaderId() != 0) ? Long.toHexString(status.leaderId()) : null, status.term(),
-					status.committedIndex(), status.appliedIndex(), status.revision(), status.compactRevision(),
-					status.keys());
+					Long.toHexString(status.memberId()), hex(status.leaderId()), status.term(), status.committedIndex(),
+					status.appliedIndex(), status.revision(), status.compactRevision(), status.keys());
 		}
 
 	}
@@ -97,15 +132,25 @@ public record KvReport(Status status, List<MemberRow> members, List<Alarm> alarm
 	 * is not known: the leader reports it for all members, others only for themselves
 	 * @param responding whether it responds to the leader, {@code null} unless this
 	 * member is the leader
+	 * @param healthy whether it responds to this replica, and has caught up with the
+	 * leader; {@code null} without autopilot
 	 */
 	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-			boolean leader, @Nullable Long lag, @Nullable Boolean responding) {
+			boolean leader, @Nullable Long lag, @Nullable Boolean responding, @Nullable Boolean healthy) {
 
-		static MemberRow of(Member member, KvServerStatus status) {
+		static MemberRow of(Member member, KvServerStatus status, @Nullable KvClusterStatus cluster) {
+			Boolean healthy = (cluster != null)
+					? cluster.members().stream().anyMatch((each) -> each.id() == member.getID() && each.healthy())
+					: null;
 			return new MemberRow(Long.toHexString(member.getID()), member.getName(),
 					List.copyOf(member.getPeerURLsList()), List.copyOf(member.getClientURLsList()),
 					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()),
-					status.responding().isEmpty() ? null : status.responding().contains(member.getID()));
+					status.responding().isEmpty() ? null : status.responding().contains(member.getID()), healthy);
+		}
+
+		static MemberRow of(MemberStatus member, long leaderId) {
+			return new MemberRow(Long.toHexString(member.id()), member.name(), member.peerUrls(), member.clientUrls(),
+					member.learner(), member.id() == leaderId, null, null, member.healthy());
 		}
 
 	}

@@ -7,10 +7,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvReport.Application;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -54,13 +56,23 @@ public final class KvServerEndpoint {
 	@ReadOperation
 	public KvReport kv() throws InterruptedException {
 		KvServerHealth health = this.server.health();
-		if (!health.readable()) {
-			return KvReport.withoutData(this.server.options(), health, this.coordination.get(), this.refusals.get(),
-					this.interceptors.get());
+		KvClusterStatus cluster = this.server.cluster();
+		KvServerStatus status = health.readable() ? status() : null;
+		Application application = new Application(this.coordination.get(), this.refusals.get(),
+				this.interceptors.get());
+		return (status != null)
+				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()), application)
+				: KvReport.withoutData(this.server.options(), health, cluster, application);
+	}
+
+	/** Returns {@code null} on a replica without a member. */
+	private @Nullable KvServerStatus status() {
+		try {
+			return this.server.status();
 		}
-		KvServerStatus status = this.server.status();
-		return KvReport.of(status, health, slowest(), this.forecast.next(status.space()), this.coordination.get(),
-				this.refusals.get(), this.interceptors.get());
+		catch (IllegalStateException ex) {
+			return null;
+		}
 	}
 
 	/** Returns an empty list if the watch thread does not respond in time. */

@@ -1,18 +1,20 @@
 package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
 import dev.kvserver.server.KvServer;
-
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
 import org.springframework.util.FileSystemUtils;
+import org.springframework.util.MimeTypeUtils;
 
 /**
  * The endpoint {@code kvsnapshot}, which returns a snapshot for etcd's tools. It is
@@ -41,7 +43,8 @@ public final class KvSnapshotWebEndpoint {
 	/**
 	 * Creates a snapshot. Blocks until it is complete and verified.
 	 * @return the file, which is deleted after it was read; status 429 while another
-	 * snapshot is being created
+	 * snapshot is being created, and 503 with the reason if this replica has no current
+	 * data
 	 * @throws IOException if the snapshot cannot be written
 	 */
 	@ReadOperation
@@ -51,6 +54,11 @@ public final class KvSnapshotWebEndpoint {
 		}
 		try {
 			return new WebEndpointResponse<>(save(Files.createTempDirectory(this.temporary, "kv-snapshot")));
+		}
+		catch (IllegalStateException ex) {
+			String reason = ex.getMessage() + ". Request the snapshot from a healthy member of the cluster.\n";
+			return new WebEndpointResponse<>(new ByteArrayResource(reason.getBytes(StandardCharsets.UTF_8)),
+					WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, MimeTypeUtils.TEXT_PLAIN);
 		}
 		finally {
 			this.oneAtATime.unlock();

@@ -1,8 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.health;
 
 import java.util.List;
+import java.util.Locale;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
@@ -11,7 +14,8 @@ import org.springframework.boot.health.contributor.Status;
 
 /**
  * Health of the embedded server: down if the server has failed, if its cluster has no
- * leader, or if there is an alarm, for example for lack of space.
+ * leader, if it should vote and does not yet, or if there is an alarm, for example for
+ * lack of space.
  */
 final class KvServerHealthIndicator extends AbstractHealthIndicator {
 
@@ -29,6 +33,10 @@ final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		if (!health.reason().isEmpty()) {
 			builder.withDetail("reason", health.reason());
 		}
+		KvClusterStatus cluster = this.server.cluster();
+		if (cluster != null && health.readable()) {
+			describe(builder, cluster, health);
+		}
 		try {
 			if (health.readable()) {
 				describe(builder, this.server.status());
@@ -39,8 +47,25 @@ final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		}
 	}
 
+	private static void describe(Health.Builder builder, KvClusterStatus cluster, KvServerHealth health) {
+		builder.withDetail("role", cluster.role().name().toLowerCase(Locale.ROOT))
+			.withDetail("leader", leader(cluster.leaderId()))
+			.withDetail("failuresTolerated", cluster.failuresTolerated());
+		if (!cluster.warnings().isEmpty()) {
+			builder.withDetail("warnings", cluster.warnings());
+		}
+		if (cluster.role() == Role.JOINING && health.reason().isEmpty()) {
+			// A rolling update must not go on with the next member.
+			builder.down().withDetail("reason", "This member does not vote yet");
+		}
+	}
+
+	private static String leader(long id) {
+		return (id != 0) ? Long.toHexString(id) : "none";
+	}
+
 	private static void describe(Health.Builder builder, KvServerStatus status) {
-		builder.withDetail("leader", (status.leaderId() != 0) ? Long.toHexString(status.leaderId()) : "none")
+		builder.withDetail("leader", leader(status.leaderId()))
 			.withDetail("revision", status.revision())
 			.withDetail("dbSize", status.space().size());
 		if (status.leaderId() == 0) {

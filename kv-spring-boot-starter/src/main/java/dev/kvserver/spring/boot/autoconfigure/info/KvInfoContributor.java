@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
@@ -22,12 +23,21 @@ final class KvInfoContributor implements InfoContributor {
 		if (!this.server.health().readable()) {
 			return;
 		}
-		KvServerStatus status = this.server.status();
 		Map<String, Object> details = new LinkedHashMap<>();
-		details.put("version", status.version());
-		details.put("clusterId", Long.toHexString(status.clusterId()));
-		details.put("memberId", Long.toHexString(status.memberId()));
-		details.put("member", status.name());
+		details.put("version", this.server.options().version());
+		KvClusterStatus cluster = this.server.cluster();
+		try {
+			KvServerStatus status = this.server.status();
+			details.put("clusterId", Long.toHexString(status.clusterId()));
+			details.put("memberId", Long.toHexString(status.memberId()));
+			details.put("member", status.name());
+		}
+		catch (IllegalStateException ex) {
+			// This replica has no member.
+			if (cluster != null && cluster.clusterId() != 0) {
+				details.put("clusterId", Long.toHexString(cluster.clusterId()));
+			}
+		}
 		builder.withDetail("kv", details);
 	}
 

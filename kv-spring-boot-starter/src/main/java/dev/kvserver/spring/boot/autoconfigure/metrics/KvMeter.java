@@ -26,6 +26,9 @@ enum KvMeter {
 			"Whether a feature gate of etcd is enabled (0 or 1)."),
 	CLUSTER_VERSION(GAUGE, "kv.cluster.version", null, "etcd_cluster_version",
 			"1 for the current version of the cluster."),
+	FAILURES_TOLERATED(GAUGE, "kv.cluster.failures.tolerated", null, "kvserver_cluster_failures_tolerated",
+			"Voting members that can still fail, or -1 without a majority. Only with the autopilot."),
+
 	ALARMS(GAUGE, "kv.alarms", null, "etcd_debugging_server_alarms",
 			"Whether an alarm of a member is active (0 or 1)."),
 	PROMOTIONS(COUNTER, "kv.learners.promoted", null, "etcd_server_learner_promote_successes",

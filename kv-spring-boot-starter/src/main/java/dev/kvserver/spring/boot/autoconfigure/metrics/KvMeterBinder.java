@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.metrics;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -8,8 +9,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricType;
+import dev.kvserver.server.report.Sample;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the server's metrics as Micrometer meters. They are read from the metrics of
@@ -41,12 +47,25 @@ final class KvMeterBinder implements MeterBinder, AutoCloseable {
 	@SuppressWarnings("FutureReturnValueIgnored") // A poll logs its failures.
 	public void bindTo(MeterRegistry registry) {
 		List<FamilyMeters> families = Arrays.stream(KvMeter.values())
-			.map((meter) -> new FamilyMeters(meter, () -> this.server.metric(meter.family()), registry))
+			.map((meter) -> new FamilyMeters(meter, () -> read(meter), registry))
 			.toList();
 		this.bound.addAll(families);
 		Runnable poll = () -> families.forEach(FamilyMeters::poll);
 		poll.run();
 		this.poller.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+	}
+
+	/** A replica without a member has no metrics, but knows the state of its cluster. */
+	private @Nullable MetricFamily read(KvMeter meter) {
+		MetricFamily family = this.server.metric(meter.family());
+		KvClusterStatus cluster = this.server.cluster();
+		if (family != null || cluster == null || (meter != KvMeter.LEADER && meter != KvMeter.FAILURES_TOLERATED)
+				|| !this.server.health().readable()) {
+			return family;
+		}
+		int value = (meter == KvMeter.LEADER) ? ((cluster.leaderId() != 0) ? 1 : 0) : cluster.failuresTolerated();
+		return new MetricFamily(meter.family(), MetricType.GAUGE, meter.description(),
+				List.of(new Sample("", List.of(), value)), Instant.EPOCH);
 	}
 
 	@Override

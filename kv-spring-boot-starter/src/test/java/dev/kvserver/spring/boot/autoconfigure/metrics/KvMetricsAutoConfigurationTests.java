@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -54,6 +56,8 @@ class KvMetricsAutoConfigurationTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+	private static final Set<KvMeter> OF_SINGLE_SERVER = EnumSet.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED));
+
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvMetricsAutoConfiguration.class,
 				MetricsAutoConfiguration.class));
@@ -62,7 +66,7 @@ class KvMetricsAutoConfigurationTests {
 	void everyMeterHasAMetricOfItsType() {
 		this.contextRunner.withPropertyValues("kv.server.http.metrics=extensive").run((context) -> {
 			KvServer server = context.getBean(KvServer.class);
-			for (KvMeter meter : KvMeter.values()) {
+			for (KvMeter meter : OF_SINGLE_SERVER) {
 				MetricFamily family = requireNonNull(server.metric(meter.family()), meter.family());
 				assertThat(family.type()).as(meter.family()).isIn(switch (meter.kind()) {
 					case GAUGE, STATE -> List.of(MetricType.GAUGE);
@@ -88,7 +92,7 @@ class KvMetricsAutoConfigurationTests {
 					assertThatException().isThrownBy(() -> client.put("", ""));
 				}
 				server.controls().alarm(AlarmType.NOSPACE, true, TIMEOUT);
-				await().untilAsserted(() -> Arrays.stream(KvMeter.values())
+				await().untilAsserted(() -> OF_SINGLE_SERVER.stream()
 					.filter((meter) -> !meter.family().startsWith("process_"))
 					.forEach((meter) -> assertThat(values(registry, meter)).as(meter.meterName())
 						.containsExactlyInAnyOrderElementsOf(values(server, meter))));

@@ -55,6 +55,8 @@ class MetersPageTests {
 	void eachMetricHasAMeterOrAReason() throws IOException {
 		List<String> listed = new ArrayList<>(exceptions().keySet());
 		Arrays.stream(KvMeter.values()).map(KvMeter::family).forEach(listed::add);
+		// A single server has no autopilot.
+		listed.remove(KvMeter.FAILURES_TOLERATED.family());
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(KvServer.class).metrics()).extracting(MetricFamily::name)
 				.as("add a new metric to KvMeter")
