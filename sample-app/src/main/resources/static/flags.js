@@ -80,6 +80,8 @@ function remove(name) {
 
 let stream;
 let timer;
+let connected; // undefined until the first attempt has ended
+let majority; // undefined until it is known
 
 function connect() {
 	stream?.close();
@@ -97,17 +99,32 @@ function connect() {
 }
 
 function received() {
-	state('live', 'live');
+	connected = true;
+	showState();
 	clearTimeout(timer);
 	timer = setTimeout(lost, TIMEOUT_MILLIS);
 }
 
 // The browser does not reconnect after every failure, and not if the server sends nothing.
 function lost() {
-	state('lost', 'connection lost, trying again');
+	connected = false;
+	showState();
 	stream.close();
 	clearTimeout(timer);
 	timer = setTimeout(connect, RETRY_MILLIS);
+}
+
+// Without a majority, the stream stays open, but repeats flags that may be old.
+function showState() {
+	if (connected === false) {
+		state('lost', 'connection lost, trying again');
+	}
+	else if (majority === false) {
+		state('outage', 'the cluster has no majority');
+	}
+	else if (connected && majority) {
+		state('live', 'live');
+	}
 }
 
 function state(name, text) {
@@ -149,22 +166,36 @@ byId('set').addEventListener('submit', async (event) => {
 	}
 });
 
+// --- Instances and members
+
+function item(name, ...notes) {
+	const made = document.createElement('li');
+	const shown = notes.filter(Boolean);
+	made.textContent = name + (shown.length > 0 ? ` (${shown.join(', ')})` : '');
+	return made;
+}
+
+function memberItem({ name, learner, healthy }, leader) {
+	const made = item(name, name === leader && 'leads', learner && 'joins', !healthy && 'not ready');
+	made.classList.toggle('unhealthy', !healthy);
+	return made;
+}
+
 async function showInstances() {
-	const response = await fetch('api/instances').catch(() => null);
-	if (response?.ok) {
-		const { self, leader, all, clusterLeader } = await response.json();
-		const items = all.map((name) => {
-			const item = document.createElement('li');
-			const roles = [name === leader && 'leads', name === self && 'serves this page'].filter(Boolean);
-			item.textContent = name + (roles.length > 0 ? ` (${roles.join(', ')})` : '');
-			return item;
-		});
-		byId('instances').querySelector('ul').replaceChildren(...items);
+	const instances = await fetch('api/instances').then((response) => response.ok && response.json()).catch(() => null);
+	if (instances) {
+		const { self, leader, all, clusterLeader, members } = instances;
+		byId('instance-list').replaceChildren(
+			...all.map((name) => item(name, name === leader && 'leads', name === self && 'serves this page')));
+		byId('members').replaceChildren(...members.map((member) => memberItem(member, clusterLeader)));
+		byId('cluster').hidden = members.length === 0;
 		byId('cluster-leader').textContent = clusterLeader || 'none';
+		majority = instances.majority;
+		showState();
 	}
-	byId('instances').hidden = !response?.ok;
+	byId('instances').hidden = !instances;
 }
 
 connect();
 showInstances();
-setInterval(showInstances, 5_000);
+setInterval(showInstances, 2_000);

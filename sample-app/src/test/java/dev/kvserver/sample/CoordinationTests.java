@@ -3,12 +3,11 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
+import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationEventPublisher;
@@ -45,7 +44,7 @@ class CoordinationTests {
 	@Test
 	void instancesAndLeaderAreListed() {
 		InstanceController.Instances alone = new InstanceController.Instances("blue", "blue", List.of("blue"),
-				"sample-app");
+				"sample-app", true, List.of());
 		await().until(this.instances::instances, alone::equals);
 	}
 
@@ -64,7 +63,8 @@ class CoordinationTests {
 		events.publishEvent(new KvClusterLeaderEvent(0, "", false));
 		InstanceController.Instances shown = this.instances.instances();
 		events.publishEvent(new KvClusterLeaderEvent(1, "sample-app", true));
-		assertThat(shown).isEqualTo(new InstanceController.Instances("blue", null, List.of("blue"), ""));
+		assertThat(shown)
+			.isEqualTo(new InstanceController.Instances("blue", null, List.of("blue"), "", false, List.of()));
 		instancesAndLeaderAreListed();
 	}
 

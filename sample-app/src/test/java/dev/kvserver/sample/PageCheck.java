@@ -24,8 +24,9 @@ import java.util.regex.Pattern;
  * Tests the page of the sample application with a headless Chromium. It is not a JUnit
  * test, since it needs a browser; the build runs it from its source:
  * {@code java PageCheck.java <browser> <profile directory> <web URL>}, with the
- * environment variables of etcdctl. Exits with code 1 and a message if the page does not
- * show the expected content within 30 seconds.
+ * environment variables of etcdctl. With the process ID of another member as a further
+ * argument, it tests the page of a cluster instead. Exits with code 1 and a message if
+ * the page does not show the expected content within 30 seconds.
  */
 final class PageCheck implements WebSocket.Listener {
 
@@ -48,7 +49,15 @@ final class PageCheck implements WebSocket.Listener {
 			.redirectOutput(ProcessBuilder.Redirect.DISCARD)
 			.start();
 		try {
-			new PageCheck().check(browser, args[2]);
+			PageCheck page = new PageCheck();
+			WebSocket tab = page.open(browser, args[2]);
+			if (args.length > 3) {
+				page.checkCluster(tab, Long.parseLong(args[3]));
+			}
+			else {
+				page.checkFlags(tab, args[2]);
+			}
+			tab.abort();
 		}
 		finally {
 			browser.descendants().forEach(ProcessHandle::destroy);
@@ -59,7 +68,7 @@ final class PageCheck implements WebSocket.Listener {
 		}
 	}
 
-	private void check(Process browser, String web) throws Exception {
+	private WebSocket open(Process browser, String web) throws Exception {
 		String debugger = find(DEVTOOLS,
 				new BufferedReader(new InputStreamReader(browser.getErrorStream(), StandardCharsets.UTF_8)));
 		String page = request("PUT", "http://" + debugger + "/json/new?" + web + "/", "");
@@ -67,7 +76,24 @@ final class PageCheck implements WebSocket.Listener {
 		if (!socket.find()) {
 			throw new IllegalStateException("No page: " + page);
 		}
-		WebSocket tab = http.newWebSocketBuilder().buildAsync(URI.create(socket.group(1)), this).join();
+		return http.newWebSocketBuilder().buildAsync(URI.create(socket.group(1)), this).join();
+	}
+
+	/** One of three members is down, and the process of another one is killed. */
+	private void checkCluster(WebSocket tab, long processId) throws Exception {
+		shows(tab, "the stream is open", "document.getElementById('status')?.textContent === 'live'");
+		shows(tab, "three members, of which one leads and one is down",
+				"document.querySelectorAll('#members li').length === 3"
+						+ " && document.querySelectorAll('#members .unhealthy').length === 1"
+						+ " && /m\\d \\(leads\\)/.test(document.getElementById('members').textContent)");
+		ProcessHandle.of(processId).orElseThrow().destroyForcibly();
+		String outage = "document.getElementById('status').textContent === 'the cluster has no majority'";
+		shows(tab, "that the majority is lost", outage);
+		evaluate(tab, "received()");
+		shows(tab, "that the majority is lost while the stream is open", outage);
+	}
+
+	private void checkFlags(WebSocket tab, String web) throws Exception {
 		shows(tab, "the stream is open", "document.getElementById('status')?.textContent === 'live'");
 		request("PUT", web + "/api/flags/page-rest", "one");
 		shows(tab, "a flag set over REST", row("page-rest", "one"));
@@ -94,7 +120,6 @@ final class PageCheck implements WebSocket.Listener {
 		run("etcdctl", "put", "flags/page-form", "4");
 		shows(tab, "changes while the connection was lost", row("page-form", "4"));
 		shows(tab, "that the stream is open again", "document.getElementById('status').textContent === 'live'");
-		tab.abort();
 	}
 
 	private void submit(WebSocket tab, String name, String value) throws Exception {
