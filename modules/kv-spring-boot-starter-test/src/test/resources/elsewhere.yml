@@ -2,6 +2,10 @@ kv:
   server:
     mode: external
   cluster:
+    size: 2
+    autopilot: false
+    force-new-cluster: a
+    start-timeout: 1h
     members:
     - a=http://a.example.com:2380
     - b=http://b.example.com:2380

@@ -149,9 +149,12 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 		return name.endsWith(".sleep") && this.file.path().endsWith("/dev/kvserver/testing/Waiting.java");
 	}
 
-	/** The load drivers are command line programs: what they print is their result. */
+	/**
+	 * The load drivers are command line programs: what they print is their result. The
+	 * import of configuration runs before there is a log.
+	 */
 	private boolean mayPrint() {
-		return this.file.path().matches("tests/kv-(benchmarks|comparison)/src/main/.*");
+		return this.file.path().matches("tests/kv-(benchmarks|comparison)/src/main/.*|.*/EarlyServer\\.java");
 	}
 
 	private void complain(Tree tree, String what) {

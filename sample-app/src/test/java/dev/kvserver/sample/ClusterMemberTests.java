@@ -78,11 +78,13 @@ class ClusterMemberTests {
 	@Test
 	@ExtendWith(OutputCaptureExtension.class)
 	void requiredConfigurationNeedsAMajority(@TempDir Path directory, CapturedOutput output) {
-		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms", "--kv.cluster.name=a",
-				"--" + MEMBERS, "--" + PORT, "--kv.server.store.data-dir=" + directory };
+		String[] arguments = { "--spring.config.import=kv:", "--kv.client.request-timeout=200ms",
+				"--kv.cluster.start-timeout=200ms", "--kv.cluster.name=a", "--" + MEMBERS, "--" + PORT,
+				"--kv.server.store.data-dir=" + directory };
 		assertThatException().isThrownBy(() -> SampleApplication.main(arguments));
 		assertThat(output).contains("The embedded KV server does not respond")
-			.contains("Start a majority of the members of its cluster, or use 'optional:kv:'");
+			.contains("Waiting for b at http://localhost:2")
+			.contains("Start a majority of the members of its cluster within 'kv.cluster.start-timeout', or use");
 	}
 
 	/** The others cannot start before it if a value in the store fails their start. */

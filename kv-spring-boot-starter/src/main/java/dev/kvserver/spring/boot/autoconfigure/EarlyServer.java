@@ -1,8 +1,16 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerStatus;
@@ -11,32 +19,60 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * The embedded server, opened before the application context exists, to import
- * configuration from its data directory. The context uses this server unless its final
- * options differ, for example because of customizers or declared users. Thread-safe.
+ * configuration from its data directory or its cluster. The context uses this server
+ * unless its final options differ, for example because of customizers or declared users.
+ * Thread-safe.
  */
 public final class EarlyServer implements AutoCloseable {
 
 	private static final Log logger = LogFactory.getLog(EarlyServer.class);
 
+	private static final Duration REPORT_FIRST = Duration.ofSeconds(5);
+
+	private static final Duration REPORT_INTERVAL_MAX = Duration.ofSeconds(30);
+
+	private final KvServerOptions options;
+
 	private final KvStore store;
+
+	/** What the directories contained before a snapshot was restored. */
+	private final Set<File> foreign;
+
+	/** Whether the data directory had no data before. */
+	private final boolean fresh;
+
+	private final Duration startTimeout;
+
+	private final long beginNanos = System.nanoTime();
+
+	/**
+	 * Whether a snapshot was restored, which must not be tried again. Guarded by this.
+	 */
+	private boolean restored;
 
 	/** Null after it was taken over or closed. Guarded by this. */
 	private @Nullable KvServer server;
 
-	private EarlyServer(KvServer server) {
-		this.server = server;
-		this.store = server.store();
+	private EarlyServer(KvServerOptions options, boolean fresh, Duration startTimeout) {
+		this.options = options;
+		this.foreign = (options.store().restore() != null) ? files() : Set.of();
+		KvServer opened = KvServer.open(options);
+		this.server = opened;
+		this.store = opened.store();
+		this.fresh = fresh;
+		this.startTimeout = startTimeout;
 	}
 
 	/**
 	 * Opens the server, which does not listen yet.
 	 * @param binder binds the properties
 	 * @param bundles the SSL bundles
-	 * @return the server, or {@code null} without a data directory, since there is no
-	 * data then
+	 * @return the server, or {@code null} without a data directory and a cluster, since
+	 * there is no data then
 	 */
 	public static @Nullable EarlyServer open(Binder binder, SslBundles bundles) {
 		// With a misspelled property, the data directory could be created for a single
@@ -52,7 +88,17 @@ public final class EarlyServer implements AutoCloseable {
 		KvServerOptions options = PropertiesOptions
 			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
 			.build();
-		return (options.store().dataDirectory() != null) ? new EarlyServer(KvServer.open(options)) : null;
+		Path data = options.store().dataDirectory();
+		boolean alone = options.cluster().peers() == null;
+		if (data == null && alone) {
+			return null;
+		}
+		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, options.store().walDirectory()) : null;
+		boolean fresh = directory == null || !(directory.isOfSingleServer() || directory.isOfCluster());
+		// There is nothing to import, and the final options may have a snapshot or a
+		// cluster for the directory. So it is left alone.
+		boolean empty = alone && fresh && options.store().restore() == null;
+		return new EarlyServer(empty ? KvServerOptions.builder().build() : options, fresh, cluster.getStartTimeout());
 	}
 
 	/**
@@ -73,17 +119,76 @@ public final class EarlyServer implements AutoCloseable {
 		}
 	}
 
+	/**
+	 * Returns why the server does not serve.
+	 * @return the reason, empty if there is none or the server was handed over
+	 */
+	public synchronized String reason() {
+		return (this.server != null) ? this.server.health().reason() : "";
+	}
+
+	/**
+	 * Blocks until the cluster has a majority, at most until the start timeout has passed
+	 * since the server was opened. Reports the progress on the console, since Spring Boot
+	 * discards what is logged before it has read the configuration.
+	 * @return whether there is a majority; {@code false} for a single server
+	 */
+	public boolean awaitMajority() {
+		KvServer open;
+		synchronized (this) {
+			open = this.server;
+		}
+		if (open == null || open.options().cluster().peers() == null) {
+			return false;
+		}
+		try (MajorityWait wait = new MajorityWait(open, this.startTimeout.minus(waited()))) {
+			long millis = REPORT_FIRST.toMillis();
+			while (!wait.await(millis)) {
+				System.err.println("Waiting for the KV cluster to import the configuration (" + waited().toSeconds()
+						+ " of " + this.startTimeout.toSeconds() + " s, 'kv.cluster.start-timeout'). " + reason());
+				millis = Math.min(2 * millis, REPORT_INTERVAL_MAX.toMillis());
+			}
+			return wait.hasSucceeded();
+		}
+	}
+
+	private Duration waited() {
+		return Duration.ofNanos(System.nanoTime() - this.beginNanos);
+	}
+
 	/** Returns the server, or {@code null} if its options differ or it was closed. */
 	private synchronized @Nullable KvServer takeOver(KvServerOptions options) {
 		KvServer open = this.server;
 		if (open == null || !open.options().equals(options)) {
-			close();
 			return null;
 		}
 		open.replaceOptions(options);
 		this.server = null;
+		if (!this.fresh && open.cluster() != null && options.store().restore() != null) {
+			logger.warn("The snapshot is not restored, since this member has data. Remove "
+					+ "'kv.server.store.restore-from' when the cluster has formed");
+		}
 		logLeader(open);
 		return open;
+	}
+
+	/** Closes the server, and returns the options for the next one with its data. */
+	synchronized KvServerOptions closeFor(KvServerOptions next) {
+		close();
+		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
+				&& next.store().restore() != null) {
+			// Each replica would have a history of its own. Nothing was written yet.
+			files().stream().filter((file) -> !this.foreign.contains(file)).forEach(FileSystemUtils::deleteRecursively);
+			this.restored = false;
+		}
+		return this.restored ? next.withoutRestore() : next;
+	}
+
+	private Set<File> files() {
+		return Stream.of(this.options.store().dataDirectory(), this.options.store().walDirectory())
+			.filter(Objects::nonNull)
+			.flatMap((directory) -> Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of))
+			.collect(Collectors.toSet());
 	}
 
 	/** Spring Boot discards what is logged before it has read the configuration. */
@@ -96,7 +201,7 @@ public final class EarlyServer implements AutoCloseable {
 			}
 		}
 		catch (IllegalStateException ex) {
-			// The server is being reopened, and will log its leader.
+			// The server is not a member, or is being reopened and will log its leader.
 		}
 	}
 
@@ -108,6 +213,11 @@ public final class EarlyServer implements AutoCloseable {
 		KvServer open = this.server;
 		this.server = null;
 		if (open != null) {
+			// An autopilot restores only what is missing, and needs the snapshot until
+			// the
+			// cluster has formed.
+			this.restored = open.options().store().restore() != null
+					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
 			open.close();
 		}
 	}
@@ -123,8 +233,11 @@ public final class EarlyServer implements AutoCloseable {
 
 		@Override
 		public KvServer open(KvServerOptions options) {
-			KvServer taken = (this.early != null) ? this.early.takeOver(options) : null;
-			return (taken != null) ? taken : KvServer.open(options);
+			if (this.early == null) {
+				return KvServer.open(options);
+			}
+			KvServer taken = this.early.takeOver(options);
+			return (taken != null) ? taken : KvServer.open(this.early.closeFor(options));
 		}
 
 	}

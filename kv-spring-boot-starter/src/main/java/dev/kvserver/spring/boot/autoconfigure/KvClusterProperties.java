@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
@@ -100,6 +101,14 @@ public class KvClusterProperties implements KvPropertyGroup {
 	 * etcd. By default, all of them must run, since a missing one may have data.
 	 */
 	private boolean startWithMajority;
+
+	/**
+	 * Time for which a starting application waits for a majority of the members, if it
+	 * imports required configuration or its beans send requests. Each of the two has this
+	 * limit.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration startTimeout = Duration.ofMinutes(10);
 
 	/**
 	 * Whether to reject membership changes that would cause a loss of quorum (etcd:
@@ -281,6 +290,14 @@ public class KvClusterProperties implements KvPropertyGroup {
 		this.heartbeatInterval = heartbeatInterval;
 	}
 
+	public Duration getStartTimeout() {
+		return this.startTimeout;
+	}
+
+	public void setStartTimeout(Duration startTimeout) {
+		this.startTimeout = startTimeout;
+	}
+
 	public boolean isStartWithMajority() {
 		return this.startWithMajority;
 	}
@@ -403,6 +420,10 @@ public class KvClusterProperties implements KvPropertyGroup {
 			.set("election-timeout", this.electionTimeout, PeerOptions.Builder::electionTimeout)
 			.set("state", this.state, (options, value) -> options.existing(value == ClusterState.EXISTING))
 			.set("start-with-majority", this.startWithMajority, PeerOptions.Builder::startWithMajority)
+			.set("start-timeout", this.startTimeout, (options, value) -> {
+				Assert.isTrue(!value.isNegative(), "It must not be negative");
+				return options;
+			})
 			.set("strict-reconfig-check", this.strictReconfigCheck, PeerOptions.Builder::strictReconfigCheck)
 			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
 			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)

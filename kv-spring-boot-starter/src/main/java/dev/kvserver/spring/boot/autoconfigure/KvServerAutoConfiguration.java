@@ -17,6 +17,7 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.ImportRuntimeHints;
@@ -61,11 +62,9 @@ public final class KvServerAutoConfiguration {
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean({ OpenServer.class, KvServer.class })
 	OpenServer kvOpenServer(KvStoreFactory factory, KvServerOptions options, ObjectProvider<EarlyServer> early) {
-		if (!(factory instanceof EarlyServer.Factory)) {
-			// The factory opens the same directory.
-			early.ifAvailable(EarlyServer::close);
-		}
-		return new OpenServer(factory, options);
+		// Another factory opens the same directory.
+		EarlyServer other = (factory instanceof EarlyServer.Factory) ? null : early.getIfAvailable();
+		return new OpenServer(factory, (other != null) ? other.closeFor(options) : options);
 	}
 
 	@Bean(destroyMethod = "")
@@ -107,6 +106,16 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean
 	ClusterLeaderPublisher kvClusterLeaderPublisher(KvServer server, ApplicationContext context) {
 		return new ClusterLeaderPublisher(server, context);
+	}
+
+	/** Must see the end of the start, also in lazy applications. */
+	@Bean(destroyMethod = "close")
+	@Lazy(false)
+	@ConditionalOnMissingBean
+	MajorityWait kvMajorityWait(KvServer server, KvClusterProperties cluster, ConfigurableApplicationContext context) {
+		MajorityWait wait = new MajorityWait(server, cluster.getStartTimeout());
+		wait.endWithStartOf(context);
+		return wait;
 	}
 
 	@Bean

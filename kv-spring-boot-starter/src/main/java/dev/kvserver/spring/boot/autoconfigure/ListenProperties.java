@@ -33,7 +33,8 @@ public class ListenProperties {
 
 	/**
 	 * URLs to advertise to clients (etcd: --advertise-client-urls). Derived from the
-	 * listen addresses when not set.
+	 * listen addresses when not set, with the name of the pod if there is a
+	 * 'kv.cluster.service'.
 	 */
 	private List<String> advertise = new ArrayList<>();
 

@@ -71,7 +71,7 @@ final class PeerAddresses {
 			.allMatch((named) -> resolve(named.getHostString()).stream().anyMatch(InetAddress::isLoopbackAddress));
 	}
 
-	private static List<InetAddress> resolve(String host) {
+	static List<InetAddress> resolve(String host) {
 		try {
 			return List.of(InetAddress.getAllByName(host));
 		}

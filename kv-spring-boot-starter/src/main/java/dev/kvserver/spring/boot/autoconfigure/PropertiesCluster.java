@@ -108,8 +108,8 @@ final class PropertiesCluster {
 						&& (replicas.own() == null || this.properties.getDiscoverySrv() != null) && shared);
 		if (!known) {
 			throw new InvalidConfigurationPropertyValueException(FORCE, forced,
-					"It must be the name of the one member " + "that continues, such as '" + this.name
-							+ "'. The logs of the running members say which of them " + "has the newest data.");
+					"It must be the name of the one member that continues, such as '" + this.name
+							+ "'. The logs of the running members say which of them has the newest data.");
 		}
 		return forced;
 	}

@@ -1,16 +1,21 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Encryption;
+import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.StringUtils;
 
 /**
  * Creates the options of the server. Each class of properties sets its own options; this
@@ -43,10 +48,35 @@ final class PropertiesOptions {
 					(options, urls) -> options.cluster(new ClusterOptions(urls, cluster.getToken())))
 			.get()
 			.build();
+		if (known.advertisedUrls().isEmpty() && properties.getListen().isEnabled()) {
+			known = server.advertisedUrls(urlsOfPod(known, cluster, properties.getTls().wanted())).build();
+		}
 		TlsOptions tls = PropertiesTls.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
 		return server.cluster(cluster(cluster, known, bundles));
+	}
+
+	/**
+	 * A pod keeps its name when it is replaced, and certificates are for names. May
+	 * block.
+	 * @return the client URLs, none if the name of a pod leads to no fixed port
+	 */
+	private static List<String> urlsOfPod(KvServerOptions known, KvClusterProperties cluster, boolean tls) {
+		if (!StringUtils.hasText(cluster.getService()) || cluster.usesOtherPods()) {
+			return List.of();
+		}
+		String host = known.name() + "." + cluster.getService();
+		List<String> urls = new ArrayList<>();
+		for (PortAddress each : known.port().listenAddresses(Serves.ALL)) {
+			if (each.address() instanceof InetSocketAddress address && address.getPort() != 0
+					&& (address.getAddress().isAnyLocalAddress()
+							|| PeerAddresses.resolve(host).contains(address.getAddress()))) {
+				urls.add(((tls && each.encryption() != Encryption.NONE) ? "https://" : "http://") + host + ":"
+						+ address.getPort());
+			}
+		}
+		return urls.stream().distinct().toList();
 	}
 
 	private static KeepaliveOptions options(KvKeepalivePolicy policy) {

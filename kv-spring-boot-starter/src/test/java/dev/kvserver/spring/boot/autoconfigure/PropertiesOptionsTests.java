@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.FailurePolicy;
@@ -56,9 +57,10 @@ class PropertiesOptionsTests {
 			"kv.server.tls.bundle", "kv.server.tls.provider", "kv.server.tls.client-auth", "kv.server.tls.allowed-cn",
 			"kv.server.tls.allowed-hostnames", "kv.server.tls.crl", "kv.server.tls.plaintext-on-same-port",
 			"kv.server.tls.min-version", "kv.server.tls.max-version", "kv.server.tls.ciphers",
-			"kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name", "kv.cluster.secret",
-			"kv.cluster.previous-secret", "kv.cluster.insecure", "kv.cluster.tls.skip-client-san-verification",
-			"kv.server.auth.enabled", "kv.server.auth.users", "kv.server.auth.roles");
+			"kv.cluster.start-timeout", "kv.cluster.discovery-srv", "kv.cluster.discovery-srv-name",
+			"kv.cluster.secret", "kv.cluster.previous-secret", "kv.cluster.insecure",
+			"kv.cluster.tls.skip-client-san-verification", "kv.server.auth.enabled", "kv.server.auth.users",
+			"kv.server.auth.roles");
 
 	/** Members have the same TLS properties as clients. */
 	private static final String TLS = "kv.server.tls.";
@@ -100,8 +102,9 @@ class PropertiesOptionsTests {
 				new Case("cluster.tls.auto", "true", true, (options) -> options.cluster().port().tls() != null,
 						Map.of("name", "a", "store.data-dir", "d", "cluster.members",
 								"a=https://127.0.0.1:1,b=https://b:1")),
-				new Case("cluster.force-new-cluster", "true", true, peers(PeerOptions::forceNewCluster),
-						Map.of("store.data-dir", "d")));
+				new Case("cluster.autopilot", "false", true, peers((peers) -> peers.autopilot() == null), others),
+				new Case("cluster.force-new-cluster", "b", new AutopilotOptions(Map.of(), "b"),
+						(options) -> options.cluster().autopilot(), others));
 	}
 
 	private static Function<KvServerOptions, @Nullable Object> peers(Function<PeerOptions, Object> option) {

@@ -7,7 +7,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.KvTracer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-
+import dev.kvserver.spring.boot.autoconfigure.MajorityWait;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -50,7 +50,8 @@ public final class KvClientAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvClient kvClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<KvStore> stores,
 			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
-			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer, Environment environment) {
+			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer, ObjectProvider<MajorityWait> majority,
+			Environment environment) {
 		PropertiesClient source = new PropertiesClient(properties, details, bundles.getIfAvailable());
 		KvStore store = stores.getObject();
 		KvClientBuilder builder;
@@ -64,6 +65,7 @@ public final class KvClientAutoConfiguration {
 				source.checkEmbedded();
 			}
 			builder = source.client(store);
+			majority.ifAvailable((wait) -> builder.startAfter(wait.end()));
 		}
 		else {
 			GrpcKvStore other = connect(source, channelCustomizers);

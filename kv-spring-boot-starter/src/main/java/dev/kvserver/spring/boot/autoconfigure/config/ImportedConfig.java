@@ -149,6 +149,16 @@ final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
+	 * Waits for the cluster of the embedded server, while the application starts.
+	 * @return whether it has a majority; {@code false} if the time is over, or there is
+	 * nothing to wait for
+	 */
+	boolean awaitMajority() {
+		EarlyServer server = (this.holders == null) ? early().server() : null;
+		return server != null && server.awaitMajority();
+	}
+
+	/**
 	 * Reads all locations at the same revision.
 	 * @return the names of the properties that have changed
 	 * @throws MissingConfigException if the server is unavailable; nothing is changed
@@ -424,12 +434,16 @@ final class ImportedConfig implements AutoCloseable {
 		this.outages.incrementAndGet();
 		// The other lines are a stack trace of gRPC.
 		String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-		if (source.server() != null) {
-			source.server().requireMember();
+		EarlyServer server = source.server();
+		if (server != null) {
+			server.requireMember();
+			reason = server.reason().isEmpty() ? reason : server.reason();
 		}
 		if (source.endpoints().isEmpty()) {
 			return new MissingConfigException("The embedded KV server does not respond: " + reason,
-					"Start a majority of the members of its cluster" + UNLESS_OPTIONAL, cause);
+					"Start a majority of the members of its cluster within 'kv.cluster.start-timeout'"
+							+ UNLESS_OPTIONAL,
+					cause);
 		}
 		return new MissingConfigException(
 				"The KV server at " + String.join(", ", source.endpoints()) + " does not respond: " + reason,

@@ -1,7 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
 import org.apache.commons.logging.Log;
-
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigData.Option;
 import org.springframework.boot.context.config.ConfigData.Options;
@@ -35,7 +34,7 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 		ImportedConfig config = requireNonNull(context.getBootstrapContext().get(ImportedConfig.class));
 		ConfigData data = new ConfigData(config.add(resource), KvConfigDataLoader::options);
 		try {
-			config.reload();
+			read(config, resource.isRequired());
 		}
 		catch (MissingConfigException ex) {
 			if (ex.getCause() != null) {
@@ -47,6 +46,20 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 			}
 		}
 		return data;
+	}
+
+	/** A majority can be lost again, since other members are starting, too. */
+	private static void read(ImportedConfig config, boolean required) {
+		while (required && config.awaitMajority()) {
+			try {
+				config.reload();
+				return;
+			}
+			catch (MissingConfigException ex) {
+				// The last attempt reports it.
+			}
+		}
+		config.reload();
 	}
 
 	private static Options options(PropertySource<?> source) {

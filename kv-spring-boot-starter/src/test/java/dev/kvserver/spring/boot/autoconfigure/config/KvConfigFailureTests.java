@@ -21,6 +21,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.spring.boot.autoconfigure.EarlyServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerOptionsCustomizer;
+import dev.kvserver.spring.boot.autoconfigure.KvStoreFactory;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -33,6 +34,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -156,6 +158,36 @@ class KvConfigFailureTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(classes = { Object.class, Customized.class, OwnFactory.class })
+	void snapshotIsRestoredOnceAndImported(Class<?> source, @TempDir Path directory) throws IOException {
+		try (ConfigurableApplicationContext context = ImportingApplication.run(IMPORT,
+				"kv.server.store.data-dir=" + directory.resolve("data"),
+				"kv.server.store.restore-from=" + snapshot(directory), "spring.main.sources=" + source.getName())) {
+			assertThat(context.getEnvironment().getProperty("a")).isEqualTo("1");
+			assertThat(context.getBean(KvClient.class).get("config/orders/a")).isNotNull();
+		}
+	}
+
+	@Test
+	void snapshotOfAProfileIsRestoredAfterTheImport(@TempDir Path directory) throws IOException {
+		Files.writeString(directory.resolve("application.properties"), IMPORT);
+		Files.writeString(directory.resolve("application-prod.properties"), "kv.server.store.restore-from=${snapshot}");
+		try (ConfigurableApplicationContext context = ImportingApplication.run(
+				"spring.config.location=file:" + directory + "/", "spring.profiles.active=prod",
+				"snapshot=" + snapshot(directory), "kv.server.store.data-dir=" + directory.resolve("data"))) {
+			await().until(() -> "1".equals(context.getEnvironment().getProperty("a")));
+		}
+	}
+
+	private static Path snapshot(Path directory) throws IOException {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build())) {
+			server.store().put("config/orders/a", ByteString.copyFromUtf8("1"), Duration.ofSeconds(30));
+			server.saveSnapshot(directory.resolve("backup.db"));
+			return directory.resolve("backup.db");
+		}
+	}
+
 	/** Spring Boot reads the file of a profile after the import. */
 	@ParameterizedTest
 	@ValueSource(strings = { "", "kv.server.auth.enabled=false",
@@ -199,6 +231,16 @@ class KvConfigFailureTests {
 				"kv.server.cluster.members=a=http://a:2380");
 		assertThat(output).contains("APPLICATION FAILED TO START", "the nearest is 'kv.cluster.members'");
 		assertThat(directory).isEmptyDirectory();
+	}
+
+	/** Cannot use the server of the import, like the factory for the developer tools. */
+	static class OwnFactory implements KvStoreFactory {
+
+		@Override
+		public KvServer open(KvServerOptions options) {
+			return KvServer.open(options);
+		}
+
 	}
 
 	/** Changes the options of the server. */

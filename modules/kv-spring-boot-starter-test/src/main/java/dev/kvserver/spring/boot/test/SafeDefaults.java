@@ -18,6 +18,8 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
+import static java.util.Map.entry;
+
 /**
  * Replaces the data directory, the port and the servers in the application's
  * configuration files for tests without {@link AutoConfigureTestKv @AutoConfigureTestKv},
@@ -37,10 +39,12 @@ final class SafeDefaults implements ContextCustomizerFactory {
 			"kv.server.listen.advertise", "", "kv.server.enabled", "true", "kv.server.mode", "standalone");
 
 	/** The server is not a member of the application's cluster. */
-	private static final Map<String, Object> CLUSTER = Map.of("kv.cluster.name", "", "kv.cluster.members", "",
-			"kv.cluster.discovery-srv", "", "kv.cluster.service", "", "kv.cluster.state", "new",
-			"kv.cluster.force-new-cluster", "false", "kv.cluster.listen-addresses", "", "kv.cluster.secret", "",
-			"kv.cluster.previous-secret", "");
+	private static final Map<String, Object> CLUSTER = Map.ofEntries(entry("kv.cluster.name", ""),
+			entry("kv.cluster.members", ""), entry("kv.cluster.discovery-srv", ""), entry("kv.cluster.service", ""),
+			entry("kv.cluster.size", ""), entry("kv.cluster.autopilot", "true"),
+			entry("kv.cluster.start-timeout", "1m"), entry("kv.cluster.state", "new"),
+			entry("kv.cluster.force-new-cluster", ""), entry("kv.cluster.listen-addresses", ""),
+			entry("kv.cluster.secret", ""), entry("kv.cluster.previous-secret", ""));
 
 	/** Clients use that server and do not log in. */
 	private static final Map<String, Object> CLIENT = Map.of("kv.client.endpoints", "", "kv.client.username", "",

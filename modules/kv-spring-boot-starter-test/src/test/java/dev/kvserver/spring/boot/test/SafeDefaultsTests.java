@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -65,6 +65,14 @@ class SafeDefaultsTests {
 		void serverIsSeparate(@Autowired KvServer server, @Autowired KvClient client) {
 			assertSeparateAndEmpty(server);
 			assertThat(client.get("key")).isNotNull();
+		}
+
+		@Test
+		void clusterOfTheApplicationIsIgnored(@Autowired KvClusterProperties cluster) {
+			assertThat(cluster.getSize()).isNull();
+			assertThat(cluster.getForceNewCluster()).isNull();
+			assertThat(cluster.isAutopilot()).isTrue();
+			assertThat(cluster.getStartTimeout()).isEqualTo(Duration.ofMinutes(1));
 		}
 
 	}
