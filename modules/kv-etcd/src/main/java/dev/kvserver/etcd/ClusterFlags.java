@@ -138,7 +138,8 @@ final class ClusterFlags {
 		return Map.of(values.text(EtcdFlag.NAME), EtcdUrl.texts(values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)));
 	}
 
-	private static PeerOptions.Builder options(FlagValues values, Map<String, List<String>> members) {
+	/** The options that do not depend on how the cluster starts. */
+	static PeerOptions.Builder options(FlagValues values, Map<String, List<String>> members) {
 		PeerOptions.Builder options = PeerOptions.builder(members)
 			.electionTimeout(Duration.ofMillis(values.number(EtcdFlag.ELECTION_TIMEOUT)))
 			.heartbeatInterval(Duration.ofMillis(values.number(EtcdFlag.HEARTBEAT_INTERVAL)))

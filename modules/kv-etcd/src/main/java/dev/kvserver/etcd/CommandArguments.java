@@ -1,6 +1,7 @@
 package dev.kvserver.etcd;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import dev.kvserver.etcd.flags.EtcdFlag;
@@ -28,23 +29,29 @@ final class CommandArguments {
 
 	private final FlagValues values = new FlagValues();
 
+	/** Whether {@code --force-new-cluster} can have a name as its value. */
+	private final boolean autopilot;
+
 	private int next;
 
 	private boolean help;
 
-	private CommandArguments(List<String> arguments) {
+	private CommandArguments(List<String> arguments, Map<String, String> environment) {
 		this.arguments = arguments;
+		this.autopilot = environment.containsKey(EtcdFlag.AUTOPILOT.variable())
+				|| arguments.stream().anyMatch((argument) -> argument.matches("--?autopilot(=.*)?"));
 	}
 
 	/**
 	 * Parses arguments.
 	 * @param arguments the arguments, without the name of the command
+	 * @param environment the variables, whose values are not read
 	 * @return the flags
 	 * @throws UsageException if an argument is not a flag of etcd, or its value is
 	 * invalid
 	 */
-	static CommandArguments parse(List<String> arguments) throws UsageException {
-		CommandArguments line = new CommandArguments(arguments);
+	static CommandArguments parse(List<String> arguments, Map<String, String> environment) throws UsageException {
+		CommandArguments line = new CommandArguments(arguments, environment);
 		while (!line.help && line.next < arguments.size() && line.isFlag(arguments.get(line.next))) {
 			line.readFlag(arguments.get(line.next++));
 		}
@@ -88,6 +95,10 @@ final class CommandArguments {
 				throw new UsageException("flag needs an argument: -" + flag.flagName());
 			}
 			value = this.arguments.get(this.next++);
+		}
+		if (this.autopilot && flag == EtcdFlag.FORCE_NEW_CLUSTER) {
+			this.values.put(flag, value);
+			return;
 		}
 		try {
 			this.values.set(flag, value);

@@ -69,7 +69,7 @@ final class EtcdCommand {
 		}
 		CommandArguments line;
 		try {
-			line = CommandArguments.parse(this.arguments);
+			line = CommandArguments.parse(this.arguments, this.environment);
 		}
 		catch (UsageException ex) {
 			print(this.err, ex.getMessage() + "\n" + HelpText.usage() + "\n");

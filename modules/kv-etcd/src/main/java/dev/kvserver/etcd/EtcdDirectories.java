@@ -165,6 +165,11 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		return Files.exists(replaced().resolve(IMPORTED));
 	}
 
+	/** Whether there is data of an etcd that was not imported completely. */
+	boolean needsImport() {
+		return isOfEtcd() || (Files.exists(replaced().resolve(DATABASE)) && !isImported());
+	}
+
 	/** Whether the directory has the data of an etcd. */
 	boolean isOfEtcd() {
 		return Files.exists(member().resolve(DATABASE));
@@ -202,6 +207,11 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	/** Whether the data belongs to a member of a cluster that has formed. */
 	boolean isOfCluster() {
 		return new KvDataDirectory(member(), this.log).isOfCluster();
+	}
+
+	/** Whether the data belongs to a single server. */
+	boolean isOfSingleServer() {
+		return new KvDataDirectory(member(), this.log).isOfSingleServer();
 	}
 
 	/** Whether the data belongs to a member that waits for the other initial members. */

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import dev.kvserver.etcd.flags.ConfigFile;
+import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.server.flags.FlagException;
@@ -30,8 +32,13 @@ final class FileSettings {
 	 */
 	static FlagValues read(String file) throws FlagException {
 		FlagValues values = new FlagValues();
-		for (ConfigFile.Setting setting : ConfigFile.settings(content(file))) {
-			if (setting.flag() != null) {
+		List<ConfigFile.Setting> settings = ConfigFile.settings(content(file));
+		boolean autopilot = settings.stream().anyMatch((setting) -> setting.flag() == EtcdFlag.AUTOPILOT);
+		for (ConfigFile.Setting setting : settings) {
+			if (autopilot && setting.flag() == EtcdFlag.FORCE_NEW_CLUSTER) {
+				values.put(EtcdFlag.FORCE_NEW_CLUSTER, setting.content().toString());
+			}
+			else if (setting.flag() != null) {
 				values.put(setting.flag(), setting.read());
 			}
 		}

@@ -55,6 +55,7 @@ final class FlagChecks {
 		checks.compaction();
 		checks.features();
 		checks.tls();
+		AutopilotFlags.check(values);
 	}
 
 	private void urls() throws FlagException {

@@ -37,6 +37,7 @@ import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.server.tls.TlsOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +79,8 @@ final class ServerOptions {
 	 */
 	static KvServerOptions of(FlagValues values, EtcdDirectories directories, @Nullable Path database)
 			throws FlagException {
-		return new ServerOptions(values, directories).options((database != null) ? RestoreOptions.of(database) : null);
+		return new ServerOptions(values, directories)
+			.options((database != null) ? RestoreOptions.of(database) : AutopilotFlags.restore(values));
 	}
 
 	/** Whether a flag has an effect in this server, and why not. */
@@ -139,6 +141,9 @@ final class ServerOptions {
 
 	/** Imported data has no other members, unless etcdutl has restored it for them. */
 	private @Nullable PeerOptions peers(@Nullable RestoreOptions restore) throws FlagException {
+		if (this.values.bool(EtcdFlag.AUTOPILOT)) {
+			return AutopilotFlags.peers(this.values);
+		}
 		if (restore == null) {
 			return ClusterFlags.peers(this.values, this.directories.isOfCluster());
 		}
@@ -261,10 +266,17 @@ final class ServerOptions {
 	}
 
 	private PortOptions peerPort() throws FlagException {
+		List<PortAddress> addresses = PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL);
+		TlsOptions secret = SecretFlags.tls(this.values);
+		if (secret != null) {
+			addresses = addresses.stream()
+				.map((each) -> new PortAddress(each.address(), each.serves(), PortAddress.Encryption.DEFAULT))
+				.toList();
+		}
 		return PortOptions.builder()
-			.listenAddresses(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL))
+			.listenAddresses(addresses)
 			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
-			.tls(TlsFlags.ofPeers(this.values, this.directories.directory()))
+			.tls((secret != null) ? secret : TlsFlags.ofPeers(this.values, this.directories.directory()))
 			.build();
 	}
 

@@ -20,6 +20,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,9 @@ final class ServerProcess {
 	KvServer start() throws FatalException {
 		EtcdDirectories directories = EtcdDirectories.of(this.values);
 		KvServer server = openOrGiveBack(directories);
-		directories.noteMember();
+		if (!this.values.bool(EtcdFlag.AUTOPILOT)) {
+			directories.noteMember();
+		}
 		Thread stop = new Thread(() -> stop(server), "kv-stop");
 		Runtime.getRuntime().addShutdownHook(stop);
 		listen(server);
@@ -98,15 +101,7 @@ final class ServerProcess {
 
 	private KvServer open(EtcdDirectories directories, boolean initialized) throws FatalException {
 		try {
-			boolean forced = this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER);
-			if (!initialized || directories.isWaiting()) {
-				ClusterFlags.discover(this.values);
-				ClusterFlags.check(this.values);
-			}
-			else if (directories.isOfEtcd() && (forced || !directories.isOfRestoredCluster())) {
-				ClusterFlags.requireAlone(this.values);
-				directories.requireAlone(forced);
-			}
+			checkCluster(directories, initialized);
 			Path database = directories.databaseOfEtcd();
 			if (database != null) {
 				this.etcdImport = EtcdImport.begin(directories);
@@ -134,6 +129,22 @@ final class ServerProcess {
 		}
 		catch (FlagException | RuntimeException ex) {
 			throw failure(ex, FAILED);
+		}
+	}
+
+	private void checkCluster(EtcdDirectories directories, boolean initialized) throws FlagException, FatalException {
+		if (this.values.bool(EtcdFlag.AUTOPILOT)) {
+			AutopilotFlags.prepare(this.values, directories);
+			return;
+		}
+		boolean forced = this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER);
+		if (!initialized || directories.isWaiting()) {
+			ClusterFlags.discover(this.values);
+			ClusterFlags.check(this.values);
+		}
+		else if (directories.isOfEtcd() && (forced || !directories.isOfRestoredCluster())) {
+			ClusterFlags.requireAlone(this.values);
+			directories.requireAlone(forced);
 		}
 	}
 
@@ -179,9 +190,14 @@ final class ServerProcess {
 
 	/**
 	 * Whether the other members know the name of this one, and it has the data that they
-	 * had before this call.
+	 * had before this call. With an autopilot, it must also vote, so that a rolling
+	 * update can go on. A replica that should not vote only needs a leader.
 	 */
 	private static boolean hasJoined(KvServer server) {
+		KvClusterStatus cluster = server.cluster();
+		if (cluster != null && cluster.role() != KvClusterStatus.Role.VOTER) {
+			return cluster.role() == KvClusterStatus.Role.CLIENT && cluster.leaderId() != 0;
+		}
 		try {
 			KvServerStatus status = server.status();
 			if (status.leaderId() == 0 || !server.hasJoined()) {

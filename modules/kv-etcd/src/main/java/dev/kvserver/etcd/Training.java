@@ -107,7 +107,7 @@ public final class Training {
 		FlagValues flags = CommandArguments
 			.parse(List.of("--name=" + name, "--data-dir=" + directory.resolve(name), "--initial-cluster=" + members,
 					"--initial-advertise-peer-urls=" + peerUrl, "--listen-peer-urls=" + peerUrl, "--peer-auto-tls",
-					"--listen-client-urls=" + URL, "--advertise-client-urls=" + URL))
+					"--listen-client-urls=" + URL, "--advertise-client-urls=" + URL), Map.of())
 			.values();
 		LogOutputs.configure(flags);
 		FlagChecks.check(flags, false);

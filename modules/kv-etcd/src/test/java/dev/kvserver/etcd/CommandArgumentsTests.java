@@ -1,6 +1,7 @@
 package dev.kvserver.etcd;
 
 import java.util.List;
+import java.util.Map;
 
 import dev.kvserver.etcd.flags.EtcdFlag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class CommandArgumentsTests {
 
 	private static CommandArguments parse(String line) throws UsageException {
-		return CommandArguments.parse(line.isEmpty() ? List.of() : List.of(line.split(" ")));
+		return CommandArguments.parse(line.isEmpty() ? List.of() : List.of(line.split(" ")), Map.of());
 	}
 
 	@ParameterizedTest

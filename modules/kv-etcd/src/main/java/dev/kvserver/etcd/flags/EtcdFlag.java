@@ -17,6 +17,7 @@ import static dev.kvserver.etcd.flags.FlagGroup.FEATURES;
 import static dev.kvserver.etcd.flags.FlagGroup.FILE;
 import static dev.kvserver.etcd.flags.FlagGroup.LOGGING;
 import static dev.kvserver.etcd.flags.FlagGroup.MEMBER;
+import static dev.kvserver.etcd.flags.FlagGroup.OWN;
 import static dev.kvserver.etcd.flags.FlagGroup.PROFILING;
 import static dev.kvserver.etcd.flags.FlagGroup.SECURITY;
 import static dev.kvserver.etcd.flags.FlagGroup.TRACING;
@@ -36,9 +37,10 @@ import static dev.kvserver.etcd.flags.FlagKind.UINT64;
 import static dev.kvserver.etcd.flags.FlagKind.URLS;
 
 /**
- * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help. The name of
- * a constant is that of the environment variable without {@code ETCD_}. This table only
- * describes etcd; the command decides which option a flag sets.
+ * The flags of etcd 3.7 (etcd-contract section 6), in the order of its help, and
+ * {@linkplain FlagGroup#OWN a few more}. The name of a constant is that of the
+ * environment variable without {@code ETCD_}. This table only describes the flags; the
+ * command decides which option a flag sets.
  */
 public enum EtcdFlag {
 
@@ -179,7 +181,24 @@ public enum EtcdFlag {
 	DOWNGRADE_CHECK_TIME(FEATURES, DURATION, "5s", "Interval between checks of the progress of a downgrade."),
 	SNAPSHOT_CATCHUP_ENTRIES(FEATURES, UINT64, "5000",
 			"Number of log entries to keep for slow members. If not set, up to 500000 are kept."),
-	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false", "Whether to remove all other members at the start."),
+	AUTOPILOT(OWN, BOOLEAN, "false",
+			"Whether the cluster replaces lost members and follows --initial-cluster and --cluster-size by itself."),
+
+	CLUSTER_SIZE(OWN, UINT, "0",
+			"With --autopilot, how many of --initial-cluster vote, from the first one; 0 for all. Others are clients."),
+
+	RESTORE_FROM(OWN, TEXT, "", "With --autopilot, a snapshot to restore if no replica has data."),
+
+	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
+			"How much to increase the revision of that snapshot. Unless it is 0, the history is compacted."),
+
+	PEER_SECRET_FILE(OWN, TEXT, "", "File with a secret of all members, for mutual TLS without certificates."),
+
+	PEER_PREVIOUS_SECRET_FILE(OWN, TEXT, "", "File with the former secret, which is accepted while it is replaced."),
+
+	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false",
+			"Whether to remove all other members at the start. "
+					+ "With --autopilot, the name of the member that continues after the majority was lost."),
 	UNSAFE_NO_FSYNC(UNSAFE, BOOLEAN, "false",
 			"Whether to acknowledge writes before they are synced to disk. A power failure can lose them.");
 

@@ -23,6 +23,9 @@ public enum FlagGroup {
 	TRACING("Distributed tracing"),
 	/** Features that were experimental in older versions of etcd. */
 	FEATURES("Features"),
+	/** Flags that etcd does not have. */
+	OWN("Only in KV Server"),
+
 	/** Flags that can cause a loss of data. */
 	UNSAFE("Unsafe feature");
 

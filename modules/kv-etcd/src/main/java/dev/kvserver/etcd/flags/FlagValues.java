@@ -18,13 +18,15 @@ public final class FlagValues {
 	private final Map<EtcdFlag, Object> set = new EnumMap<>(EtcdFlag.class);
 
 	/**
-	 * Parses and sets the value of a flag, and replaces the previous one.
+	 * Parses and sets the value of a flag, and replaces the previous one. If
+	 * {@code --autopilot} is set, that of {@code --force-new-cluster} remains a text.
 	 * @param flag the flag
 	 * @param text the value on the command line or in the environment variable
 	 * @throws FlagException if etcd rejects the value
 	 */
 	public void set(EtcdFlag flag, String text) throws FlagException {
-		this.set.put(flag, flag.read(text));
+		boolean name = flag == EtcdFlag.FORCE_NEW_CLUSTER && isSet(EtcdFlag.AUTOPILOT);
+		this.set.put(flag, name ? text : flag.read(text));
 	}
 
 	/**
@@ -69,6 +71,11 @@ public final class FlagValues {
 		catch (FlagException ex) {
 			throw new IllegalStateException("The default of " + flag.flagName() + " is refused", ex);
 		}
+	}
+
+	/** Whether a flag has its default value, even if it was set. */
+	public boolean isDefault(EtcdFlag flag) {
+		return value(flag).equals(new FlagValues().value(flag));
 	}
 
 	/** The value of a flag that is a text. */
