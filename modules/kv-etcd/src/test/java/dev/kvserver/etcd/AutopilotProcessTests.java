@@ -1,10 +1,17 @@
 package dev.kvserver.etcd;
 
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -24,7 +31,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Replicas with the same flags and a secret, in this JVM. */
+/** Replicas with the same flags, in this JVM. */
 @Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
 class AutopilotProcessTests {
 
@@ -45,12 +52,11 @@ class AutopilotProcessTests {
 	}
 
 	@Test
-	void replicasAreReadyWhenTheyHaveTheirRoles() throws Exception {
-		Files.writeString(this.directory.resolve("secret"), "0123456789abcdef".repeat(2));
-		for (String name : "a,b,c".split(",", -1)) {
+	void replicasAreReadyInTheirRolesAndSurviveDamageAndRemoval() throws Exception {
+		for (String name : List.of("a", "b", "c")) {
 			this.ports.put(name, MemberFlags.freePort());
 		}
-		for (String name : "a,b,c,client".split(",", -1)) {
+		for (String name : List.of("a", "b", "c", "client")) {
 			start(name);
 		}
 		assertThat(awaitReady("client")).isEqualTo(Role.CLIENT);
@@ -59,12 +65,20 @@ class AutopilotProcessTests {
 
 		long lost = server("c").status().memberId();
 		server("c").close();
-		Files.move(this.directory.resolve("c"), this.directory.resolve("unlisted"));
+		Files.move(this.directory.resolve("c/member/log"), this.directory.resolve("lost"));
 		start("c");
 		assertThat(awaitReady("c")).isEqualTo(Role.VOTER);
 		assertThat(server("c").status().memberId()).isNotEqualTo(lost);
 		await().ignoreExceptions().until(() -> VALUE.equals(server("c").store().get("key", TIMEOUT)));
+		assertThat(this.directory.resolve("c/member/set-aside")).isNotEmptyDirectory();
 
+		// Without an autopilot, a removed member would end this JVM.
+		long removed = server("c").status().memberId();
+		await().ignoreExceptions().until(() -> remove(removed).contains("member not found"));
+		await().ignoreExceptions().until(() -> server("c").status().memberId() != removed);
+
+		server("b").close();
+		Files.move(this.directory.resolve("b"), this.directory.resolve("unlisted"));
 		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> start("unlisted"))
 			.satisfies((failure) -> assertThat(failure.value()).contains("which has data in"));
 	}
@@ -73,7 +87,6 @@ class AutopilotProcessTests {
 		FlagValues flags = MemberFlags.of(this.directory, name, this.ports.getOrDefault(name, MemberFlags.freePort()));
 		flags.set(EtcdFlag.AUTOPILOT, "true");
 		flags.set(EtcdFlag.CLUSTER_SIZE, "3");
-		flags.set(EtcdFlag.PEER_SECRET_FILE, this.directory.resolve("secret").toString());
 		flags.set(EtcdFlag.INITIAL_CLUSTER,
 				this.ports.entrySet()
 					.stream()
@@ -81,6 +94,14 @@ class AutopilotProcessTests {
 					.collect(Collectors.joining(",")));
 		ServerProcess process = new ServerProcess(flags, Map.of());
 		this.replicas.put(name, new Running(process, process.start()));
+	}
+
+	private String remove(long id) throws IOException, InterruptedException {
+		URI uri = URI.create("http://127.0.0.1:" + server("a").port() + "/v3/cluster/member/remove");
+		HttpRequest request = HttpRequest.newBuilder(uri)
+			.POST(BodyPublishers.ofString("{\"ID\":\"" + Long.toUnsignedString(id) + "\"}"))
+			.build();
+		return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
 	}
 
 	private KvServer server(String name) {
