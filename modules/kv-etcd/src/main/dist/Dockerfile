@@ -4,6 +4,8 @@ FROM $JAVA
 COPY . /opt/etcd
 # The first call writes the class archive.
 RUN ln -s /opt/etcd/bin/etcd /usr/local/bin/etcd && etcd --version
+# For the user in compose.yaml. A new volume gets the owner of its directory.
+RUN mkdir /var/lib/etcd && chown 10001:10001 /var/lib/etcd
 WORKDIR /var/lib/etcd
 EXPOSE 2379 2380
 # As in etcd's image, so that the same arguments work.

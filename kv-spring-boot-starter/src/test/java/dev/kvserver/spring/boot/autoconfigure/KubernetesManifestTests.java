@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import dev.kvserver.server.KvServer;
@@ -20,10 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.yaml.snakeyaml.Yaml;
 
 import static java.util.Objects.requireNonNull;
@@ -36,6 +41,8 @@ class KubernetesManifestTests {
 
 	private static final String POD = "app-0.app.default.svc.cluster.local";
 
+	private static final Pattern MANIFEST = Pattern.compile("(?s)```yaml\n(apiVersion: .*?)```");
+
 	private final Map<String, Map<String, Object>> specs = specs();
 
 	@TempDir
@@ -44,11 +51,11 @@ class KubernetesManifestTests {
 	private static Map<String, Map<String, Object>> specs() {
 		try {
 			String page = Files.readString(Path.of("..", "docs", "kubernetes.md"));
-			int begin = page.indexOf("apiVersion: v1");
 			Map<String, Map<String, Object>> specs = new HashMap<>();
-			for (Object document : new Yaml().loadAll(page.substring(begin, page.indexOf("```", begin)))) {
-				specs.put(get(document, "kind"), get(document, "spec"));
-				assertThat(KubernetesManifestTests.<String>get(document, "metadata", "name")).isEqualTo("app");
+			for (MatchResult manifest : MANIFEST.matcher(page).results().toList()) {
+				for (Object document : new Yaml().loadAll(manifest.group(1))) {
+					specs.put(get(document, "kind"), get(document, "spec"));
+				}
 			}
 			return specs;
 		}
@@ -74,15 +81,13 @@ class KubernetesManifestTests {
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> container = get(set, "template", "spec", "containers", 0);
 		assertThat(container).doesNotContainKeys("args", "command");
-		assertThat(KubernetesManifestTests.<List<Map<String, Object>>>get(container, "env")).singleElement()
-			.satisfies((variable) -> assertThat(variable).containsEntry("name", "KV_CLUSTER_SECRET"));
 		assertThat(Pod.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
 		int replicas = get(set, "replicas");
 		String service = get(set, "serviceName");
 		List<String> pods = IntStream.range(0, replicas).mapToObj((pod) -> "app-" + pod).toList();
 		for (String pod : pods) {
 			KvServerOptions options = options(pod + "." + service + ".default.svc.cluster.local",
-					Map.of("kv.cluster.secret", "0123456789abcdef".repeat(2)));
+					variables("StatefulSet", Map.of()));
 			PeerOptions peers = requireNonNull(options.cluster().peers());
 			assertThat(options.name()).isEqualTo(pod);
 			assertThat(peers.initialMembers().keySet()).containsExactlyElementsOf(pods);
@@ -100,6 +105,40 @@ class KubernetesManifestTests {
 					assertThat(((InetSocketAddress) address.address()).getPort()).isEqualTo(probed);
 				});
 		}
+	}
+
+	@Test
+	void podsOfTheDeploymentAreClientsWithoutAVolume() throws IOException {
+		Files.delete(this.volume);
+		KvServerOptions options = options("web-7d9f8b6c5-12345", variables("Deployment", Map.of()));
+		assertThat(requireNonNull(options.cluster().peers()).initialMembers().values())
+			.contains(List.of("http://" + POD + ":2380"));
+		assertThat(options.store().dataDirectory()).isNull();
+		assertThat(options.port().listenAddresses()).anyMatch((address) -> address.serves() == Serves.METRICS);
+	}
+
+	@Test
+	void variablesOfTheTasksAreBound() throws IOException {
+		Path snapshot = Files.createFile(this.volume.resolve("backup.db"));
+		Map<String, String> tasks = Map.of("KV_CLUSTER_SIZE", "5", "KV_CLUSTER_FORCENEWCLUSTER", "app-1",
+				"KV_SERVER_STORE_RESTOREFROM", snapshot.toString());
+		assertThat(Path.of("..", "docs", "kubernetes.md")).content().contains(tasks.keySet());
+		KvServerOptions options = options(POD, variables("StatefulSet", tasks));
+		assertThat(requireNonNull(options.cluster().peers()).initialMembers()).hasSize(5);
+		assertThat(requireNonNull(options.cluster().autopilot()).forcedMember()).isEqualTo("app-1");
+		assertThat(requireNonNull(options.store().restore()).from()).isEqualTo(snapshot);
+	}
+
+	/** Binds the variables of a container. Those without a value are secrets. */
+	private Binder variables(String kind, Map<String, String> changed) {
+		List<Map<String, Object>> listed = get(requireNonNull(this.specs.get(kind)), "template", "spec", "containers",
+				0, "env");
+		Map<String, Object> variables = new HashMap<>();
+		listed.forEach(
+				(each) -> variables.put(get(each, "name"), each.getOrDefault("value", "0123456789abcdef".repeat(2))));
+		variables.putAll(changed);
+		return new Binder(ConfigurationPropertySources.from(new SystemEnvironmentPropertySource(
+				StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables)));
 	}
 
 	@ParameterizedTest
@@ -164,12 +203,15 @@ class KubernetesManifestTests {
 		assertThat(service).containsEntry("clusterIP", "None").containsEntry("publishNotReadyAddresses", true);
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> labels = get(set, "template", "metadata", "labels");
-		assertThat(service).containsEntry("selector", labels);
+		assertThat(labels).containsAllEntriesOf(get(service, "selector"));
 		assertThat(set).containsEntry("podManagementPolicy", "Parallel");
 	}
 
 	private KvServerOptions options(String host, Map<String, String> properties) {
-		Binder binder = new Binder(new MapConfigurationPropertySource(properties));
+		return options(host, new Binder(new MapConfigurationPropertySource(properties)));
+	}
+
+	private KvServerOptions options(String host, Binder binder) {
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		new Pod(true, () -> true, () -> host, this.volume).complete(server, cluster);

@@ -1,0 +1,6 @@
+apiVersion: v2
+name: kv-etcd
+description: A cluster of KV Server's command, which replaces etcd and runs itself
+type: application
+version: 0.1.0
+kubeVersion: ">=1.25.0-0"

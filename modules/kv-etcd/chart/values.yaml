@@ -1,0 +1,69 @@
+# See docs/kubernetes.md
+
+# Required. The image that you have built from the Dockerfile of the distribution, with its tag.
+image: ""
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The number of voting members, which are the first pods: 1, 3, 5, 7 or 9.
+size: 3
+# The number of pods, at least the size. Further pods pass their calls to the members.
+replicas: 3
+
+# After the majority was lost: the name of the pod that continues.
+forceNewCluster: ""
+
+# A snapshot, which is restored if no pod has data.
+restore:
+  # Its path in the volume.
+  file: ""
+  # A volume that all pods can read, such as {persistentVolumeClaim: {claimName: backups}}.
+  volume: {}
+  # How much the revision is increased, so that clients do not miss events. Also compacts the history.
+  bumpRevision: 0
+
+# How members recognize each other. By default, by a secret that is generated at the installation.
+peers:
+  # Your own Secret with the key "secret". Required with "helm template", which would generate a new one each time.
+  secret: ""
+  # The former Secret, while it is replaced.
+  previousSecret: ""
+  # Instead of a secret: a Secret with tls.crt, tls.key and ca.crt. The CA must only issue certificates of members.
+  certificates: ""
+
+clients:
+  # A Secret with tls.crt and tls.key. Without it, clients connect without TLS.
+  certificates: ""
+  # Whether clients need a certificate that ca.crt of that Secret has issued.
+  requireCertificates: false
+
+networkPolicy:
+  enabled: true
+  # Who may connect to port 2379, besides pods of this namespace with the label <release>-client=true.
+  # Entries are those of "from" in a NetworkPolicy.
+  clients: []
+  # Who may read the metrics on port 2381.
+  monitoring: []
+
+# Whether pods run on different nodes if possible (preferred), or do not run otherwise (required).
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+
+# It cannot be changed after the installation. Leave room for a copy of the data that is set aside.
+storage:
+  size: 10Gi
+  className: ""
+
+# The heap is at most half of the memory limit.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# Further flags of etcd, such as --auto-compaction-retention=1h.
+extraArgs: []
+javaOptions: ""
+clusterDomain: cluster.local
