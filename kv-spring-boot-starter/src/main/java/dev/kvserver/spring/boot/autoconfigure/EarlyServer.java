@@ -214,8 +214,7 @@ public final class EarlyServer implements AutoCloseable {
 		this.server = null;
 		if (open != null) {
 			// An autopilot restores only what is missing, and needs the snapshot until
-			// the
-			// cluster has formed.
+			// the cluster has formed.
 			this.restored = open.options().store().restore() != null
 					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
 			open.close();

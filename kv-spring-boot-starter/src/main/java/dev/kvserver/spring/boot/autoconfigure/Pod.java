@@ -101,7 +101,8 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
 			store.setDataDir(data().toString());
 		}
-		if (cluster.hasAddresses() || isOfSingleServer(store) || !this.clusters.getAsBoolean()) {
+		boolean single = cluster.getSize() == null && isOfSingleServer(store);
+		if (cluster.hasAddresses() || single || !this.clusters.getAsBoolean()) {
 			return false;
 		}
 		Matcher name = HOST.matcher(this.host.get());

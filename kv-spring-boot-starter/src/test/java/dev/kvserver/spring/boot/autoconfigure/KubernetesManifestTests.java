@@ -165,11 +165,13 @@ class KubernetesManifestTests {
 	}
 
 	@Test
-	void existingSingleServerDoesNotBecomeAMember() {
+	void existingSingleServerOnlyBecomesAMemberWithASize() {
 		KvServer.open(options(POD, Map.of("kv.cluster.service", ""))).close();
 		KvServerOptions options = options(POD, Map.of());
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.cluster().port().addresses()).isEmpty();
+		options = options(POD, Map.of("kv.cluster.size", "3", "kv.cluster.insecure", "true"));
+		assertThat(options.cluster().autopilot()).isNotNull();
 	}
 
 	@ParameterizedTest

@@ -112,7 +112,8 @@ final class Placement {
 		}
 		if (this.server.options().store().restore() != null && this.standing.hasData) {
 			logger.warn("The snapshot is not restored, since this member has data. It only applies while no replica "
-					+ "has any. Remove 'kv.server.store.restore-from' when the cluster has formed");
+					+ "has any. Remove 'kv.server.store.restore-from' (etcd: --restore-from) when the cluster "
+					+ "has formed");
 		}
 		if (!this.force.isPending() || this.force.isOwn()) {
 			resume(this.force.isPending() && requireNonNull(this.data).wasForced());
