@@ -1,6 +1,11 @@
 package dev.kvserver.conformance.attack;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
+import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.conformance.attack.HeldState.Ports;
 import dev.kvserver.conformance.attack.HeldState.Stall;
@@ -29,6 +35,8 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -134,6 +142,67 @@ class HoldingTests {
 	@EnumSource(names = { "ANYONE", "STRANGERS" })
 	void streamsWithOnlyHeadersNeverFillTheHeap(Holders holders) throws Exception {
 		holdOnce(holders, HeldCalls.WATCH_WITH_HEADERS, new Variant(1, 110_000, 0, false, false, Stall.SOCKET, ""));
+	}
+
+	/**
+	 * After a pause, an event loop finds input on all its sockets. Tasks that wait
+	 * meanwhile reference the calls that were evicted.
+	 */
+	@Test
+	void aBurstOfLargeMetadataNeverFillsTheHeap() throws Exception {
+		byte[] head = Frames.head(Http2Attacks.WATCH, "large", "x".repeat(60_000));
+		byte[] watch = Frames.delimited(WatchRequest.newBuilder()
+			.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("burst")))
+			.build()
+			.toByteArray());
+		Frames calls = new Frames();
+		List.of(1, 3).forEach((stream) -> calls.headers(stream, head, true).add(Frames.DATA, 0, stream, watch));
+		beside(Holders.ANYONE, (bystander, held) -> {
+			try (Closer closer = Closer.create()) {
+				List<SocketChannel> sockets = new ArrayList<>();
+				while (sockets.size() < Math.min(1_500, CONNECTIONS_MAX)) {
+					sockets.add(closer.register(connectHttp2()));
+				}
+				sendAtOnce(sockets, calls.toBytes());
+				List<SocketChannel> silent = new ArrayList<>(sockets);
+				await("responses on most sockets").until(() -> {
+					silent.removeIf(HoldingTests::hasResponse);
+					return silent.size() < sockets.size() / 2;
+				});
+				bystander.check();
+			}
+		});
+	}
+
+	private SocketChannel connectHttp2() throws IOException {
+		SocketChannel socket = SocketChannel
+			.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.server.port()));
+		socket.write(ByteBuffer.wrap(Frames.preface().add(Frames.SETTINGS, Frames.ACK, 0).toBytes()));
+		socket.read(ByteBuffer.allocate(1 << 10));
+		socket.configureBlocking(false);
+		return socket;
+	}
+
+	private void sendAtOnce(List<SocketChannel> sockets, byte[] bytes) throws IOException {
+		this.server.suspend();
+		try {
+			for (SocketChannel socket : sockets) {
+				socket.write(ByteBuffer.wrap(bytes));
+			}
+		}
+		finally {
+			this.server.resume();
+		}
+	}
+
+	/** Whether a socket has received anything, or was closed. */
+	private static boolean hasResponse(SocketChannel socket) {
+		try {
+			return socket.read(ByteBuffer.allocate(1 << 10)) != 0;
+		}
+		catch (IOException ex) {
+			return true;
+		}
 	}
 
 	@Test
@@ -285,7 +354,7 @@ class HoldingTests {
 	private interface Holding {
 
 		/** Adds the clients that it starts to those that the caller closes. */
-		void run(WatchingBystander bystander, Deque<HoldingClient> held) throws SSLException;
+		void run(WatchingBystander bystander, Deque<HoldingClient> held) throws IOException;
 
 	}
 

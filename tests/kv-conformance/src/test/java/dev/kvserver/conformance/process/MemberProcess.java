@@ -141,21 +141,6 @@ public final class MemberProcess extends RestartableProcess {
 		process().terminate();
 	}
 
-	/** Stops the process (SIGSTOP), which keeps its connections. */
-	public void suspend() {
-		signal("STOP");
-	}
-
-	/** Continues a suspended process. */
-	public void resume() {
-		signal("CONT");
-	}
-
-	/** Uses the shell's own command, since there may be no program with this name. */
-	private void signal(String name) {
-		execute("sh", "-c", "kill -" + name + " " + pid());
-	}
-
 	/**
 	 * Makes all writes to files fail, as on a full disk.
 	 * @param full whether writes fail from now on
@@ -179,13 +164,6 @@ public final class MemberProcess extends RestartableProcess {
 
 	private String pid() {
 		return Long.toString(process().pid());
-	}
-
-	private static void execute(String... command) {
-		CommandLine.Result result = CommandLine.run(List.of(command), "");
-		if (result.exit() != 0) {
-			throw new AssertionError(String.join(" ", command) + " has failed: " + result);
-		}
 	}
 
 }

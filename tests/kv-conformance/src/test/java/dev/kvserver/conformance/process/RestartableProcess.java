@@ -70,4 +70,26 @@ abstract class RestartableProcess implements ServerUnderTest {
 		this.directory.delete();
 	}
 
+	/** Stops the process (SIGSTOP), which keeps its connections. */
+	public void suspend() {
+		signal("STOP");
+	}
+
+	/** Continues a suspended process. */
+	public void resume() {
+		signal("CONT");
+	}
+
+	/** Uses the shell's own command, since there may be no program with this name. */
+	private void signal(String name) {
+		execute("sh", "-c", "kill -" + name + " " + process().pid());
+	}
+
+	static void execute(String... command) {
+		CommandLine.Result result = CommandLine.run(List.of(command), "");
+		if (result.exit() != 0) {
+			throw new AssertionError(String.join(" ", command) + " has failed: " + result);
+		}
+	}
+
 }
