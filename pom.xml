@@ -379,6 +379,13 @@
 			</modules>
 		</profile>
 		<profile>
+			<!-- Also builds the simulated StatefulSet, which needs the namespaces of Linux. -->
+			<id>statefulset</id>
+			<modules>
+				<module>tests/kv-statefulset</module>
+			</modules>
+		</profile>
+		<profile>
 			<!-- Error Prone and NullAway check the tests, too, which doubles the time to compile them. -->
 			<id>check-tests</id>
 			<properties>

@@ -1,0 +1,141 @@
+package dev.kvserver.statefulset;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvValues;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.core.env.Environment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The application in each pod. It uses the beans of the starter for the requests on its
+ * port: a line per connection, since a web server would double the time of a start.
+ */
+@ImportAutoConfiguration({ KvPropertiesAutoConfiguration.class, KvServerAutoConfiguration.class,
+		KvServerTransportAutoConfiguration.class, KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class })
+final class PodApplication {
+
+	static final int PORT = 8080;
+
+	/** The last line of the response to a request that has succeeded. */
+	static final String DONE = "done";
+
+	private static final Logger logger = LoggerFactory.getLogger(PodApplication.class);
+
+	private static final String WRITES = "writes/";
+
+	private static final String LAST = "last";
+
+	private final KvClient client;
+
+	private final KvServer server;
+
+	private final Environment environment;
+
+	PodApplication(KvClient client, KvServer server, Environment environment) {
+		this.client = client;
+		this.server = server;
+		this.environment = environment;
+	}
+
+	public static void main(String[] arguments) throws IOException {
+		PodApplication application = SpringApplication.run(PodApplication.class).getBean(PodApplication.class);
+		ExecutorService threads = Executors.newCachedThreadPool();
+		try (ServerSocket port = new ServerSocket(PORT)) {
+			while (true) {
+				Socket connection = port.accept();
+				threads.execute(() -> application.serve(connection));
+			}
+		}
+	}
+
+	private void serve(Socket connection) {
+		try (connection) {
+			String request = new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8)).readLine();
+			connection.getOutputStream().write(respond(request).getBytes(UTF_8));
+		}
+		catch (IOException ex) {
+			logger.debug("The caller has given up", ex);
+		}
+	}
+
+	private String respond(String request) {
+		try {
+			String[] words = request.split(" ", 2);
+			return String.join("\n", execute(words[0], words[words.length - 1])) + "\n" + DONE;
+		}
+		catch (IOException | RuntimeException ex) {
+			logger.info("The request '{}' has failed: {}", request, ex.toString());
+			return ex.toString();
+		}
+	}
+
+	private List<String> execute(String name, String argument) throws IOException {
+		return switch (name) {
+			case "write" -> List.of(argument + " " + write(argument));
+			case "read" -> {
+				KvEntry last = this.client.get(LAST);
+				yield List.of((last != null) ? last.value().toStringUtf8() + " " + last.modRevision() : "0 0");
+			}
+			case "list" -> this.client.getAll(WRITES)
+				.stream()
+				.map((each) -> each.value().toStringUtf8() + " " + each.modRevision() + " " + each.version())
+				.toList();
+			case "fill" -> fill(argument);
+			case "configure" -> List.of(Long.toString(this.client.put("config/application/greeting", argument)));
+			case "greeting" -> List.of(this.environment.getProperty("greeting", "none"));
+			case "status" -> PodStatus.describe(this.server.cluster());
+			case "revision" -> List.of(Long.toString(this.server.status().revision()));
+			case "save" -> List.of(Long.toString(this.server.saveSnapshot(Path.of(argument)).revision()));
+			default -> throw new IllegalArgumentException(name);
+		};
+	}
+
+	/** Each write has a key of its own, so the data shows all that have taken effect. */
+	private long write(String number) {
+		KvValues<String> values = this.client.values("", KvCodec.text());
+		return this.client.txn()
+			.then()
+			.put(values, WRITES + number, number)
+			.put(values, LAST, number)
+			.commit()
+			.revision();
+	}
+
+	/** Writes a megabyte that cannot be compressed. */
+	private List<String> fill(String number) {
+		List<CompletableFuture<Long>> puts = IntStream.range(0, 16).mapToObj((part) -> {
+			byte[] value = new byte[64 << 10];
+			ThreadLocalRandom.current().nextBytes(value);
+			return this.client.putAsync("ballast/" + number + "/" + part, ByteString.copyFrom(value));
+		}).toList();
+		return puts.stream().map((put) -> put.join().toString()).toList();
+	}
+
+}
