@@ -3,11 +3,14 @@ package dev.kvserver.raft;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
@@ -104,6 +107,29 @@ class AutopilotTests {
 				assertThat(cluster.has(2, "key")).isTrue();
 			}
 			await().until(() -> cluster.status(2).role() == Role.CLIENT);
+		}
+	}
+
+	@Test
+	@SuppressWarnings("try") // the connection is only held
+	void aNewReplicaStartsAlthoughItsFirstSurveyHasMissedTheCluster() throws IOException {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 2)) {
+			cluster.start(3, 2, 1, 0);
+			cluster.put(0, "key");
+			cluster.awaitVoters(2);
+			cluster.stop(3, 2, 1, 0);
+			cluster.size = 4;
+			CompletableFuture<?> started;
+			// The survey waits for this port, while the members return.
+			try (ServerSocket silent = new ServerSocket()) {
+				silent.bind(cluster.peerAddress(3));
+				started = CompletableFuture.runAsync(() -> cluster.start(2), (task) -> new Thread(task).start());
+				try (Socket survey = silent.accept()) {
+					cluster.start(0, 1);
+				}
+			}
+			started.join();
+			assertThat(cluster.has(2, "key")).isTrue();
 		}
 	}
 

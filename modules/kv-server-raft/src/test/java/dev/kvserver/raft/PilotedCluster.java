@@ -75,6 +75,10 @@ final class PilotedCluster implements AutoCloseable {
 		return List.of("http://" + this.network + (replica + 1) + ":2380");
 	}
 
+	InetSocketAddress peerAddress(int replica) {
+		return new InetSocketAddress(this.network + (replica + 1), 2380);
+	}
+
 	void startAll() {
 		start(IntStream.range(0, this.replicas).toArray());
 	}

@@ -121,19 +121,34 @@ public final class Autopilot implements AutoCloseable {
 		publish.run();
 		this.placement.begin();
 		if (!isMember()) {
-			Survey first = this.rounds.survey(true);
-			requireUnique(first);
-			this.placement.act(first);
+			enter();
 		}
 		this.thread.start();
 	}
 
-	private static void requireUnique(Survey survey) {
+	private void enter() {
+		Survey first = surveyAtStart();
+		try {
+			this.placement.act(first);
+		}
+		catch (MembershipException ex) {
+			// The cluster that refuses the member can be its own, if that was too slow
+			// for the survey or has changed since.
+			this.surveyor.awaitResponses();
+			if (surveyAtStart().replicas().stream().skip(1).noneMatch(ReplicaState::getHasData)) {
+				throw ex;
+			}
+		}
+	}
+
+	private Survey surveyAtStart() {
+		Survey survey = this.rounds.survey(true);
 		Place self = survey.self().getPlace();
 		if (Survey.wantsToVote(survey.self())
 				&& survey.replicas().stream().skip(1).anyMatch((other) -> other.getPlace().equals(self))) {
 			throw MembershipException.ofDuplicate(self.getName(), self.getPeerUrlsList());
 		}
+		return survey;
 	}
 
 	/**

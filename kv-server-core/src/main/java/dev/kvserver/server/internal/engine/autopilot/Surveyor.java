@@ -89,6 +89,11 @@ final class Surveyor implements AutoCloseable {
 		return new Survey(replicas, silent, withSpares);
 	}
 
+	/** Blocks until the requests that were too slow for the last survey have ended. */
+	void awaitResponses() {
+		this.requests.values().forEach((request) -> request.exceptionally((failure) -> null).join());
+	}
+
 	private Map<String, CompletableFuture<@Nullable ReplicaState>> send(Set<String> urls) {
 		for (String url : Set.copyOf(this.contacts.keySet())) {
 			if (!urls.contains(url)) {
