@@ -118,7 +118,9 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	/** Returns the places that should have a member and have none. */
 	List<Place> unfilled() {
 		List<Member> members = members();
-		return self().getVotersList()
+		ReplicaState leader = leader();
+		// The configuration of another application does not have the size.
+		return ((self().getVotersCount() == 0 && leader != null) ? leader : self()).getVotersList()
 			.stream()
 			.filter((place) -> !isSpare(place) && members.stream().noneMatch((each) -> contains(List.of(place), each)))
 			.toList();

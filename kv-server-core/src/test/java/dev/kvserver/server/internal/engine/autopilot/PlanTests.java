@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,6 +61,13 @@ class PlanTests {
 		assertThat(plan.next()
 			.map((step) -> step.action() + " " + step.member().getPeerURLs(0).replaceAll("http://app-|:2380", ""))
 			.orElse(null)).isEqualTo(expected);
+	}
+
+	@Test
+	void anotherApplicationSeesThatAVoterIsMissing() {
+		List<ReplicaState> replicas = new ArrayList<>(survey(new String[] { "Vr3", "Vr3", "-e3" }).replicas());
+		replicas.add(0, ReplicaState.newBuilder().setVacant(true).build());
+		assertThat(new Survey(replicas, Map.of(), false).unfilled()).containsExactly(place(2));
 	}
 
 	private static Survey survey(String[] row) {
