@@ -36,9 +36,13 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 		return replica.getRunning() && replica.getLeaderId() == replica.getMemberId();
 	}
 
-	/** A replica with usable data never goes over to another cluster. */
+	/**
+	 * A replica with usable data never goes over to another cluster. One that joins has
+	 * no ids until its member is open.
+	 */
 	boolean isRelated(ReplicaState other) {
-		return self().getVacant() || !self().getHasData() || other.getClusterId() == self().getClusterId();
+		return self().getVacant() || !self().getHasData() || self().getClusterId() == 0
+				|| other.getClusterId() == self().getClusterId();
 	}
 
 	/** Returns the leader of this member, or else the newest one. */

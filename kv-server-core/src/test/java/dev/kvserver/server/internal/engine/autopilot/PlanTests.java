@@ -70,6 +70,14 @@ class PlanTests {
 		assertThat(new Survey(replicas, Map.of(), false).unfilled()).containsExactly(place(2));
 	}
 
+	@Test
+	void aReplicaKeepsItsLeaderWhileItOpensTheMemberThatJoins() {
+		ReplicaState leader = replica(0, 'r', 3, 3).toBuilder().setClusterId(7).build();
+		ReplicaState.Builder self = ReplicaState.newBuilder().setHasData(true);
+		assertThat(new Survey(List.of(self.build(), leader), Map.of(), false).leader()).isEqualTo(leader);
+		assertThat(new Survey(List.of(self.setClusterId(8).build(), leader), Map.of(), false).leader()).isNull();
+	}
+
 	private static Survey survey(String[] row) {
 		List<Member> members = new ArrayList<>();
 		List<ReplicaState> replicas = new ArrayList<>();
