@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains a survey to the operator. */
 final class ClusterReport {
+
+	/** For this long, the JVM can remember that a restarting pod had no address. */
+	private static final Duration RESTART = Duration.ofSeconds(12);
 
 	private final Survey survey;
 
@@ -108,7 +112,7 @@ final class ClusterReport {
 							: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
 					missing.collect(Collectors.joining(", "))));
 		}
-		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList()))) {
+		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList(), RESTART))) {
 			warnings.add("A voting member has no address any more. If the replicas were reduced, restore their number, "
 					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and reduce them when that is rolled out");
 		}
@@ -123,9 +127,9 @@ final class ClusterReport {
 		return "%s (%s)".formatted(name, (silence != null) ? silence.reason() : "catching up");
 	}
 
-	private boolean isGone(List<String> urls) {
+	private boolean isGone(List<String> urls, Duration atLeast) {
 		Silence silence = this.survey.silence(urls);
-		return silence != null && silence.unknownHost();
+		return silence != null && silence.unknownHost() && silence.duration().compareTo(atLeast) >= 0;
 	}
 
 	private List<String> withoutLeader() {
@@ -144,7 +148,8 @@ final class ClusterReport {
 		List<String> warnings = new ArrayList<>();
 		warnings.add("The cluster has no majority" + (silent.isEmpty() ? "" : ". Waiting for " + silent));
 		if (expected.stream()
-			.anyMatch((place) -> isGone(place.getPeerUrlsList()) && place.getPeerUrls(0).contains(".svc"))) {
+			.anyMatch((place) -> isGone(place.getPeerUrlsList(), Duration.ZERO)
+					&& place.getPeerUrls(0).contains(".svc"))) {
 			warnings.add("Other pods have no address. The StatefulSet needs 'podManagementPolicy: Parallel' instead of "
 					+ "OrderedReady, since no pod is ready without a majority, and at least " + expected.size()
 					+ " replicas. Its Service needs 'publishNotReadyAddresses: true'");
