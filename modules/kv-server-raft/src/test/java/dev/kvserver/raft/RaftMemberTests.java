@@ -225,14 +225,21 @@ class RaftMemberTests {
 	void logIsShortenedAlthoughAMemberCanNeverOpenTheState() throws IOException {
 		ToyMember behind = this.cluster.follower();
 		fallBehind(behind);
-		for (int i = 0; i < 2; i++) {
+		// Each leader counts from its own first transfer.
+		List<Long> terms = new ArrayList<>(List.of(term()));
+		while (terms.size() < 3 || !terms.get(terms.size() - 3).equals(terms.get(terms.size() - 1))) {
 			behind.start(false);
 			awaitSnapshot(behind);
 			behind.stop();
 			Files.delete(this.directory.resolve("m" + behind.id()).resolve("snapshot").resolve("received-mark"));
 			this.cluster.advance(Duration.ofMinutes(6));
+			terms.add(term());
 		}
 		shortenLog(this.cluster.leader());
+	}
+
+	private long term() {
+		return this.cluster.leader().consensus().leadership().term();
 	}
 
 	@Test
