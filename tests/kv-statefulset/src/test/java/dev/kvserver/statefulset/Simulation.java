@@ -130,10 +130,15 @@ final class Simulation {
 		Node.delete(own.resolve("pods"));
 	}
 
-	/** Most JVMs end before the second JIT compiler saves any time. */
+	/**
+	 * Most JVMs end before the second JIT compiler saves any time. But without it, TLS
+	 * only reaches a few megabytes a second.
+	 */
 	private List<String> java() {
-		return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-				"-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms128m", "-Xmx512m", "-cp", this.classPath);
+		int level = (System.getProperty("kv.pods.megabytes") != null) ? 4 : 1;
+		return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-XX:TieredStopAtLevel=" + level, "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xms128m", "-Xmx512m", "-cp",
+				this.classPath);
 	}
 
 }
