@@ -142,6 +142,8 @@ class RaftMemberTests {
 
 	@Test
 	void onlyVoterWithAnOlderLogDoesNotStartAndHasNoThreads() {
+		// The other members start their threads in the background.
+		this.cluster.leader();
 		try (ToyCluster single = new ToyCluster(this.directory.resolve("single"), 1)) {
 			ToyMember member = single.leader();
 			Path log = this.directory.resolve("single/m1/raft/log");
