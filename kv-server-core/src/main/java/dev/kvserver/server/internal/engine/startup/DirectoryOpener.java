@@ -25,6 +25,7 @@ import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
@@ -79,7 +80,9 @@ public final class DirectoryOpener {
 
 	/** Whether a directory is of a member of a cluster, even if a part of it was lost. */
 	public static boolean isOfMember(Path dataDirectory, @Nullable Path walDirectory) {
-		return Files.isDirectory(ofCluster(dataDirectory, walDirectory)) || DataDirectory.isOfMember(dataDirectory);
+		Path directory = ofCluster(dataDirectory, walDirectory);
+		return belongsToCluster(directory) || DataDirectory.isOfMember(dataDirectory)
+				|| (Files.isDirectory(directory) && !new MemberData(dataDirectory, walDirectory).hasOwnLog());
 	}
 
 	/**
@@ -88,7 +91,9 @@ public final class DirectoryOpener {
 	public static boolean isWaiting(Path dataDirectory, @Nullable Path walDirectory) {
 		Path directory = ofCluster(dataDirectory, walDirectory);
 		try {
+			// A single server that was killed while it became a member has data.
 			return Files.isDirectory(directory) && !DataDirectory.hasTerm(dataDirectory)
+					&& !new MemberData(dataDirectory, walDirectory).hasOwnLog()
 					&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
 		}
 		catch (StorageException ex) {

@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ public final class MemberData {
 
 	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "snapshot", "progress",
 			"restore", "forced");
+
+	/** The files of the log, whose directory can have others, too. */
+	private static final Pattern OF_LOG = Pattern.compile("raft|spare\\.tmp|[0-9a-f]{16}-[0-9a-f]{16}\\.log");
 
 	private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
 		.withZone(ZoneOffset.UTC);
@@ -130,16 +134,32 @@ public final class MemberData {
 	public List<Path> setAside() {
 		String name = NAME.format(Instant.now());
 		Path wal = this.walDirectory;
+		boolean shared = DataDirectory.logDirectory(this.directory, wal)
+			.equals(this.directory.toAbsolutePath().normalize());
 		try (Disk.Lock lock = DataDirectory.lock(DISK, this.directory, "data directory")) {
 			DISK.createDirectories(moving(this.directory));
 			Path ofLog = null;
-			if (wal != null && Files.isDirectory(wal) && !wal.equals(this.directory)) {
-				ofLog = move(wal, DISK.list(wal).stream().filter((file) -> !KEPT.contains(name(file))).toList(), name);
+			if (wal != null && Files.isDirectory(wal) && !shared) {
+				ofLog = move(wal, DISK.list(wal).stream().filter(MemberData::isOfLog).toList(), name);
 			}
-			Path ofData = move(this.directory,
-					DISK.list(this.directory).stream().filter((file) -> OF_MEMBER.contains(name(file))).toList(), name);
+			List<Path> files = DISK.list(this.directory)
+				.stream()
+				.filter((file) -> OF_MEMBER.contains(name(file)) || (shared && isOfLog(file)))
+				.toList();
+			Path ofData = move(this.directory, files, name);
 			return (ofLog != null && Files.exists(ofLog)) ? List.of(ofData, ofLog) : List.of(ofData);
 		}
+	}
+
+	private static boolean isOfLog(Path file) {
+		return OF_LOG.matcher(name(file)).matches();
+	}
+
+	/** Whether the directory of the log has the entries of a single server. */
+	public boolean hasOwnLog() {
+		Path log = DataDirectory.logDirectory(this.directory, this.walDirectory);
+		return Files.isDirectory(log)
+				&& DISK.list(log).stream().anyMatch((file) -> isOfLog(file) && name(file).endsWith(".log"));
 	}
 
 	private static String name(Path file) {

@@ -1,0 +1,55 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MemberDataTests {
+
+	@TempDir
+	Path directory;
+
+	@ParameterizedTest
+	@ValueSource(strings = { "data/log", "data", "wal", "." })
+	void allFilesOfTheMemberAreSetAsideAndNoOthers(String walName) throws IOException {
+		Path data = this.directory.resolve("data");
+		Path wal = this.directory.resolve(walName).normalize();
+		use(data, wal);
+		Path other = Files.createFile(this.directory.resolve("notes.txt"));
+		MemberData member = new MemberData(data, walName.equals("data/log") ? null : wal);
+		assertThat(member.hasOwnLog()).isTrue();
+		List<Path> places = member.setAside();
+		assertThat(member.hasOwnLog()).isFalse();
+		assertThat(member.isMoving()).isFalse();
+		assertThat(DataDirectory.isNew(data)).isTrue();
+		assertThat(other).exists();
+		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");
+		assertThat(places.get(places.size() - 1)).isDirectoryRecursivelyContaining("glob:**-*.log");
+	}
+
+	/** It was killed when another member joined, and may have continued alone. */
+	@Test
+	void singleServerWithAnEmptyDirectoryForAClusterHasData() throws IOException {
+		use(this.directory, this.directory.resolve("log"));
+		Files.createDirectory(this.directory.resolve("log").resolve("raft"));
+		assertThat(new KvDataDirectory(this.directory, null).isOfSingleServer()).isTrue();
+	}
+
+	private static void use(Path data, Path wal) {
+		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, wal);
+		KvServer.open(KvServerOptions.builder().store(store).build()).close();
+	}
+
+}
