@@ -98,7 +98,8 @@ public class KvClusterProperties implements KvPropertyGroup {
 
 	/**
 	 * Whether a majority of the initial members is enough to form a new cluster, as in
-	 * etcd. By default, all of them must run, since a missing one may have data.
+	 * etcd. By default, all of them must run, since a missing one may have data. Requires
+	 * 'autopilot=false'.
 	 */
 	private boolean startWithMajority;
 

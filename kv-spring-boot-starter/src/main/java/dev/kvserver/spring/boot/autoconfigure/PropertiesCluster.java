@@ -117,6 +117,11 @@ final class PropertiesCluster {
 	private PeerOptions peers(Replicas replicas, boolean hasOthers, @Nullable String forced, boolean hasData) {
 		PeerOptions.Builder peers = peers(replicas.voters().isEmpty() ? self() : replicas.voters());
 		if (this.properties.isAutopilot() && hasOthers) {
+			if (this.properties.isStartWithMajority()) {
+				throw new InvalidConfigurationPropertyValueException("kv.cluster.start-with-majority", true,
+						"Members that have lost their data could form an empty cluster, which the autopilot would "
+								+ "make the others join. Remove the property, or set 'kv.cluster.autopilot=false'.");
+			}
 			return peers.autopilot(new AutopilotOptions(replicas.spares(), forced)).build();
 		}
 		if (this.name.equals(forced) && !hasData) {

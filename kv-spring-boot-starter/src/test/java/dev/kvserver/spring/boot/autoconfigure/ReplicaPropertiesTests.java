@@ -136,6 +136,12 @@ class ReplicaPropertiesTests {
 	}
 
 	@Test
+	void majorityDoesNotFormAClusterForTheAutopilot() {
+		assertInvalid("start-with-majority", "'kv.cluster.autopilot=false'", "machine", LIST, DATA, "cluster.name=a",
+				"cluster.start-with-majority=true");
+	}
+
+	@Test
 	void voterNeedsADataDirectory() {
 		assertInvalid("service", "'kv.server.store.data-dir'", "app-2." + SERVICE);
 	}

@@ -168,10 +168,11 @@ final class ClusterReport {
 			.filter((each) -> each.getHasData() && this.survey.isRelated(each))
 			.toList();
 		// Each replica reads the end of its log in its first round without a leader.
-		if (holders.stream().anyMatch((each) -> !each.getVacant() && each.getLastTerm() == 0)) {
+		if (holders.stream().anyMatch((each) -> !each.getLastRead())) {
 			return "";
 		}
 		return holders.stream()
+			.filter((each) -> each.getLastIndex() > 0 || each.getVacant())
 			.max(Comparator.comparing((ReplicaState each) -> !each.getVacant()).thenComparing(byLog))
 			.map((each) -> ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). If the others "
 					+ "are lost for good, set 'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and "

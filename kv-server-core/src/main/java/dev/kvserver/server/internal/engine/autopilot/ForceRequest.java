@@ -28,8 +28,11 @@ final class ForceRequest {
 
 	private static final String OPTION = "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster)";
 
-	/** How long the others get to start, if all were restarted for the request. */
-	private static final Duration GRACE = Duration.ofSeconds(10);
+	/**
+	 * How long the others get to start, if all were restarted for the request. Longer
+	 * than the JVM remembers that a name has no address.
+	 */
+	private static final Duration GRACE = Duration.ofSeconds(13);
 
 	private final @Nullable String member;
 

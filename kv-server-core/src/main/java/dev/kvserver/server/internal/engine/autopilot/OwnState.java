@@ -40,6 +40,8 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 
 	private volatile @Nullable MemberProgress progress;
 
+	private volatile boolean progressRead;
+
 	/** The committed index of the leader in the last round, 0 if it had none. */
 	private long committedIndex;
 
@@ -89,6 +91,7 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 		if (identity != null) {
 			state.setClusterId(identity.clusterId()).setMemberId(identity.memberId());
 		}
+		state.setLastRead(this.progressRead);
 		MemberProgress known = this.progress;
 		if (known != null) {
 			state.setLastTerm(known.lastTerm()).setLastIndex(known.lastIndex());
@@ -111,7 +114,8 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			.setTerm(leadership.term())
 			.setCommittedIndex(engine.consensus().committedIndex())
 			.setAppliedIndex(appliedIndex(engine))
-			.addAllMembers(engine.membership().members());
+			.addAllMembers(engine.membership().members())
+			.addAllRemovedIds(engine.membership().removed());
 	}
 
 	private static long appliedIndex(Engine engine) {
@@ -145,7 +149,10 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			this.requiredIndex = (this.committedIndex > 0) ? this.committedIndex : leader.getCommittedIndex();
 		}
 		this.committedIndex = follows ? requireNonNull(leader).getCommittedIndex() : 0;
-		this.progress = (leader == null) ? this.placement.progress() : null;
+		if (leader == null) {
+			this.progress = this.placement.progress();
+		}
+		this.progressRead = leader == null;
 	}
 
 	private boolean hasLeader() {

@@ -177,7 +177,7 @@ final class Placement {
 		if (led && engine.hasCaughtUp() && engine.membership().abandoned().isEmpty()) {
 			this.force.done();
 		}
-		String reason = this.standing.hasData ? unlisted(survey, engine) : outrun(survey, engine);
+		String reason = this.standing.hasData ? unlisted(survey) : outrun(survey, engine);
 		if (!reason.isEmpty()) {
 			leave(reason);
 		}
@@ -187,24 +187,13 @@ final class Placement {
 		}
 	}
 
-	/**
-	 * The old members of a forced cluster can have a leader of their own. They give way,
-	 * and the forced cluster, which has removed their leader, does not.
-	 */
-	private String unlisted(Survey survey, Engine engine) {
-		long ownLeader = engine.consensus().leadership().leaderId();
-		boolean unlisted = survey.leaders()
-			.anyMatch((leader) -> leader.getMemberId() != ownLeader && !lists(leader, engine.data().memberId())
-					&& !engine.membership().removed().contains(leader.getMemberId()));
+	private String unlisted(Survey survey) {
+		boolean unlisted = survey.isSuperseded();
 		if (!unlisted) {
 			this.listedNanos = System.nanoTime();
 		}
 		return (System.nanoTime() - this.listedNanos > ELECTIONS_UNLISTED * this.peers.electionTimeout().toNanos())
 				? "the cluster continues without this member" : "";
-	}
-
-	private static boolean lists(ReplicaState leader, long memberId) {
-		return leader.getMembersList().stream().anyMatch((member) -> member.getID() == memberId);
 	}
 
 	/** Returns why a member that waits for a new cluster has to give that up. */
@@ -263,7 +252,8 @@ final class Placement {
 	private void resumeIfDue(Survey survey) {
 		ReplicaState leader = survey.leader();
 		MemberIdentity identity = this.standing.identity;
-		if (this.force.isPending() && leader != null && identity != null && !lists(leader, identity.memberId())) {
+		if (this.force.isPending() && leader != null && identity != null
+				&& !Survey.lists(leader, identity.memberId())) {
 			leave("the cluster continues without this member");
 		}
 		else if (leader != null || !this.force.holdsBack(survey)) {

@@ -57,7 +57,7 @@ final class Plan {
 		if (learner.isPresent()) {
 			return next(learner.get());
 		}
-		return move().or(this::add)
+		return move().or(() -> add().filter((step) -> hasRoom()))
 			.or(() -> remove(this::isLost, "which has lost its data"))
 			.or(() -> remove(this::isScaledAway, "which is beyond the size of the cluster and does not run"))
 			.or(() -> remove(this::isSurplus, "which is beyond the size of the cluster"));
@@ -85,6 +85,12 @@ final class Plan {
 				? Optional.of(new Step(Action.UPDATE, self.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build(),
 						"as it is configured"))
 				: Optional.empty();
+	}
+
+	/** As in etcd, a majority must be left if the new member never runs. */
+	private boolean hasRoom() {
+		return this.members.size() == 1
+				|| this.members.stream().filter(this::answers).count() > (this.members.size() + 1) / 2;
 	}
 
 	private Optional<Step> add() {

@@ -53,6 +53,26 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 			.orElse(null);
 	}
 
+	/**
+	 * Whether this member belongs to a cluster that has to give way to another one with
+	 * the same id. The old members of a forced cluster do, since it has removed them. So
+	 * does a member that leads a cluster of its own with outdated data, or with none,
+	 * while the leader of the real one still lists it.
+	 */
+	boolean isSuperseded() {
+		ReplicaState self = self();
+		long id = self.getMemberId();
+		return self.getRunning() && leaders()
+			.filter((other) -> other.getMemberId() != self.getLeaderId()
+					&& !self.getRemovedIdsList().contains(other.getMemberId()))
+			.anyMatch((other) -> (self.getLeaderId() == 0) ? !lists(other, id) : other.getRemovedIdsList().contains(id)
+					|| (leads(self) && lists(other, id) && !lists(self, other.getMemberId())));
+	}
+
+	static boolean lists(ReplicaState replica, long memberId) {
+		return replica.getMembersList().stream().anyMatch((member) -> member.getID() == memberId);
+	}
+
 	/** Returns the members according to the leader, or else to the newest replica. */
 	List<Member> members() {
 		ReplicaState leader = leader();

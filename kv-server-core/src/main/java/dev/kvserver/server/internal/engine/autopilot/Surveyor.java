@@ -76,7 +76,7 @@ final class Surveyor implements AutoCloseable {
 			Contact contact = contact(url);
 			CompletableFuture<@Nullable ReplicaState> request = sent.get(url);
 			ReplicaState state = (request != null && !request.isCompletedExceptionally()) ? request.getNow(null) : null;
-			String refusal = (state != null) ? refusal(self, url, state) : "";
+			String refusal = (state != null) ? refusal(self, url, state, withSpares) : "";
 			if (state == null || !refusal.isEmpty()) {
 				silent.put(url, (state == null) ? contact.silence() : new Silence(refusal, false, Duration.ZERO));
 			}
@@ -122,17 +122,25 @@ final class Surveyor implements AutoCloseable {
 	}
 
 	/** An address that is remembered for a name can belong to another pod by now. */
-	private String refusal(ReplicaState self, String url, ReplicaState other) {
+	private String refusal(ReplicaState self, String url, ReplicaState other, boolean withSpares) {
 		boolean sameCluster = self.getHasData() && self.getClusterId() == other.getClusterId();
 		if (!this.anyToken && !sameCluster && !other.getToken().equals(self.getToken())) {
 			return "it has another 'kv.cluster.token' (etcd: --initial-cluster-token)";
 		}
-		if (other.getVacant() && !other.getPlace().getPeerUrlsList().contains(url)) {
+		// An application that looks for the cluster also asks the name of its Service.
+		boolean searching = withSpares && self.getVotersCount() == 0 && !other.getVacant();
+		if (!searching && !isAt(other, url)) {
 			// The next request can reach another address.
 			forget(url);
 			return other.getPlace().getName() + " responds there";
 		}
 		return "";
+	}
+
+	private static boolean isAt(ReplicaState replica, String url) {
+		return replica.getPlace().getPeerUrlsList().contains(url) || replica.getMembersList()
+			.stream()
+			.anyMatch((member) -> member.getID() == replica.getMemberId() && member.getPeerURLsList().contains(url));
 	}
 
 	/** Returns the contact of a replica in the last survey. Any thread. */

@@ -45,6 +45,7 @@ class PlanTests {
 			unless it is gone                    | Vr5 Vr5 Vr5 Ve5 Lg5 | REMOVE 4
 			no growth while a pod is old         | Vr3 Vr5 Vr5 -e5 -e5 |
 			growth in the order of the pods      | Vr5 Vr5 Vr5 -e5 -e5 | ADD 3
+			a lost member first makes room       | Vr5 Ve5 Vr5 -e5 -e5 | REMOVE 1
 			no way back for one old pod          | Vr5 Vr3 Vr5 Vr5 Vr5 |
 			no shrinking while a pod is old      | Vr5 Vr3 Vr3 Vr3 Vr3 |
 			or may be                            | Vr3 Vd5 Vr3 Vr3 Vr3 |

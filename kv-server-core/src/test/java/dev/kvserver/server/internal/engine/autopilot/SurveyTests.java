@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.autopilot;
 import java.util.List;
 import java.util.Map;
 
+import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,51 @@ class SurveyTests {
 		assertThat(survey.isVoter(place("b", "b"))).isTrue();
 		assertThat(survey.isVoter(place("a", "moved"))).isTrue();
 		assertThat(survey.isVoter(place("c", "c"))).isFalse();
+	}
+
+	@Test
+	void oldMembersGiveWayToAForcedClusterAndNotTheReverse() {
+		ReplicaState forced = member(1, 1, 1).addRemovedIds(2).addRemovedIds(3).build();
+		ReplicaState oldLeader = member(2, 2, 1, 2, 3).build();
+		ReplicaState oldFollower = member(3, 2, 1, 2, 3).build();
+		assertThat(isSuperseded(oldLeader, forced, oldFollower)).isTrue();
+		assertThat(isSuperseded(oldFollower, forced, oldLeader)).isTrue();
+		assertThat(isSuperseded(forced, oldLeader, oldFollower)).isFalse();
+	}
+
+	/** It has returned with a copy of its volume from the time when it was alone. */
+	@Test
+	void memberThatLeadsItselfWithOutdatedDataGivesWayAndNotTheCluster() {
+		ReplicaState outdated = member(1, 1, 1).build();
+		ReplicaState leader = member(2, 2, 1, 2, 3).build();
+		ReplicaState follower = member(3, 2, 1, 2, 3).build();
+		assertThat(isSuperseded(outdated, leader, follower)).isTrue();
+		assertThat(isSuperseded(leader, outdated, follower)).isFalse();
+		assertThat(isSuperseded(follower, outdated, leader)).isFalse();
+	}
+
+	@Test
+	void memberWithoutALeaderGivesWayIfItIsNotListed() {
+		ReplicaState self = member(3, 0, 1, 2, 3).build();
+		assertThat(isSuperseded(self, member(1, 1, 1, 2).build())).isTrue();
+		assertThat(isSuperseded(self, member(1, 1, 1, 2, 3).build())).isFalse();
+	}
+
+	private static boolean isSuperseded(ReplicaState... replicas) {
+		return new Survey(List.of(replicas), Map.of(), true).isSuperseded();
+	}
+
+	private static ReplicaState.Builder member(long id, long leader, long... members) {
+		ReplicaState.Builder state = ReplicaState.newBuilder()
+			.setHasData(true)
+			.setRunning(true)
+			.setClusterId(7)
+			.setMemberId(id)
+			.setLeaderId(leader);
+		for (long member : members) {
+			state.addMembers(Member.newBuilder().setID(member));
+		}
+		return state;
 	}
 
 	private static Place place(String name, String host) {
