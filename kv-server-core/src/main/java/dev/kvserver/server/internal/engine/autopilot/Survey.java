@@ -65,8 +65,10 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 		return self.getRunning() && leaders()
 			.filter((other) -> other.getMemberId() != self.getLeaderId()
 					&& !self.getRemovedIdsList().contains(other.getMemberId()))
-			.anyMatch((other) -> (self.getLeaderId() == 0) ? !lists(other, id) : other.getRemovedIdsList().contains(id)
-					|| (leads(self) && lists(other, id) && !lists(self, other.getMemberId())));
+			.anyMatch((other) -> (self.getLeaderId() == 0) ? !lists(other, id)
+					: other.getRemovedIdsList().contains(id) || (leads(self) && lists(other, id)
+							&& !lists(self, other.getMemberId())
+							&& self.getRemovedIdsList().stream().noneMatch((removed) -> lists(other, removed))));
 	}
 
 	static boolean lists(ReplicaState replica, long memberId) {

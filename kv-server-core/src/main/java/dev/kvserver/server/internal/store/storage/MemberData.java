@@ -144,7 +144,8 @@ public final class MemberData {
 			}
 			List<Path> files = DISK.list(this.directory)
 				.stream()
-				.filter((file) -> OF_MEMBER.contains(name(file)) || (shared && isOfLog(file)))
+				.filter((file) -> OF_MEMBER.contains(name(file).replaceFirst("\\.tmp$", ""))
+						|| (shared && isOfLog(file)))
 				.toList();
 			Path ofData = move(this.directory, files, name);
 			return (ofLog != null && Files.exists(ofLog)) ? List.of(ofData, ofLog) : List.of(ofData);

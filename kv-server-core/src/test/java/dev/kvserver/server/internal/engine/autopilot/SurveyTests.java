@@ -36,6 +36,13 @@ class SurveyTests {
 		assertThat(isSuperseded(forced, oldLeader, oldFollower)).isFalse();
 	}
 
+	/** Their leader has joined while the forced member was down. */
+	@Test
+	void forcedClusterDoesNotGiveWayToALeaderThatItHasNeverKnown() {
+		ReplicaState forced = member(1, 1, 1).addRemovedIds(2).addRemovedIds(3).build();
+		assertThat(isSuperseded(forced, member(4, 4, 1, 2, 4).build())).isFalse();
+	}
+
 	/** It has returned with a copy of its volume from the time when it was alone. */
 	@Test
 	void memberThatLeadsItselfWithOutdatedDataGivesWayAndNotTheCluster() {

@@ -28,6 +28,7 @@ class MemberDataTests {
 		Path wal = this.directory.resolve(walName).normalize();
 		use(data, wal);
 		Path other = Files.createFile(this.directory.resolve("notes.txt"));
+		Files.createFile(data.resolve("times.tmp"));
 		MemberData member = new MemberData(data, walName.equals("data/log") ? null : wal);
 		assertThat(member.hasOwnLog()).isTrue();
 		List<Path> places = member.setAside();
@@ -35,6 +36,7 @@ class MemberDataTests {
 		assertThat(member.isMoving()).isFalse();
 		assertThat(DataDirectory.isNew(data)).isTrue();
 		assertThat(other).exists();
+		assertThat(data.resolve("times.tmp")).doesNotExist();
 		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");
 		assertThat(places.get(places.size() - 1)).isDirectoryRecursivelyContaining("glob:**-*.log");
 	}
