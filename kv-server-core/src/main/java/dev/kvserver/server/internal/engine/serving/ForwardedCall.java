@@ -15,6 +15,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
 import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.service.rpc.Changes;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -131,6 +132,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			try {
 				if (!this.ended) {
 					event.run();
+				}
+				if (!this.ended) {
 					pump();
 				}
 			}
@@ -187,6 +190,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				bytes += ReplicaLink.WINDOW_BYTES + Holding.arrayBytes(this.responseBytes);
 			}
 		}
+		keep(bytes);
+	}
+
+	private void keep(long bytes) {
 		if (this.holder != null && bytes != this.keptBytes) {
 			this.holder.holding().keep(bytes - this.keptBytes);
 			this.keptBytes = bytes;
@@ -247,6 +254,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void end() {
 		this.ended = true;
 		this.request = null;
+		// Over HTTP/1, the holding is that of the connection, and outlives the call.
+		keep(0);
 		this.onEnd.accept(this);
 		if (this.upstream != null) {
 			this.upstream.cancel("the call of the client has ended", null);
@@ -295,7 +304,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				return;
 			}
 			if (size > budget.bytesMax()) {
-				throw ResponseMemory.tooLarge(size, budget.bytesMax());
+				// The member has carried out the request.
+				boolean read = Changes.isRead(ForwardedCall.this.call.getMethodDescriptor().getFullMethodName(),
+						ForwardedCall.this.request);
+				throw read ? ResponseMemory.tooLarge(size, budget.bytesMax()) : EtcdError.RESPONSE_LOST.exception();
 			}
 			long bytes = Math.min(RESPONSE_FACTOR * size, budget.bytesMax());
 			ForwardedCall.this.waiter = budget.whenFree(bytes,

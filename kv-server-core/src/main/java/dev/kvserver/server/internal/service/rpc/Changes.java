@@ -8,7 +8,7 @@ import dev.kvserver.server.internal.replication.apply.TxnReader;
 import org.jspecify.annotations.Nullable;
 
 /** Knows which calls of etcd's services may change something. */
-final class Changes {
+public final class Changes {
 
 	/** The services with methods that change something. */
 	private static final Set<String> SERVICES = Set.of("etcdserverpb.KV", "etcdserverpb.Lease", "etcdserverpb.Cluster",
@@ -35,6 +35,11 @@ final class Changes {
 	/** Whether some requests of a method change something. */
 	static boolean mayChange(String method) {
 		return isAudited(method) && !SENSITIVE.contains(method);
+	}
+
+	/** Whether a call changes nothing. */
+	public static boolean isRead(String method, @Nullable Object request) {
+		return !mayChange(method) || isRead(request);
 	}
 
 	/** Whether a request of such a method only reads. */

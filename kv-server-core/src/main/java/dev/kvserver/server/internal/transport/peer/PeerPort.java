@@ -40,6 +40,12 @@ public final class PeerPort implements AutoCloseable {
 	/** Members that lack processor time need long for their first TLS handshakes. */
 	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
 
+	/**
+	 * The forwarded calls of a replica that has vanished keep memory and places in
+	 * queues.
+	 */
+	private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+
 	private final HttpRoutes routes = HttpRoutes.withoutBrowsers();
 
 	private final KvPort port;
@@ -48,9 +54,9 @@ public final class PeerPort implements AutoCloseable {
 		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
 		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes(WINDOW_BYTES);
 		this.port = KvPort.forPeers(new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(),
-				options.tls(), limits, options.keepalive(), options.sockets(),
-				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
-				options.reflection()), this.routes);
+				options.tls(), limits, options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT),
+				options.sockets(), Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)),
+				options.httpIdleTimeout(), options.reflection()), this.routes);
 		this.port.expectMore();
 	}
 
