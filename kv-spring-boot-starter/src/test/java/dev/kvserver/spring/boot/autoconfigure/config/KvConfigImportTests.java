@@ -70,6 +70,7 @@ class KvConfigImportTests {
 		put("config/orders/both", "orders");
 		put("config/application,dev/dev", "shared dev");
 		put("config/application,dev/both", "shared dev");
+		put("config/application,dev/orders", "shared dev");
 		put("config/orders,dev/both", "orders dev");
 		put("config/orders,prod/all", "prod");
 		put("config/ordersandmore/all", "another application");
