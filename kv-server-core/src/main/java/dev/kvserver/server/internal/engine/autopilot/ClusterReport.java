@@ -104,7 +104,7 @@ final class ClusterReport {
 			Stream<String> missing = Stream.concat(
 					this.members.stream()
 						.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))
-						.map((member) -> describe(name(member), member.getPeerURLsList())),
+						.map(this::describe),
 					this.survey.unfilled().stream().map((place) -> describe(place.getName(), place.getPeerUrlsList())));
 			int tolerated = failuresTolerated();
 			warnings.add("The cluster can bear %s. Missing: %s".formatted(
@@ -120,6 +120,13 @@ final class ClusterReport {
 			warnings.add("The replicas have different sizes of the cluster. It changes when all of them agree");
 		}
 		return warnings;
+	}
+
+	private String describe(Member member) {
+		ReplicaState replica = this.survey.running(member);
+		return (member.getIsLearner() && replica != null)
+				? replica.getPlace().getName() + " (joins as a new member, and votes when it has the data)"
+				: describe(name(member), member.getPeerURLsList());
 	}
 
 	private String describe(String name, List<String> urls) {
@@ -145,6 +152,9 @@ final class ClusterReport {
 				.map((url) -> describe(url, List.of(url)))
 				.collect(Collectors.joining(", ")));
 		}
+		if (isElecting()) {
+			return List.of("The cluster is electing a leader" + (silent.isEmpty() ? "" : ". Missing: " + silent));
+		}
 		List<String> warnings = new ArrayList<>();
 		warnings.add("The cluster has no majority" + (silent.isEmpty() ? "" : ". Waiting for " + silent));
 		if (expected.stream()
@@ -156,6 +166,14 @@ final class ClusterReport {
 		}
 		warnings.add(newest());
 		return warnings;
+	}
+
+	/** Whether a majority runs with its data, so that nobody should force a cluster. */
+	private boolean isElecting() {
+		return this.voters.stream()
+			.map(this.survey::running)
+			.filter((each) -> each != null && each.getHasData())
+			.count() > this.voters.size() / 2;
 	}
 
 	/** Compares logs as an election does. */

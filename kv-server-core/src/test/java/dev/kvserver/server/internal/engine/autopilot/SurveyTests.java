@@ -61,6 +61,19 @@ class SurveyTests {
 		assertThat(isSuperseded(self, member(1, 1, 1, 2, 3).build())).isFalse();
 	}
 
+	@Test
+	void forcingIsNotAdvisedDuringAnElection() {
+		ReplicaState first = member(1, 0, 1, 2, 3).setLastRead(true).setLastIndex(9).addVoters(place("a", "a")).build();
+		ReplicaState second = member(2, 0, 1, 2, 3).setLastRead(true).setLastIndex(8).build();
+		assertThat(warnings(first)).contains("no majority", "force-new-cluster");
+		assertThat(warnings(first, second)).isEqualTo("The cluster is electing a leader");
+	}
+
+	private static String warnings(ReplicaState... replicas) {
+		return String.join(". ",
+				new ClusterReport(new Survey(List.of(replicas), Map.of(), true)).status(List.of()).warnings());
+	}
+
 	private static boolean isSuperseded(ReplicaState... replicas) {
 		return new Survey(List.of(replicas), Map.of(), true).isSuperseded();
 	}
