@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberData {
 
 	/** What a data directory can contain although it has no member. */
-	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done");
+	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp");
 
 	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "snapshot", "progress",
 			"restore", "forced");

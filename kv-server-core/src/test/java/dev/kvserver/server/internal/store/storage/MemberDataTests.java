@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class MemberDataTests {
 
@@ -39,6 +40,15 @@ class MemberDataTests {
 		assertThat(data.resolve("times.tmp")).doesNotExist();
 		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");
 		assertThat(places.get(places.size() - 1)).isDirectoryRecursivelyContaining("glob:**-*.log");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "force-done", "force-done.tmp", "meta.tmp", "forced.tmp" })
+	void nothingThatACrashLeavesPreventsARestore(String file) throws IOException {
+		use(this.directory, this.directory.resolve("log"));
+		Files.createFile(this.directory.resolve(file));
+		new MemberData(this.directory, null).setAside();
+		assertThatNoException().isThrownBy(() -> DataDirectory.requireRestorable(new FileDisk(), this.directory, null));
 	}
 
 	/** It was killed when another member joined, and may have continued alone. */
