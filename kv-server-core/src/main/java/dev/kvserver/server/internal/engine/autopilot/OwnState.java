@@ -122,8 +122,11 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 		return engine.consensus().appliedIndex(engine.store().view().appliedIndex());
 	}
 
+	/** Runs for each call. The store is asked first, since the consensus takes a lock. */
 	private boolean isCurrent(Engine engine) {
-		return engine.isUp() && engine.hasCaughtUp() && appliedIndex(engine) >= this.requiredIndex;
+		long required = this.requiredIndex;
+		return engine.isUp() && engine.hasCaughtUp()
+				&& (engine.store().view().appliedIndex() >= required || appliedIndex(engine) >= required);
 	}
 
 	/** Returns the engine if it can serve calls without a delay. */
