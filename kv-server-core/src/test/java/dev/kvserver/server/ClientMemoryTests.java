@@ -150,7 +150,7 @@ class ClientMemoryTests {
 			this.engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 			});
 			ClientMemoryTests.this.open.add(this.engine);
-			this.clientPort = new ClientPort(options, options.port(), this.engine, KvServerExtensions.NONE);
+			this.clientPort = new ClientPort(options, options.port(), this.engine, null, KvServerExtensions.NONE);
 			ClientMemoryTests.this.open.add(this.clientPort);
 			this.clientPort.open();
 			this.channel = connect();

@@ -190,7 +190,8 @@ class LeavingCallersTests {
 	}
 
 	private ClientPort open() {
-		ClientPort opened = new ClientPort(this.options, this.options.port(), this.engine, KvServerExtensions.NONE);
+		ClientPort opened = new ClientPort(this.options, this.options.port(), this.engine, null,
+				KvServerExtensions.NONE);
 		opened.open();
 		return opened;
 	}

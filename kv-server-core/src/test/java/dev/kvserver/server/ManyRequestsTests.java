@@ -106,7 +106,7 @@ class ManyRequestsTests {
 	private void run(Requests requests) throws Exception {
 		KvServerOptions options = options();
 		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
-		}); ClientPort listener = new ClientPort(options, options.port(), engine, KvServerExtensions.NONE)) {
+		}); ClientPort listener = new ClientPort(options, options.port(), engine, null, KvServerExtensions.NONE)) {
 			listener.open();
 			int port = listener.addresses(Serves.ALL).get(0).getPort();
 			ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

@@ -65,10 +65,6 @@ public final class ClientPort implements AutoCloseable {
 	/** None without autopilot. */
 	private final @Nullable Autopilot autopilot;
 
-	public ClientPort(KvServerOptions options, PortOptions portOptions, Engine engine, KvServerExtensions added) {
-		this(options, portOptions, engine, null, added);
-	}
-
 	/** Creates the port of a server that has an engine, an autopilot, or both. */
 	public ClientPort(KvServerOptions options, PortOptions portOptions, @Nullable Engine engine,
 			@Nullable Autopilot autopilot, KvServerExtensions added) {
