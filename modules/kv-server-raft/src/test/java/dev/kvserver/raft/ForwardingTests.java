@@ -9,14 +9,17 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -41,8 +44,10 @@ import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.SnapshotRequest;
 import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -53,11 +58,14 @@ import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvOperations;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvMember;
 import dev.kvserver.server.tls.ClientAuthentication;
@@ -81,6 +89,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -111,13 +121,21 @@ class ForwardingTests {
 
 	private static final int CLIENT = 3;
 
+	/** Only runs during one test. */
+	private static final int SMALL_CLIENT = 4;
+
 	private static final int LAST = Order.DEFAULT + 1;
 
 	private static final Metadata.Key<String> KNOWN = key("known-user");
 
+	private static final Metadata.Key<String> COUNTED = key("counted");
+
 	private final List<AutoCloseable> opened = new ArrayList<>();
 
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+	/** Those of the calls with the header {@link #COUNTED}. */
+	private final List<Holding> holdings = new CopyOnWriteArrayList<>();
 
 	private PilotedCluster cluster;
 
@@ -135,17 +153,24 @@ class ForwardingTests {
 			.clientAuth(ClientAuthentication.REQUIRE)
 			.plaintextToo(true)
 			.build();
-		this.cluster = new PilotedCluster(directory, 4, 3);
+		this.cluster = new PilotedCluster(directory, 5, 3);
 		this.cluster.clientPort = (port) -> port.tls(tls).limits(PortLimits.DEFAULTS.withMaxBufferedBytes(4 << 20));
 		this.cluster.auth = AuthOptions.DEFAULTS.withBcryptCost(4)
 			.withDeclaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
 				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))));
 		this.cluster.extensions = new KvServerExtensions(List.of(), List.of(),
 				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant"))),
-				(call, headers) -> headers.get(KNOWN), false);
-		this.cluster.startAll();
+				(call, headers) -> user(headers), false);
+		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");
+	}
+
+	private @Nullable String user(Metadata headers) {
+		if (headers.containsKey(COUNTED)) {
+			this.holdings.add(ResponseHolder.CURRENT.get().holding());
+		}
+		return headers.get(KNOWN);
 	}
 
 	@AfterAll
@@ -258,6 +283,48 @@ class ForwardingTests {
 			bytes += parts.next().getBlob().size();
 		}
 		return bytes;
+	}
+
+	@Test
+	void aWriteWithAResponseTooLargeForTheReplicaIsNotReportedAsRefused() {
+		available(() -> put(this.root, "too-large", ByteString.copyFrom(new byte[600_000])));
+		RangeRequest read = RangeRequest.newBuilder().setKey(text("too-large")).build();
+		TxnRequest write = TxnRequest.newBuilder()
+			.addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(text("carried-out"))))
+			.addSuccess(RequestOp.newBuilder().setRequestRange(read))
+			.build();
+		UnaryOperator<PortOptions.Builder> usual = this.cluster.clientPort;
+		this.cluster.clientPort = (port) -> port
+			.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1 << 10).withMaxBufferedBytes(550_000));
+		this.cluster.start(SMALL_CLIENT);
+		this.cluster.clientPort = usual;
+		try {
+			KVGrpc.KVBlockingStub small = KVGrpc.newBlockingStub(with(plain(SMALL_CLIENT), KNOWN, "root"));
+
+			assertThat(outcome(() -> small.txn(write))).isEqualTo(EtcdError.RESPONSE_LOST.text());
+			assertThat(this.cluster.has(0, "carried-out")).isTrue();
+			assertThatThrownBy(() -> available(() -> small.range(read))).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+		}
+		finally {
+			this.cluster.stop(SMALL_CLIENT);
+		}
+	}
+
+	/** The limit depends on the heap, and is too far away to wait for an eviction. */
+	@Test
+	void callsOverHttp1LeaveNothingInTheCountOfTheirConnection() throws Exception {
+		HttpRequest range = request(CLIENT, "/v3/kv/range", "{\"key\":\"Zw==\"}")
+			.header("Grpc-Metadata-counted", "true")
+			.build();
+		Holding connection;
+		do {
+			this.http.send(range, HttpResponse.BodyHandlers.discarding());
+			connection = this.holdings.get(this.holdings.size() - 1);
+		}
+		while (Collections.frequency(this.holdings, connection) < 50);
+
+		// Each call counts 4 KB while it runs.
+		assertThat(connection).extracting("keptBytes", InstanceOfAssertFactories.LONG).isBetween(0L, 100_000L);
 	}
 
 	@Test
@@ -437,13 +504,16 @@ class ForwardingTests {
 	}
 
 	private Stream<String> http(int replica, String path, String body) {
+		return this.http.sendAsync(request(replica, path, body).build(), HttpResponse.BodyHandlers.ofLines())
+			.join()
+			.body();
+	}
+
+	private HttpRequest.Builder request(int replica, String path, String body) {
 		InetSocketAddress address = this.cluster.get(replica).addresses().get(0);
-		HttpRequest request = HttpRequest
-			.newBuilder(URI.create("http://" + address.getHostString() + ":" + address.getPort() + path))
+		return HttpRequest.newBuilder(URI.create("http://" + address.getHostString() + ":" + address.getPort() + path))
 			.header("Grpc-Metadata-" + KNOWN.name(), "root")
-			.method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body))
-			.build();
-		return this.http.sendAsync(request, HttpResponse.BodyHandlers.ofLines()).join().body();
+			.method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body));
 	}
 
 	private X509Bundle certificate(String name) throws Exception {

@@ -51,13 +51,18 @@ public final class PeerPort implements AutoCloseable {
 	private final KvPort port;
 
 	private PeerPort(PortOptions options) {
+		this.port = KvPort.forPeers(adjust(options), this.routes);
+		this.port.expectMore();
+	}
+
+	/** Replaces the limits and times that are meant for clients. */
+	static PortOptions adjust(PortOptions options) {
 		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
 		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes(WINDOW_BYTES);
-		this.port = KvPort.forPeers(new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(),
-				options.tls(), limits, options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT),
-				options.sockets(), Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)),
-				options.httpIdleTimeout(), options.reflection()), this.routes);
-		this.port.expectMore();
+		return new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(), options.tls(), limits,
+				options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT), options.sockets(),
+				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
+				options.reflection());
 	}
 
 	/**
