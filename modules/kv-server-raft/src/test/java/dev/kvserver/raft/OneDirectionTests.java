@@ -89,11 +89,15 @@ class OneDirectionTests {
 		this.cluster.proxy(leader).refuseNew();
 		this.cluster.proxy(other).refuseNew();
 
-		try (LogMessages log = new LogMessages("dev.kvserver.raft.snapshot")) {
+		try (LogMessages log = new LogMessages("dev.kvserver.raft.snapshot");
+				LogMessages startup = new LogMessages("dev.kvserver.server.internal.engine.startup")) {
 			this.members.start(behind);
 
 			this.cluster.awaitService(behind);
 			assertThat(log.contain("Receiving the whole state")).isTrue();
+			assertThat(log.contain("Received the whole state")).isTrue();
+			assertThat(startup.contain("Importing the received state")).isTrue();
+			assertThat(startup.contain("Imported the received state")).isTrue();
 			await().until(() -> log.contain("The whole state was sent"));
 		}
 	}

@@ -42,6 +42,9 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	 */
 	private static final long FREE_BYTES = 2L * SegmentLog.SEGMENT_BYTES_DEFAULT + CHECKED_BYTES;
 
+	/** The progress is logged in steps of this size. */
+	private static final long PROGRESS_BYTES = 100 << 20;
+
 	/** The time until the next attempt if it would probably fail, too. */
 	private static final long PAUSE_SECONDS = 10;
 
@@ -74,6 +77,9 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	private @Nullable DiskFile file;
 
 	private long position;
+
+	/** Of all files. */
+	private long receivedBytes;
 
 	private CRC32C checksum = new CRC32C();
 
@@ -158,6 +164,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		if (received == null || !this.complete) {
 			throw new IOException("the snapshot is not complete");
 		}
+		logger.info("Received the whole state, {} MB. Checking it", this.receivedBytes >> 20);
 		verify(target, received);
 		ReceivedSnapshot.complete(this.directory, received);
 		this.peers.metrics().downloads().end(begin);
@@ -186,6 +193,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 				this.checksum.update(part, 1, part.length - 1);
 				file().write(ByteBuffer.wrap(part, 1, part.length - 1), this.position);
 				this.position += part.length - 1;
+				count(part.length - 1);
 			}
 			case CHECKSUM -> {
 				require(part.length == 1 + Integer.BYTES
@@ -197,6 +205,13 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 				this.file = null;
 			}
 			case END -> this.complete = this.file == null;
+		}
+	}
+
+	private void count(int bytes) {
+		this.receivedBytes += bytes;
+		if (this.receivedBytes % PROGRESS_BYTES < bytes) {
+			logger.info("Received {} MB of the state so far", this.receivedBytes >> 20);
 		}
 	}
 

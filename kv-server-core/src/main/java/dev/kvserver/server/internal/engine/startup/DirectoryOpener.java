@@ -40,6 +40,8 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -48,6 +50,8 @@ import static java.util.Objects.requireNonNull;
  * the closer.
  */
 public final class DirectoryOpener {
+
+	private static final Logger logger = LoggerFactory.getLogger(DirectoryOpener.class);
 
 	/** The directory for the files of a cluster, in the directory of the log. */
 	private static final String CONSENSUS = "raft";
@@ -182,10 +186,14 @@ public final class DirectoryOpener {
 		try (Storage present = openStorage(directory)) {
 			applied = AppliedIndex.read(present);
 		}
-		if (applied < snapshot.index()
-				&& new ReceivedState(snapshot.files(), snapshot.index()).verifyOrDelete(this.disk)) {
+		if (applied >= snapshot.index()) {
+			return;
+		}
+		logger.info("Importing the received state, which reaches to entry {}", snapshot.index());
+		if (new ReceivedState(snapshot.files(), snapshot.index()).verifyOrDelete(this.disk)) {
 			this.disk.delete(directory.indexFile());
 			new SavedDatabase(this.disk, directory.databaseDirectory()).install(snapshot.files());
+			logger.info("Imported the received state. Loading it");
 		}
 	}
 
