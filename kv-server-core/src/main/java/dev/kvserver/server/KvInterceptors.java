@@ -44,7 +44,9 @@ public final class KvInterceptors {
 
 	/**
 	 * Refuses methods with {@code etcdserver: permission denied}. A transaction is also
-	 * refused if it contains a range, a put or a delete, and that method is denied.
+	 * refused if it contains a range, a put or a delete, and that method is denied. With
+	 * {@code etcdserverpb.KV/Range}, all methods of {@code inspectpb.Inspect} except
+	 * {@code Overview} are refused, since they show keys.
 	 * @param methods full names such as {@code etcdserverpb.KV/Compact}, with {@code *}
 	 * after the slash for all methods of a service; unknown ones have no effect
 	 * @return the interceptor

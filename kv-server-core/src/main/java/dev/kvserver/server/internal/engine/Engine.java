@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine;
 
 import java.util.List;
+import java.util.concurrent.Executor;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
@@ -15,6 +16,8 @@ import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.compact.ChangeTimes;
+import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -31,9 +34,13 @@ import dev.kvserver.server.internal.service.watch.WatchLoop;
 import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
+import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +67,8 @@ public final class Engine implements AutoCloseable {
 
 	private final Replication replication;
 
+	private final ChangeTimes changeTimes;
+
 	private final AuthParts auth;
 
 	private final ResponseHeaders headers;
@@ -79,11 +88,15 @@ public final class Engine implements AutoCloseable {
 	private Engine(KvServerOptions options, DataOpener opener, EngineResources resources) {
 		this.resources = resources;
 		this.data = opener.open(options, resources.closer());
-		this.state = new StateLoader(options, this.data, resources).load();
+		Executor background = resources.closer()
+			.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
+			.executor();
+		this.state = new StateLoader(options, this.data, resources).load(background);
 		this.replication = new Replication(options, opener, this.data, this.state, resources);
 
 		MvccStore store = this.state.store();
 		Consensus consensus = this.replication.consensus();
+		this.changeTimes = resources.closer().add(loadTimes(options, this.data, background, store));
 		this.auth = new AuthParts(options.auth(), this.state.auth(), resources.closer());
 		this.headers = new ResponseHeaders(this.data.clusterId(), this.data.memberId(), () -> store.view().revision(),
 				consensus.leadership()::term);
@@ -106,7 +119,7 @@ public final class Engine implements AutoCloseable {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, resources);
-			engine.replication.start(engine.watches, engine.space);
+			engine.replication.start(engine::published, engine.space);
 			return engine;
 		}
 		catch (StorageException ex) {
@@ -117,6 +130,18 @@ public final class Engine implements AutoCloseable {
 			resources.close();
 			throw ex;
 		}
+	}
+
+	private static ChangeTimes loadTimes(KvServerOptions options, OpenedData data, Executor background,
+			MvccStore store) {
+		CheckpointFile index = data.checkpoint();
+		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), "applied") : null;
+		return new ChangeTimes(options.clock(), file, background, store.view().revision());
+	}
+
+	private void published(StoreView view, List<EventBatch> batches) {
+		this.watches.published(view, batches);
+		this.changeTimes.applied(view.revision(), hasCaughtUp());
 	}
 
 	private static WatchLoop startWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
@@ -193,6 +218,11 @@ public final class Engine implements AutoCloseable {
 
 	public MvccStore store() {
 		return this.state.store();
+	}
+
+	/** Returns when revisions were applied. */
+	public ChangeTimes changeTimes() {
+		return this.changeTimes;
 	}
 
 	public Lessor lessor() {

@@ -15,6 +15,7 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.compact.EarlyCompactor;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
+import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
@@ -184,7 +185,7 @@ final class Replication {
 			// Like etcd, a server without early compactions waits a whole retention.
 			CheckpointFile index = this.options.compaction().early() ? this.data.checkpoint() : null;
 			RevisionTimes times = new RevisionTimes(this.options.clock(),
-					(index != null) ? new RevisionTimes.Location(index.disk(), index.directory()) : null,
+					(index != null) ? new TimesFile(index.disk(), index.directory(), "times") : null,
 					store.view().revision());
 			LoopThread thread = this.resources.make("kv-compactor",
 					new AutoCompactor(policy, () -> store.view().revision(), times, this.consensus.proposer(),

@@ -13,7 +13,6 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
-import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.options.KvServerOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,16 +37,15 @@ final class StateLoader {
 	}
 
 	/** Blocks on the disk. */
-	ReplicatedState load() {
-		MvccStore store = openStore();
+	ReplicatedState load(Executor background) {
+		MvccStore store = openStore(background);
 		return new ReplicatedState(store, loadLeases(store), AlarmStore.load(this.data.storage()),
 				this.data.members(this.options), loadUsers());
 	}
 
-	private MvccStore openStore() {
+	private MvccStore openStore(Executor background) {
 		Closer closer = this.resources.closer();
 		EngineFailure failure = this.resources.failure();
-		Executor background = closer.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX)).executor();
 		MvccStore store = MvccStore.open(this.data.storage(), mvccOptions(), background, this.data.checkpoint());
 		closer.add(() -> {
 			if (failure.isBroken()) {

@@ -24,6 +24,8 @@ public final class Workers implements AutoCloseable {
 
 	private static final int SCRAPES_WAITING_MAX = 64;
 
+	private static final int INSPECTIONS_WAITING_MAX = 256;
+
 	private final WorkerPool readers = new WorkerPool("kv-reader", READERS, READERS_WAITING_MAX).slowingCallers();
 
 	private final WorkerPool gateway = new WorkerPool("kv-gateway", READERS, GatewayJobs.WAITING_MAX);
@@ -31,6 +33,8 @@ public final class Workers implements AutoCloseable {
 	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
 
 	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
+
+	private final WorkerPool inspection = new WorkerPool("kv-inspect", READERS, INSPECTIONS_WAITING_MAX);
 
 	private final WorkerPool scrapes = new WorkerPool("kv-scrape", 1, SCRAPES_WAITING_MAX);
 
@@ -57,6 +61,11 @@ public final class Workers implements AutoCloseable {
 		return this.scrapes.executor();
 	}
 
+	/** Runs the calls of the service Inspect, which must not delay other reads. */
+	public Executor inspection() {
+		return this.inspection.executor();
+	}
+
 	/** Runs jobs that can take minutes, one at a time. */
 	public Executor maintenance() {
 		return this.maintenance.executor();
@@ -76,7 +85,8 @@ public final class Workers implements AutoCloseable {
 
 	@Override
 	public void close() {
-		List.of(this.scrapes, this.snapshots, this.maintenance, this.gateway, this.readers).forEach(WorkerPool::close);
+		List.of(this.inspection, this.scrapes, this.snapshots, this.maintenance, this.gateway, this.readers)
+			.forEach(WorkerPool::close);
 		this.extensions.close();
 	}
 

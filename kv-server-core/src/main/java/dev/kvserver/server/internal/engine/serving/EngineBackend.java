@@ -50,6 +50,11 @@ final class EngineBackend implements PortBackend {
 	}
 
 	@Override
+	public ServerServiceDefinition inspect() {
+		return this.etcd.inspect();
+	}
+
+	@Override
 	public List<ServerInterceptor> interceptors() {
 		return Services.interceptors(this.options, this.engine, this.added.interceptors(), this.added.authenticator(),
 				this.forwarder);

@@ -11,6 +11,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
@@ -42,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder implements AutoCloseable {
 
 	private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
+
+	/** The methods about a member besides those of the service Maintenance. */
+	private static final Set<String> OF_MEMBER = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
+			InspectGrpc.SERVICE_NAME + "/Load");
 
 	private final Autopilot autopilot;
 
@@ -107,7 +112,7 @@ public final class Forwarder implements AutoCloseable {
 	private <Q, A> ServerCall.Listener<Q> divert(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
-		return (this.autopilot.forwards() && !method.startsWith("grpc.")
+		return (this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
 				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(call, headers)
 						: next.startCall(call, headers);
 	}

@@ -16,7 +16,15 @@ interface PortBackend extends AutoCloseable {
 	/** Returns etcd's services, without interceptors. */
 	List<ServerServiceDefinition> services();
 
-	/** Returns their interceptors, in the order in which a call passes them. */
+	/**
+	 * Returns the service Inspect, without interceptors. It is not one of the
+	 * {@link #services()}, and the first call of this method loads its classes.
+	 */
+	ServerServiceDefinition inspect();
+
+	/**
+	 * Returns the interceptors of all services, in the order in which they are passed.
+	 */
 	List<ServerInterceptor> interceptors();
 
 	/** Returns the HTTP routes besides the gateway. */

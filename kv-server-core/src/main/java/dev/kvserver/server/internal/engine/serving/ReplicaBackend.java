@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
@@ -85,6 +86,11 @@ final class ReplicaBackend implements PortBackend {
 
 	private <Q, A> void add(ServerServiceDefinition.Builder builder, MethodDescriptor<Q, A> method) {
 		builder.addMethod(method, this.forwarder::forward);
+	}
+
+	@Override
+	public ServerServiceDefinition inspect() {
+		return forwarding(InspectGrpc.getServiceDescriptor());
 	}
 
 	@Override

@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
@@ -19,6 +20,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
+import dev.kvserver.server.internal.service.inspect.InspectService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.CatchUpInterceptor;
@@ -26,6 +28,7 @@ import dev.kvserver.server.internal.service.rpc.ClosedCalls;
 import dev.kvserver.server.internal.service.rpc.ClusterService;
 import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
+import dev.kvserver.server.internal.service.rpc.LimitedReads;
 import dev.kvserver.server.internal.service.rpc.MaintenanceService;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
@@ -58,7 +61,7 @@ public final class Services {
 	private final Supplier<List<String>> clientUrls;
 
 	/** Services besides etcd's. */
-	private final List<ServerServiceDefinition> others;
+	private final List<ServerServiceDefinition> others = new ArrayList<>();
 
 	private final ClusterService cluster;
 
@@ -70,12 +73,10 @@ public final class Services {
 
 	private final LockService locks;
 
-	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			List<ServerServiceDefinition> others) {
+	private Services(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
-		this.others = others;
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
 				engine.auth().access(), InstantSource.system());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
@@ -88,7 +89,7 @@ public final class Services {
 	/** The client URLs are read when they are needed, since they can change. */
 	public static Services forClients(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
 		engine.beforeClients();
-		return new Services(options, engine, clientUrls, List.of());
+		return new Services(options, engine, clientUrls);
 	}
 
 	/**
@@ -99,8 +100,18 @@ public final class Services {
 	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls) {
 		List<ServiceDescriptor> offered = descriptors(options);
 		offered.add(ReportedCaller.SERVICE);
-		return new AttachedServices(offered, (engine) -> withoutPort(options, engine, clientUrls),
+		if (options.cluster().autopilot() != null) {
+			// No other server has replicas, and so need not load these classes.
+			offered.add(InspectGrpc.getServiceDescriptor());
+		}
+		return new AttachedServices(offered, (engine) -> onPeerPort(options, engine, clientUrls),
 				(engine) -> List.of(new OfReplicas(ofEmbedder(engine), ofForwarded(engine))), null);
+	}
+
+	private static Services onPeerPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+		Services services = withoutPort(options, engine, clientUrls);
+		services.others.add(services.inspect());
+		return services;
 	}
 
 	/** Returns the services with all permissions, including their interceptors. */
@@ -111,8 +122,8 @@ public final class Services {
 
 	/** Such services are not told when the client port opens. */
 	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
-		Services services = new Services(options, engine, clientUrls,
-				List.of(ReportedCaller.service(engine.auth().access())));
+		Services services = new Services(options, engine, clientUrls);
+		services.others.add(ReportedCaller.service(engine.auth().access()));
 		services.cluster.advertise(clientUrls);
 		return services;
 	}
@@ -157,6 +168,19 @@ public final class Services {
 			services.add(this.locks);
 		}
 		return Stream.concat(services.stream().map(BindableService::bindService), this.others.stream()).toList();
+	}
+
+	/**
+	 * Creates the service Inspect, without interceptors. Clients do not get it with
+	 * {@link #bind()}, so its classes are only loaded if this method is called. Each
+	 * instance limits the calls of a user for itself.
+	 */
+	public ServerServiceDefinition inspect() {
+		LimitedReads reads = new LimitedReads(this.engine.auth().access(), this.engine.workers().inspection(),
+				this.engine.memory());
+		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.changeTimes(),
+				this.engine.clock())
+			.bindService();
 	}
 
 	/** Returns the interceptors in the order in which a call passes them. */

@@ -43,6 +43,19 @@ public final class Access {
 		return this.auth.state().enabled() ? AuthInterceptor.credentials() : Credentials.NONE;
 	}
 
+	/**
+	 * Identifies a caller, and finds the keys that it may access.
+	 * @param credentials the caller's credentials, see {@link #ofCall()}
+	 * @return its ranges
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN},
+	 * {@code USER_EMPTY}, {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
+	 */
+	public CallerRanges ranges(Credentials credentials) {
+		AuthState state = this.auth.state();
+		AuthInfo info = state.enabled() ? this.auth.identify(credentials, state) : AuthInfo.ANONYMOUS;
+		return new CallerRanges(info, state.isAdmin(info), state.readable(info), state.writable(info));
+	}
+
 	/** Checks a range before it is read. The result is for {@link #checkUnchanged}. */
 	AuthInfo checkRead(Credentials credentials, RangeRequest request) {
 		AuthState state = this.auth.state();
@@ -82,7 +95,7 @@ public final class Access {
 	}
 
 	/** Checks that users and roles have not changed since a read was allowed. */
-	void checkUnchanged(AuthInfo info) {
+	public void checkUnchanged(AuthInfo info) {
 		if (!info.isAnonymous()) {
 			this.auth.checkUnchanged(info);
 		}

@@ -9,6 +9,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -43,10 +44,18 @@ public final class CallRefusal implements KvServerInterceptor {
 				(request) -> !Changes.isRead(request));
 	}
 
-	/** Refuses methods, and transactions with an operation that one of them performs. */
+	/**
+	 * Refuses methods, and transactions with an operation that one of them performs. With
+	 * Range, it refuses the methods of Inspect that show keys.
+	 */
 	public static CallRefusal ofMethods(Predicate<String> denied) {
-		return new CallRefusal(denied, Set.of(TXN),
+		boolean keysDenied = denied.test(KVGrpc.getRangeMethod().getFullMethodName());
+		return new CallRefusal((method) -> denied.test(method) || (keysDenied && showsKeys(method)), Set.of(TXN),
 				(request) -> request instanceof TxnRequest txn && contains(txn, denied));
+	}
+
+	private static boolean showsKeys(String method) {
+		return method.startsWith(InspectGrpc.SERVICE_NAME + "/") && !method.endsWith("/Overview");
 	}
 
 	private static boolean contains(TxnRequest txn, Predicate<String> denied) {

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class CatchUpInterceptor implements ServerInterceptor {
 
 	/** Needed to find out why a member does not catch up. */
-	private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
+	private static final Set<String> STATUS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
+			InspectGrpc.SERVICE_NAME + "/Overview");
 
 	/**
 	 * Clients also take the revision from the status, and a member usually catches up
@@ -77,7 +80,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 		Delayed<Q> delayed = new Delayed<>();
 		Runnable begin = beginning(delayed, call, () -> withToken(call, headers, next));
 		Reader waiting = Reader.of(begin, (failure) -> close(call, failure));
-		if (method.equals(STATUS) && !this.auth.isMissing()) {
+		if (STATUS.contains(method) && !this.auth.isMissing()) {
 			this.gate.awaitWithoutTimeout(waiting);
 			AFTER_STATUS_DELAY.execute(() -> {
 				if (this.gate.remove(waiting)) {

@@ -9,6 +9,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
+import dev.kvserver.proto.inspectpb.OverviewRequest;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -140,7 +141,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 
 		@Override
 		public void onMessage(Q message) {
-			if (message instanceof StatusRequest
+			if (message instanceof StatusRequest || message instanceof OverviewRequest
 					|| (message instanceof RangeRequest range && range.getSerializable())) {
 				super.onMessage(message);
 			}

@@ -93,6 +93,30 @@ public final class AuthState {
 		}
 	}
 
+	/**
+	 * The keys that a caller may read.
+	 * @param info the caller
+	 * @return ascending ranges with gaps between them; one with all keys for the role
+	 * {@code root}, and while auth is disabled
+	 * @throws dev.kvserver.api.EtcdException as {@link #checkRead}
+	 */
+	public List<KeyRange> readable(AuthInfo info) {
+		ResolvedUser user = caller(info);
+		return (user == null || user.root) ? List.of(KeyRange.all()) : user.readable.ranges();
+	}
+
+	/**
+	 * The keys that a caller may put or delete.
+	 * @param info the caller
+	 * @return ascending ranges with gaps between them; one with all keys for the role
+	 * {@code root}, and while auth is disabled
+	 * @throws dev.kvserver.api.EtcdException as {@link #checkRead}
+	 */
+	public List<KeyRange> writable(AuthInfo info) {
+		ResolvedUser user = caller(info);
+		return (user == null || user.root) ? List.of(KeyRange.all()) : user.writable.ranges();
+	}
+
 	/** The user that calls, or null while auth is disabled. */
 	private @Nullable ResolvedUser caller(AuthInfo info) {
 		if (!this.enabled) {

@@ -63,6 +63,15 @@ final class KeyIntervals {
 		return end == NO_END || (other != NO_END && Arrays.compareUnsigned(end, other) >= 0);
 	}
 
+	/** The intervals that are not empty, in ascending order. */
+	List<KeyRange> ranges() {
+		List<KeyRange> ranges = new ArrayList<>();
+		for (int i = 0; i < this.starts.length; i++) {
+			ranges.add(KeyRange.between(this.starts[i], (this.ends[i] != NO_END) ? this.ends[i] : null));
+		}
+		return ranges.stream().filter((range) -> !range.isEmpty()).toList();
+	}
+
 	/** Whether all keys of a range are in the union. */
 	boolean contains(KeyRange range) {
 		int found = Arrays.binarySearch(this.starts, range.start(), Arrays::compareUnsigned);

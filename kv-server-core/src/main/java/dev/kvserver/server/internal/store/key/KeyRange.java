@@ -64,6 +64,20 @@ public final class KeyRange {
 		return new KeyRange(start, end, false);
 	}
 
+	/** Creates the range of the keys with a prefix; of all keys if it is empty. */
+	public static KeyRange prefix(byte[] prefix) {
+		int length = prefix.length;
+		while (length > 0 && prefix[length - 1] == (byte) 0xff) {
+			length--;
+		}
+		if (length == 0) {
+			return between(prefix, null);
+		}
+		byte[] end = Arrays.copyOf(prefix, length);
+		end[length - 1]++;
+		return between(prefix, end);
+	}
+
 	/** Returns the range of all keys. */
 	public static KeyRange all() {
 		return ALL;
@@ -80,6 +94,18 @@ public final class KeyRange {
 	 */
 	public byte @Nullable [] end() {
 		return this.single ? Arrays.copyOf(this.start, this.start.length + 1) : this.end;
+	}
+
+	/** Returns the keys that are in both ranges; can be empty. */
+	public KeyRange intersection(KeyRange other) {
+		byte[] otherEnd = other.end();
+		return between((Arrays.compareUnsigned(this.start, other.start) >= 0) ? this.start : other.start,
+				(otherEnd != null && isBelowEnd(otherEnd)) ? otherEnd : end());
+	}
+
+	/** Returns the part of this range from a key on; can be empty. */
+	public KeyRange from(byte[] key) {
+		return intersection(between(key, null));
 	}
 
 	/** Whether this is a single key, from a request without {@code range_end}. */

@@ -195,7 +195,7 @@ public final class KeyIndex {
 	}
 
 	/** The index of the newest change at or below a revision, or -1. */
-	private int newestAtOrBelow(long revision) {
+	int newestAtOrBelow(long revision) {
 		if (this.modRevision <= revision) {
 			return this.olderCount;
 		}
@@ -213,7 +213,7 @@ public final class KeyIndex {
 		return high;
 	}
 
-	private long mainAt(int i) {
+	long mainAt(int i) {
 		return (i == this.olderCount) ? this.modRevision : this.older[2 * i];
 	}
 
@@ -221,7 +221,12 @@ public final class KeyIndex {
 		return (i == this.olderCount) ? this.sub : this.older[2 * i + 1] & Integer.MAX_VALUE;
 	}
 
-	private boolean isTombstoneAt(int i) {
+	/** The size of the value of the {@code i}th change, 0 for a delete. */
+	long valueBytesAt(int i) {
+		return (i == this.olderCount) ? valueBytes() : valueBytes(this.older[2 * i + 1]);
+	}
+
+	boolean isTombstoneAt(int i) {
 		return (i == this.olderCount) ? !isLive() : (this.older[2 * i + 1] & TOMBSTONE) != 0;
 	}
 

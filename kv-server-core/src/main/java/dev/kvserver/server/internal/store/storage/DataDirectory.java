@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   db/      the store
  *   index    checkpoint of the index, for a faster start; may be deleted
  *   times    when the store had which revision, for periodic compaction; may be deleted
+ *   applied  when revisions were applied, to show it with the history; may be deleted
  *   progress of a member of a cluster, with a copy in db/: see {@link ProgressFiles}
  *   restore  exists while data is being restored, and if that was interrupted
  * </pre>

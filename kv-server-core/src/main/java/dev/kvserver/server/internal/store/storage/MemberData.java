@@ -33,8 +33,8 @@ public final class MemberData {
 	/** What a data directory can contain although it has no member. */
 	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp");
 
-	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "snapshot", "progress",
-			"restore", "forced");
+	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "applied", "snapshot",
+			"progress", "restore", "forced");
 
 	/** The files of the log, whose directory can have others, too. */
 	private static final Pattern OF_LOG = Pattern.compile("raft|spare\\.tmp|[0-9a-f]{16}-[0-9a-f]{16}\\.log");

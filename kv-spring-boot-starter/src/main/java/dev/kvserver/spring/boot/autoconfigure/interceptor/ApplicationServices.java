@@ -13,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import io.grpc.BindableService;
@@ -107,7 +108,7 @@ public final class ApplicationServices {
 		return Stream.of(KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(),
 				LeaseGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor(),
 				MaintenanceGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor(),
-				LockGrpc.getServiceDescriptor(), HealthGrpc.getServiceDescriptor(),
+				LockGrpc.getServiceDescriptor(), InspectGrpc.getServiceDescriptor(), HealthGrpc.getServiceDescriptor(),
 				ServerReflectionGrpc.getServiceDescriptor());
 	}
 

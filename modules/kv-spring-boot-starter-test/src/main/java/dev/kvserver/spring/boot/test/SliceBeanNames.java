@@ -16,7 +16,8 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  */
 final class SliceBeanNames implements BeanPostProcessor {
 
-	private static final List<String> OWN_PACKAGES = List.of("etcdserverpb.", "v3electionpb.", "v3lockpb.", "grpc.");
+	private static final List<String> OWN_PACKAGES = List.of("etcdserverpb.", "v3electionpb.", "v3lockpb.",
+			"inspectpb.", "grpc.");
 
 	private final ListableBeanFactory beans;
 

@@ -1,0 +1,75 @@
+package dev.kvserver.server.internal.replication.compact;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.DiskFile;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+import org.slf4j.Logger;
+
+/**
+ * A file with times of revisions: rows of numbers, and a checksum. A server can do
+ * without it, so failures are only logged. All methods block on the disk.
+ *
+ * @param disk the disk
+ * @param directory the data directory
+ * @param name the name of the file
+ */
+public record TimesFile(Disk disk, Path directory, String name) {
+
+	private static final Logger logger = LimitedLogger.getLogger(TimesFile.class);
+
+	/** More than a retention of 100 years needs. */
+	private static final int BYTES_MAX = 256 << 20;
+
+	/** Returns the numbers of all rows; none if the file is missing or damaged. */
+	long[] read(int columns) {
+		Path file = this.directory.resolve(this.name);
+		try {
+			return this.disk.list(this.directory).contains(file) ? read(file, columns) : new long[0];
+		}
+		catch (StorageException ex) {
+			logger.warn("The times of earlier revisions cannot be read: {}", ex.getMessage());
+			return new long[0];
+		}
+	}
+
+	private long[] read(Path file, int columns) {
+		ByteBuffer content;
+		try (DiskFile open = this.disk.open(file)) {
+			content = ByteBuffer.allocate((int) Math.min(open.size(), BYTES_MAX));
+			open.read(content, 0);
+		}
+		int end = content.capacity() - Integer.BYTES;
+		if (end % (columns * Long.BYTES) != 0 || content.getInt(end) != checksum(content, end)) {
+			throw new StorageException(file + " is damaged", null);
+		}
+		long[] numbers = new long[end / Long.BYTES];
+		content.clear().asLongBuffer().get(numbers);
+		return numbers;
+	}
+
+	/** Replaces the content of the file. */
+	void write(long[] numbers) {
+		int end = numbers.length * Long.BYTES;
+		ByteBuffer content = ByteBuffer.allocate(end + Integer.BYTES);
+		content.asLongBuffer().put(numbers);
+		content.putInt(end, checksum(content, end));
+		try {
+			this.disk.replace(this.directory.resolve(this.name), content);
+		}
+		catch (StorageException ex) {
+			logger.warn("The times of revisions cannot be stored: {}", ex.getMessage());
+		}
+	}
+
+	private static int checksum(ByteBuffer content, int length) {
+		CRC32C crc = new CRC32C();
+		crc.update(content.slice(0, length));
+		return (int) crc.getValue();
+	}
+
+}

@@ -1,0 +1,121 @@
+package dev.kvserver.server.internal.service.inspect;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.inspectpb.ChildrenRequest;
+import dev.kvserver.proto.inspectpb.ChildrenResponse;
+import dev.kvserver.proto.inspectpb.DifferenceRequest;
+import dev.kvserver.proto.inspectpb.DifferenceResponse;
+import dev.kvserver.proto.inspectpb.HistoryRequest;
+import dev.kvserver.proto.inspectpb.HistoryResponse;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.proto.inspectpb.LeasesRequest;
+import dev.kvserver.proto.inspectpb.LeasesResponse;
+import dev.kvserver.proto.inspectpb.QueuesRequest;
+import dev.kvserver.proto.inspectpb.QueuesResponse;
+import dev.kvserver.proto.inspectpb.SearchRequest;
+import dev.kvserver.proto.inspectpb.SearchResponse;
+import dev.kvserver.server.internal.replication.compact.ChangeTimes;
+import dev.kvserver.server.internal.service.rpc.CallerRanges;
+import dev.kvserver.server.internal.service.rpc.LimitedReads;
+import dev.kvserver.server.internal.store.key.KeyRanges;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.mvcc.ChangeReader;
+import dev.kvserver.server.internal.store.mvcc.FolderReader;
+import dev.kvserver.server.internal.store.mvcc.KeySearch;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code inspectpb.Inspect}. It checks a request on the calling thread, and reads the
+ * latest view on another one.
+ */
+public final class InspectService extends InspectGrpc.InspectImplBase {
+
+	private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private final LimitedReads reads;
+
+	private final MvccStore store;
+
+	private final Lessor lessor;
+
+	private final ChangeTimes times;
+
+	private final Clock clock;
+
+	/**
+	 * Creates the service.
+	 * @param reads identifies callers and executes their requests
+	 * @param store the keys
+	 * @param lessor the leases
+	 * @param times when revisions were applied
+	 * @param clock limits the duration of a search
+	 */
+	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock) {
+		this.reads = reads;
+		this.store = store;
+		this.lessor = lessor;
+		this.times = times;
+		this.clock = clock;
+	}
+
+	@Override
+	public void children(ChildrenRequest request, StreamObserver<ChildrenResponse> observer) {
+		respond(InspectChecks.fault(request), observer, (caller) -> FolderReader.children(visible(caller), request));
+	}
+
+	@Override
+	public void search(SearchRequest request, StreamObserver<SearchResponse> observer) {
+		respond(InspectChecks.fault(request), observer, (caller) -> {
+			long beginNanos = this.clock.nanoTime();
+			return KeySearch.search(this.store, new KeyRanges(caller.readable()), request,
+					() -> this.clock.nanoTime() - beginNanos >= SEARCH_NANOS);
+		});
+	}
+
+	@Override
+	public void history(HistoryRequest request, StreamObserver<HistoryResponse> observer) {
+		respond(InspectChecks.fault(request), observer,
+				(caller) -> new ChangeReader(visible(caller)).history(request, this.times::period));
+	}
+
+	@Override
+	public void difference(DifferenceRequest request, StreamObserver<DifferenceResponse> observer) {
+		respond(InspectChecks.fault(request), observer,
+				(caller) -> new ChangeReader(visible(caller)).difference(request));
+	}
+
+	@Override
+	public void leases(LeasesRequest request, StreamObserver<LeasesResponse> observer) {
+		respond(InspectChecks.ofLimit(request.getLimit()), observer,
+				(caller) -> LeaseListing.read(this.lessor, caller, request));
+	}
+
+	@Override
+	public void queues(QueuesRequest request, StreamObserver<QueuesResponse> observer) {
+		respond(InspectChecks.ofLimit(request.getLimit()), observer,
+				(caller) -> QueueListing.read(visible(caller), request));
+	}
+
+	private VisibleKeys visible(CallerRanges caller) {
+		return new VisibleKeys(this.store.view(), new KeyRanges(caller.readable()));
+	}
+
+	private <T extends Message> void respond(@Nullable String fault, StreamObserver<T> observer,
+			Function<CallerRanges, T> read) {
+		if (fault != null) {
+			observer.onError(Status.INVALID_ARGUMENT.withDescription("kvserver: " + fault).asRuntimeException());
+		}
+		else {
+			this.reads.respond(observer, read);
+		}
+	}
+
+}

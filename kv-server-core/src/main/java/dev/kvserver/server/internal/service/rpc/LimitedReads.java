@@ -1,0 +1,129 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import io.grpc.stub.StreamObserver;
+
+/**
+ * Runs long reads on a pool that all users share. A user can only have a few of them
+ * running or waiting, so those of others soon get their turn. Any thread; no method
+ * blocks.
+ */
+public final class LimitedReads {
+
+	/** While auth is disabled, all callers are one user. */
+	private static final int OF_USER_MAX = 16;
+
+	private final Access access;
+
+	private final LargeResponses large;
+
+	/** The number of unfinished reads of the users that have any. Guarded by this. */
+	private final Map<String, Integer> unfinished = new HashMap<>();
+
+	/**
+	 * Creates an instance with its own limit for each user.
+	 * @param access identifies callers
+	 * @param pool executes the reads
+	 * @param memory the limit for the size of responses
+	 */
+	public LimitedReads(Access access, Executor pool, MemoryBudget memory) {
+		this.access = access;
+		this.large = new LargeResponses(memory, pool);
+	}
+
+	/**
+	 * Responds to the current gRPC call. It fails with {@code TOO_MANY_REQUESTS} if the
+	 * user or the pool has too many reads.
+	 * @param <T> the type of the response
+	 * @param observer receives the outcome
+	 * @param read creates the response, which must not reveal keys outside the caller's
+	 * ranges; may run more than once, or not at all if the caller has left
+	 */
+	public <T extends Message> void respond(StreamObserver<T> observer, Function<CallerRanges, T> read) {
+		Completion call = new UnaryCompletion<>(observer);
+		Credentials credentials = this.access.ofCall();
+		Attempt.now(call, () -> {
+			Completion admitted = admit(this.access.identify(credentials).user(), call);
+			Attempt.now(admitted, () -> this.large.read(0, admitted, (counted) -> {
+				CallerRanges caller = this.access.ranges(credentials);
+				T response = read.apply(caller);
+				counted.memory().add(response.getSerializedSize());
+				this.access.checkUnchanged(caller.info());
+				counted.done(response);
+			}));
+		});
+	}
+
+	private synchronized Completion admit(String user, Completion call) {
+		if (this.unfinished.getOrDefault(user, 0) >= OF_USER_MAX) {
+			throw EtcdError.TOO_MANY_REQUESTS.exception();
+		}
+		this.unfinished.merge(user, 1, Integer::sum);
+		return new Admitted(user, call);
+	}
+
+	private synchronized void finish(String user) {
+		this.unfinished.computeIfPresent(user, (same, count) -> (count > 1) ? count - 1 : null);
+	}
+
+	/** Makes room for the user's next read before it passes the outcome on. */
+	private final class Admitted implements Completion {
+
+		private final String user;
+
+		private final Completion call;
+
+		private final AtomicBoolean finished = new AtomicBoolean();
+
+		Admitted(String user, Completion call) {
+			this.user = user;
+			this.call = call;
+		}
+
+		/** Sending a response can fail, which is a second outcome. */
+		private Completion finished() {
+			if (this.finished.compareAndSet(false, true)) {
+				finish(this.user);
+			}
+			return this.call;
+		}
+
+		@Override
+		public void done(Message response) {
+			finished().done(response);
+		}
+
+		@Override
+		public void done(Message response, ResponseMemory taken) {
+			finished().done(response, taken);
+		}
+
+		@Override
+		public void failed(Throwable failure) {
+			finished().failed(failure);
+		}
+
+		@Override
+		public void onAbandoned(Runnable action) {
+			this.call.onAbandoned(action);
+		}
+
+		@Override
+		public boolean isAbandoned() {
+			return this.call.isAbandoned();
+		}
+
+	}
+
+}
