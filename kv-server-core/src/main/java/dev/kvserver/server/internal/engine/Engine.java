@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.failure.StorageException;
@@ -41,9 +43,9 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Everything of a server except its ports. An engine is built from the bottom up, and
@@ -284,6 +286,11 @@ public final class Engine implements AutoCloseable {
 	/** Returns the budget for requests and responses. */
 	public MemoryBudget memory() {
 		return this.resources.memory();
+	}
+
+	/** Returns the limit for keys, leases and watchers. */
+	public HeapQuota heap() {
+		return this.resources.heap();
 	}
 
 	public KvRequests requests() {

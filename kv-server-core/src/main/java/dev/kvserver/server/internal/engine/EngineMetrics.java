@@ -6,6 +6,7 @@ import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
+import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
@@ -51,6 +52,10 @@ public final class EngineMetrics {
 
 	private final CallMetrics calls;
 
+	private final SlowCalls slowCalls;
+
+	private final ApplyMetrics apply;
+
 	private final HealthMetrics health = new HealthMetrics();
 
 	private final ScrapeMetrics scrapes = ScrapeMetrics.create();
@@ -61,6 +66,8 @@ public final class EngineMetrics {
 		PeerOptions peers = options.cluster().peers();
 		this.initialCorruptCheck = peers != null && peers.initialCorruptCheck();
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
+		this.slowCalls = new SlowCalls(options.requestLog().slowCall());
+		this.apply = apply;
 		new ServerMetrics(engine.store().metrics(), engine.consensus().logMetrics(), engine.consensus().proposals(),
 				engine.consensus().clusterMetrics(), apply, engine.lessor().metrics(), engine.watches().metrics(),
 				this.calls, this.health, this.scrapes)
@@ -205,6 +212,15 @@ public final class EngineMetrics {
 
 	public CallMetrics calls() {
 		return this.calls;
+	}
+
+	/** Returns the interceptor for all ports of the engine. */
+	public SlowCalls slowCalls() {
+		return this.slowCalls;
+	}
+
+	public ApplyMetrics apply() {
+		return this.apply;
 	}
 
 	public HealthMetrics health() {

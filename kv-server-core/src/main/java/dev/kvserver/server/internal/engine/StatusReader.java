@@ -6,12 +6,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.WatchStats;
 
@@ -67,6 +71,41 @@ public final class StatusReader {
 	private static KvServerStatus.Space space(Engine engine) {
 		return new KvServerStatus.Space(engine.data().storage().sizeBytes(), engine.store().sizeInUseBytes(),
 				engine.quota().bytesMax());
+	}
+
+	/**
+	 * Returns why a member that is up does not serve. Any thread.
+	 * @param peers the options of the cluster, {@code null} for a single server
+	 * @return the members that are not connected, with the reasons; empty if there is a
+	 * leader, and this member has caught up with it
+	 */
+	public static String waitingReason(Engine engine, @Nullable PeerOptions peers) {
+		Consensus consensus = engine.consensus();
+		if (consensus.leadership().hasLeader()) {
+			return engine.gate().isOpen() ? "" : StartGate.CATCHING_UP;
+		}
+		String unconnected = engine.membership()
+			.members()
+			.stream()
+			.filter((member) -> member.getID() != engine.data().memberId())
+			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
+			.map((member) -> describe(member, consensus.failure(member.getID())))
+			.collect(Collectors.joining(", "));
+		boolean first = consensus.leadership().term() == 0;
+		return "The cluster has no leader. " + (first ? newCluster(peers) : "A majority of the members must be running")
+				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
+	}
+
+	private static String newCluster(@Nullable PeerOptions peers) {
+		return (peers != null && peers.startWithMajority())
+				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
+						+ "this member, its first start needs a leader: start the other members"
+				: "A new cluster forms when all of its initial members are running";
+	}
+
+	private static String describe(Member member, String failure) {
+		String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+		return "%s at %s (%s)".formatted(name, String.join(", ", member.getPeerURLsList()), failure);
 	}
 
 	/** Returns the number of revisions that the watch thread has not processed yet. */

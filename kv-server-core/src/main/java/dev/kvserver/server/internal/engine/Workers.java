@@ -56,7 +56,10 @@ public final class Workers implements AutoCloseable {
 		return this.gatewayJobs;
 	}
 
-	/** Creates the page of the metrics. It needs no login, so it must not delay reads. */
+	/**
+	 * Creates the page of the metrics, and other short reports about the member. The page
+	 * needs no login, so it must not delay reads.
+	 */
 	public Executor scrapes() {
 		return this.scrapes.executor();
 	}

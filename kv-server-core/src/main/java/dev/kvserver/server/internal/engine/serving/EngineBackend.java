@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.Workers;
@@ -12,9 +16,7 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.report.KvClusterStatus;
 
 /** An engine behind the client port. */
 final class EngineBackend implements PortBackend {
@@ -30,6 +32,8 @@ final class EngineBackend implements PortBackend {
 	/** None without autopilot. */
 	private final @Nullable Forwarder forwarder;
 
+	private final Supplier<@Nullable KvClusterStatus> cluster;
+
 	private Runnable unregister = () -> {
 	};
 
@@ -39,6 +43,7 @@ final class EngineBackend implements PortBackend {
 		this.engine = engine;
 		this.etcd = Services.forClients(options, engine, clientUrls);
 		this.added = added;
+		this.cluster = () -> (autopilot != null) ? autopilot.status() : null;
 		this.forwarder = (autopilot != null)
 				? new Forwarder(options, autopilot, engine.memory(), added.interceptors(), added.authenticator())
 				: null;
@@ -51,7 +56,7 @@ final class EngineBackend implements PortBackend {
 
 	@Override
 	public ServerServiceDefinition inspect() {
-		return this.etcd.inspect();
+		return this.etcd.inspect(this.cluster);
 	}
 
 	@Override

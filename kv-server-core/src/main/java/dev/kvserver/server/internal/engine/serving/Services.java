@@ -6,6 +6,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -32,20 +41,12 @@ import dev.kvserver.server.internal.service.rpc.LimitedReads;
 import dev.kvserver.server.internal.service.rpc.MaintenanceService;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
-import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.service.rpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.BindableService;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.report.KvClusterStatus;
 
 /**
  * etcd's services and their interceptors, for one engine and one gRPC server. Every call
@@ -97,20 +98,22 @@ public final class Services {
 	 * their applications have all permissions, like the embedded store. Those of their
 	 * clients have passed the first interceptors there ({@link Forwarder}).
 	 */
-	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls) {
+	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
 		List<ServiceDescriptor> offered = descriptors(options);
 		offered.add(ReportedCaller.SERVICE);
 		if (options.cluster().autopilot() != null) {
 			// No other server has replicas, and so need not load these classes.
 			offered.add(InspectGrpc.getServiceDescriptor());
 		}
-		return new AttachedServices(offered, (engine) -> onPeerPort(options, engine, clientUrls),
+		return new AttachedServices(offered, (engine) -> onPeerPort(options, engine, clientUrls, cluster),
 				(engine) -> List.of(new OfReplicas(ofEmbedder(engine), ofForwarded(engine))), null);
 	}
 
-	private static Services onPeerPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+	private static Services onPeerPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
 		Services services = withoutPort(options, engine, clientUrls);
-		services.others.add(services.inspect());
+		services.others.add(services.inspect(cluster));
 		return services;
 	}
 
@@ -174,12 +177,13 @@ public final class Services {
 	 * Creates the service Inspect, without interceptors. Clients do not get it with
 	 * {@link #bind()}, so its classes are only loaded if this method is called. Each
 	 * instance limits the calls of a user for itself.
+	 * @param cluster returns the status from the autopilot, {@code null} without one
 	 */
-	public ServerServiceDefinition inspect() {
+	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
 		LimitedReads reads = new LimitedReads(this.engine.auth().access(), this.engine.workers().inspection(),
 				this.engine.memory());
 		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.changeTimes(),
-				this.engine.clock())
+				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster))
 			.bindService();
 	}
 
@@ -197,7 +201,7 @@ public final class Services {
 			interceptors.addAll(mayBlock ? engine.workers().extensions().around(added) : added);
 			interceptors.add(new ClosedCalls());
 		}
-		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
+		interceptors.add(engine.metrics().slowCalls());
 		interceptors.addAll(ofMember(engine));
 		if (authenticator != null && !engine.consensus().leadership().isAlone()) {
 			// A call that has waited continues on a thread of the server.

@@ -8,6 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
@@ -35,10 +40,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.KvServerHealth;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The current engine of a server. It is replaced by a new one after a failure, and when a
@@ -118,7 +119,8 @@ public final class CurrentEngine implements AutoCloseable {
 				consensus);
 		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
 				? new Autopilot(new PilotedServer(), consensus) : null;
-		this.forReplicas = Services.forReplicas(first, dependents::clientUrls);
+		this.forReplicas = Services.forReplicas(first, dependents::clientUrls,
+				() -> (this.autopilot != null) ? this.autopilot.status() : null);
 		this.peers = openPeerPort(first);
 		this.growing = consensus != null && mayGrow(first, consensus);
 		FailurePolicy policy = first.onFailure();

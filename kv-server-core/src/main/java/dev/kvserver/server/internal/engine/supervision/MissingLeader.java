@@ -2,17 +2,15 @@ package dev.kvserver.server.internal.engine.supervision;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
-import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.replication.consensus.Consensus;
-import dev.kvserver.server.internal.replication.consensus.StartGate;
-import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.options.PeerOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.PeerOptions;
 
 /**
  * Logs why a member of a cluster has no leader, at increasing intervals while this is the
@@ -28,7 +26,7 @@ final class MissingLeader implements Agent {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	private final String newCluster;
+	private final @Nullable PeerOptions peers;
 
 	private boolean missing;
 
@@ -43,37 +41,12 @@ final class MissingLeader implements Agent {
 	 */
 	MissingLeader(Supplier<@Nullable Engine> engine, @Nullable PeerOptions peers) {
 		this.engine = engine;
-		this.newCluster = (peers != null && peers.startWithMajority())
-				? "A new cluster forms when a majority of its initial members is running. If it has formed without "
-						+ "this member, its first start needs a leader: start the other members"
-				: "A new cluster forms when all of its initial members are running";
+		this.peers = peers;
 	}
 
-	/**
-	 * Returns why a member that is up does not serve. Any thread.
-	 * @return the members that are not connected, with the reasons; empty if there is a
-	 * leader, and this member has caught up with it
-	 */
+	/** See {@link StatusReader#waitingReason}. */
 	String reason(Engine engine) {
-		Consensus consensus = engine.consensus();
-		if (consensus.leadership().hasLeader()) {
-			return engine.gate().isOpen() ? "" : StartGate.CATCHING_UP;
-		}
-		String unconnected = engine.membership()
-			.members()
-			.stream()
-			.filter((member) -> member.getID() != engine.data().memberId())
-			.filter((member) -> !consensus.failure(member.getID()).isEmpty())
-			.map((member) -> describe(member, consensus.failure(member.getID())))
-			.collect(Collectors.joining(", "));
-		boolean first = consensus.leadership().term() == 0;
-		return "The cluster has no leader. " + (first ? this.newCluster : "A majority of the members must be running")
-				+ (unconnected.isEmpty() ? "" : ". Waiting for " + unconnected);
-	}
-
-	private static String describe(Member member, String failure) {
-		String name = member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
-		return "%s at %s (%s)".formatted(name, String.join(", ", member.getPeerURLsList()), failure);
+		return StatusReader.waitingReason(engine, this.peers);
 	}
 
 	@Override

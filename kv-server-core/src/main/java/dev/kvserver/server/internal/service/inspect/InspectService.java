@@ -4,6 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
@@ -14,6 +18,10 @@ import dev.kvserver.proto.inspectpb.HistoryResponse;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.LeasesRequest;
 import dev.kvserver.proto.inspectpb.LeasesResponse;
+import dev.kvserver.proto.inspectpb.LoadRequest;
+import dev.kvserver.proto.inspectpb.LoadResponse;
+import dev.kvserver.proto.inspectpb.OverviewRequest;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.QueuesRequest;
 import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
@@ -28,9 +36,6 @@ import dev.kvserver.server.internal.store.mvcc.FolderReader;
 import dev.kvserver.server.internal.store.mvcc.KeySearch;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
 
 /**
  * {@code inspectpb.Inspect}. It checks a request on the calling thread, and reads the
@@ -50,6 +55,8 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 
 	private final Clock clock;
 
+	private final InspectGrpc.AsyncService member;
+
 	/**
 	 * Creates the service.
 	 * @param reads identifies callers and executes their requests
@@ -57,13 +64,26 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 	 * @param lessor the leases
 	 * @param times when revisions were applied
 	 * @param clock limits the duration of a search
+	 * @param member implements Overview and Load, which need all parts of the engine
 	 */
-	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock) {
+	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock,
+			InspectGrpc.AsyncService member) {
 		this.reads = reads;
 		this.store = store;
 		this.lessor = lessor;
 		this.times = times;
 		this.clock = clock;
+		this.member = member;
+	}
+
+	@Override
+	public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
+		this.member.overview(request, observer);
+	}
+
+	@Override
+	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
+		this.member.load(request, observer);
 	}
 
 	@Override

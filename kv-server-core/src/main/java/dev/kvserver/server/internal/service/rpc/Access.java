@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -14,7 +16,6 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.lease.Lease;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions of callers. While auth is disabled, a check only takes one
@@ -101,12 +102,14 @@ public final class Access {
 		}
 	}
 
-	/** Checks the permission to watch a range. */
-	void checkWatch(Credentials credentials, KeyRange range) {
+	/** Checks the permission to watch a range, and returns the caller. */
+	AuthInfo checkWatch(Credentials credentials, KeyRange range) {
 		AuthState state = this.auth.state();
+		AuthInfo info = this.auth.identify(credentials, state);
 		if (state.enabled()) {
-			state.checkRead(this.auth.identify(credentials, state), range);
+			state.checkRead(info, range);
 		}
+		return info;
 	}
 
 	/**

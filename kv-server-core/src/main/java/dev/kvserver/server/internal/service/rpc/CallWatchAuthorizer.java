@@ -2,13 +2,14 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.function.Supplier;
 
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /** Checks the permissions for watchers by the credentials of their call. */
 public final class CallWatchAuthorizer implements WatchAuthorizer {
@@ -16,6 +17,9 @@ public final class CallWatchAuthorizer implements WatchAuthorizer {
 	private final Access access;
 
 	private final Credentials credentials;
+
+	/** Kept, since a watcher outlives its token. Watch thread. */
+	private String user = "";
 
 	private CallWatchAuthorizer(Access access, Credentials credentials) {
 		this.access = access;
@@ -34,12 +38,17 @@ public final class CallWatchAuthorizer implements WatchAuthorizer {
 	@Override
 	public @Nullable String refusal(KeyRange range) {
 		try {
-			this.access.checkWatch(this.credentials, range);
+			this.user = this.access.checkWatch(this.credentials, range).user();
 			return null;
 		}
 		catch (EtcdException ex) {
 			return text(ex.error());
 		}
+	}
+
+	@Override
+	public String user() {
+		return this.user;
 	}
 
 	/** The error in the format of the Go client. */

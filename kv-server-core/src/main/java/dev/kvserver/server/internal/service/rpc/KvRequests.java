@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -34,7 +36,6 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -73,6 +74,8 @@ public final class KvRequests {
 
 	private final Access access;
 
+	private final Traffic traffic;
+
 	private final Credentials credentials;
 
 	/**
@@ -92,12 +95,12 @@ public final class KvRequests {
 		this(store, proposer, barrier, headers, new RequestChecks(options), quota, readers,
 				new LargeResponses(memory, readers),
 				new ExpensiveTxns(store, readers, new LargeResponses(memory, readers), options.maxTxnOps()), access,
-				Credentials.NONE);
+				new Traffic(options.clock()), Credentials.NONE);
 	}
 
 	private KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
 			RequestChecks checks, SpaceQuota quota, Executor readers, LargeResponses large, ExpensiveTxns expensive,
-			Access access, Credentials credentials) {
+			Access access, Traffic traffic, Credentials credentials) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -108,6 +111,7 @@ public final class KvRequests {
 		this.large = large;
 		this.expensive = expensive;
 		this.access = access;
+		this.traffic = traffic;
 		this.credentials = credentials;
 	}
 
@@ -117,8 +121,9 @@ public final class KvRequests {
 	 * @return an instance that uses these credentials
 	 */
 	public KvRequests as(Credentials caller) {
-		return (caller == this.credentials) ? this : new KvRequests(this.store, this.proposer, this.barrier,
-				this.headers, this.checks, this.quota, this.readers, this.large, this.expensive, this.access, caller);
+		return (caller == this.credentials) ? this
+				: new KvRequests(this.store, this.proposer, this.barrier, this.headers, this.checks, this.quota,
+						this.readers, this.large, this.expensive, this.access, this.traffic, caller);
 	}
 
 	/**
@@ -130,11 +135,20 @@ public final class KvRequests {
 	}
 
 	/**
+	 * The samples of the requests of all callers.
+	 * @return the same object for each caller
+	 */
+	public Traffic traffic() {
+		return this.traffic;
+	}
+
+	/**
 	 * Reads a range.
 	 * @param request the request
-	 * @param completion receives a {@link RangeResponse}
+	 * @param caller receives a {@link RangeResponse}
 	 */
-	public void range(RangeRequest request, Completion completion) {
+	public void range(RangeRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
 		Attempt.now(completion, () -> {
 			RequestChecks.check(request);
 			long begin = Histogram.begin();
@@ -236,9 +250,10 @@ public final class KvRequests {
 	/**
 	 * Puts a key.
 	 * @param request the request
-	 * @param completion receives a {@code PutResponse}
+	 * @param caller receives a {@code PutResponse}
 	 */
-	public void put(PutRequest request, Completion completion) {
+	public void put(PutRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
 		Attempt.now(completion, () -> {
 			this.quota.require(SpaceCost.of(request));
 			RequestChecks.check(request);
@@ -249,9 +264,10 @@ public final class KvRequests {
 	/**
 	 * Deletes a range.
 	 * @param request the request
-	 * @param completion receives a {@code DeleteRangeResponse}
+	 * @param caller receives a {@code DeleteRangeResponse}
 	 */
-	public void deleteRange(DeleteRangeRequest request, Completion completion) {
+	public void deleteRange(DeleteRangeRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
 		Attempt.now(completion, () -> {
 			RequestChecks.check(request);
 			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setDeleteRange(request);
@@ -268,9 +284,10 @@ public final class KvRequests {
 	/**
 	 * Executes a txn. A read-only one is not logged.
 	 * @param request the request
-	 * @param completion receives a {@link TxnResponse}
+	 * @param caller receives a {@link TxnResponse}
 	 */
-	public void txn(TxnRequest request, Completion completion) {
+	public void txn(TxnRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
 		Attempt.now(completion, () -> {
 			RequestChecks.checkNesting(request);
 			this.quota.require(SpaceCost.of(request));

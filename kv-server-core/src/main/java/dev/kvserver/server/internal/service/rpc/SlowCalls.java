@@ -4,7 +4,6 @@ import java.time.Duration;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -15,6 +14,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.support.metrics.SlowRequests;
 
 /**
  * Logs unary calls that take too long, with their requests but without values and
@@ -30,6 +31,11 @@ public final class SlowCalls implements ServerInterceptor {
 	 */
 	public SlowCalls(Duration limit) {
 		this.slow.limit(limit);
+	}
+
+	/** The calls that were too slow. */
+	public SlowRequests requests() {
+		return this.slow;
 	}
 
 	@Override

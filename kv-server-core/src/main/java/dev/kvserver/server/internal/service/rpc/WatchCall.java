@@ -2,7 +2,17 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Arrays;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -11,10 +21,6 @@ import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
 import dev.kvserver.server.internal.service.watch.WatchSink;
 import dev.kvserver.server.internal.service.watch.WatchStream;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One Watch call. The callbacks of gRPC only signal the watch loop. Its thread sends
@@ -97,6 +103,15 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	@Override
 	public boolean isDrained() {
 		return this.holder != null && this.holder.isDrained();
+	}
+
+	@Override
+	public String client() {
+		SocketAddress address = this.call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+		if (address instanceof InetSocketAddress remote) {
+			return NetUtil.toSocketAddressString(remote);
+		}
+		return (address instanceof InProcessSocketAddress) ? "" : "Unix socket";
 	}
 
 	@Override

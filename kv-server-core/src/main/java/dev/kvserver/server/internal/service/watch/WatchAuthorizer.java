@@ -1,7 +1,8 @@
 package dev.kvserver.server.internal.service.watch;
 
-import dev.kvserver.server.internal.store.key.KeyRange;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.store.key.KeyRange;
 
 /**
  * Checks whether the caller of a stream may read a range. Called once for each watcher,
@@ -19,5 +20,13 @@ public interface WatchAuthorizer {
 	 * or {@code null} if it is allowed
 	 */
 	@Nullable String refusal(KeyRange range);
+
+	/**
+	 * The user for whom the last range was allowed. Called on the watch thread.
+	 * @return the name; empty if auth was disabled, and for the embedded store
+	 */
+	default String user() {
+		return "";
+	}
 
 }

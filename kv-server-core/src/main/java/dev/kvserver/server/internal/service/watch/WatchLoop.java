@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.EventBatch;
@@ -73,7 +74,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final AtomicLong streamNumbers = new AtomicLong();
 
-	private final Queue<SlowestQuery> queries = new ConcurrentLinkedQueue<>();
+	private final Queue<SlowestQuery<?>> queries = new ConcurrentLinkedQueue<>();
 
 	private final long watchersBytesMax;
 
@@ -188,7 +189,19 @@ public final class WatchLoop implements Agent, EventSink {
 	 * if the loop has ended
 	 */
 	public CompletableFuture<List<SlowWatcher>> slowest(int max) {
-		SlowestQuery query = new SlowestQuery(max);
+		return ask(SlowestQuery.ofSlow(max));
+	}
+
+	/**
+	 * Like {@link #slowest}, but fills the list up with watchers that are not behind.
+	 * @param max the maximum number of watchers to return, above 0
+	 * @return the watchers, with the first 256 bytes of their keys
+	 */
+	public CompletableFuture<List<WatcherState>> watchers(int max) {
+		return ask(SlowestQuery.ofAll(max));
+	}
+
+	private <T> CompletableFuture<List<T>> ask(SlowestQuery<T> query) {
 		this.queries.add(query);
 		this.wakeUp.run();
 		if (this.closed) {
@@ -199,7 +212,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private int completeQueries() {
 		int completed = 0;
-		for (SlowestQuery query = this.queries.poll(); query != null; query = this.queries.poll()) {
+		for (SlowestQuery<?> query = this.queries.poll(); query != null; query = this.queries.poll()) {
 			query.complete(this.streams, newest().revision());
 			completed++;
 		}

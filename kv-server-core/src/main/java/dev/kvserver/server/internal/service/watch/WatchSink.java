@@ -42,6 +42,14 @@ public interface WatchSink {
 	void ended();
 
 	/**
+	 * The address of the client.
+	 * @return the address; empty for the application that embeds the server
+	 */
+	default String client() {
+		return "";
+	}
+
+	/**
 	 * Counts the memory of watchers and of requests that wait. May be called on any
 	 * thread.
 	 * @param bytes the additional memory, negative if some was released

@@ -1,11 +1,12 @@
 package dev.kvserver.server.internal.store.mvcc;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The store at one revision. Immutable; any thread may read it without a lock. A later
@@ -83,6 +84,15 @@ public final class StoreView {
 			return (live(range.start()) != null) ? 1 : 0;
 		}
 		return range.isEmpty() ? 0 : this.index.count(range.start(), range.end());
+	}
+
+	/**
+	 * The size of the keys in a range and of their values. Takes O(log n).
+	 * @param range the range
+	 * @return the number of bytes
+	 */
+	public long dataBytes(KeyRange range) {
+		return this.index.extent(range.start(), range.end(), Integer.MAX_VALUE).bytes();
 	}
 
 	/**

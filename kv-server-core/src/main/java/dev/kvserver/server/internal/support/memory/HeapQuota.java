@@ -49,7 +49,8 @@ public final class HeapQuota {
 		return this.bytesMax;
 	}
 
-	private long bytes() {
+	/** Returns the approximate memory in use, in bytes. */
+	public long bytes() {
 		long bytes = 0;
 		for (int i = 0; i < this.parts.size(); i++) {
 			bytes += this.parts.get(i).getAsLong();

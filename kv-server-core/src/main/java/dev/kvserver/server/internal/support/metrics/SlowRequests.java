@@ -1,6 +1,10 @@
 package dev.kvserver.server.internal.support.metrics;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -20,6 +24,8 @@ public final class SlowRequests {
 	/** The duration above which a request is slow for etcd. */
 	private static final long LIMIT_NANOS_DEFAULT = TimeUnit.MILLISECONDS.toNanos(100);
 
+	private static final int KEPT_MAX = 50;
+
 	private final String title;
 
 	private final Counter counter = new Counter();
@@ -28,6 +34,9 @@ public final class SlowRequests {
 
 	/** When a slow request was last logged. */
 	private final AtomicLong reported = new AtomicLong(System.nanoTime() - REPORT_NANOS);
+
+	/** The newest first. Guarded by itself. */
+	private final Deque<Logged> latest = new ArrayDeque<>();
 
 	private volatile long limitNanos = LIMIT_NANOS_DEFAULT;
 
@@ -67,15 +76,47 @@ public final class SlowRequests {
 		long before = this.reported.get();
 		if (now - before >= REPORT_NANOS && this.reported.compareAndSet(before, now)) {
 			long others = this.unreported.getAndSet(0) - 1;
-			logger.warn("{} {} took {} ms where {} ms are expected{}", this.title, what,
+			String description = what.toString();
+			keep(new Logged(Instant.now(), nanos, description, Math.max(0, others)));
+			logger.warn("{} {} took {} ms where {} ms are expected{}", this.title, description,
 					TimeUnit.NANOSECONDS.toMillis(nanos), TimeUnit.NANOSECONDS.toMillis(this.limitNanos),
 					(others > 0) ? "; so did " + others + " others" : "");
+		}
+	}
+
+	private void keep(Logged request) {
+		synchronized (this.latest) {
+			if (this.latest.size() == KEPT_MAX) {
+				this.latest.removeLast();
+			}
+			this.latest.addFirst(request);
+		}
+	}
+
+	/**
+	 * The requests that were logged last.
+	 * @return at most 50, the newest first
+	 */
+	public List<Logged> latest() {
+		synchronized (this.latest) {
+			return List.copyOf(this.latest);
 		}
 	}
 
 	/** The number of slow requests. */
 	long count() {
 		return this.counter.value();
+	}
+
+	/**
+	 * A slow request that was logged.
+	 *
+	 * @param time when it has ended
+	 * @param nanos its duration
+	 * @param description its description, without the title
+	 * @param others the slow requests since the previous one that were not logged
+	 */
+	public record Logged(Instant time, long nanos, String description, long others) {
 	}
 
 }

@@ -49,7 +49,7 @@ final class InspectedServer implements AutoCloseable {
 		});
 		Services services = Services.forClients(options, this.engine, List::of);
 		List<ServerServiceDefinition> definitions = new ArrayList<>(services.bind());
-		definitions.add(services.inspect());
+		definitions.add(services.inspect(() -> null));
 		String name = UUID.randomUUID().toString();
 		this.port = new InProcessPort(name,
 				KvPort.intercept(definitions, Services.interceptors(options, this.engine, List.of(added), null, null)));

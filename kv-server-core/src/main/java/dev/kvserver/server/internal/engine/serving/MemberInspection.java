@@ -1,0 +1,238 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.inspectpb.Activity;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.proto.inspectpb.Interval;
+import dev.kvserver.proto.inspectpb.LoadRequest;
+import dev.kvserver.proto.inspectpb.LoadResponse;
+import dev.kvserver.proto.inspectpb.OverviewRequest;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.proto.inspectpb.Resources;
+import dev.kvserver.proto.inspectpb.SlowRequest;
+import dev.kvserver.proto.inspectpb.Viewer;
+import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.CallerRanges;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.rpc.TrafficReport;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.metrics.OperationMetrics;
+import dev.kvserver.server.internal.support.metrics.SlowRequests;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvServerStatus;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The methods of the service Inspect that describe a member instead of keys. They can
+ * block on the disk, but are short, and each open page repeats them once a second. So
+ * they share the thread of the metrics, and do not wait behind searches.
+ */
+final class MemberInspection implements InspectGrpc.AsyncService {
+
+	private static final int BUSY_MAX = 50;
+
+	private static final int SLOW_MAX = 50;
+
+	private static final int WATCHERS_MAX = 200;
+
+	private final KvServerOptions options;
+
+	private final Engine engine;
+
+	private final Supplier<List<String>> clientUrls;
+
+	/** Returns {@code null} without autopilot. */
+	private final Supplier<@Nullable KvClusterStatus> cluster;
+
+	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
+		this.options = options;
+		this.engine = engine;
+		this.clientUrls = clientUrls;
+		this.cluster = cluster;
+	}
+
+	@Override
+	public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
+		Credentials credentials = this.engine.auth().access().ofCall();
+		respond(observer, later(() -> overview(credentials)));
+	}
+
+	/** The interceptor has checked that the caller has the role root. */
+	@Override
+	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
+		respond(observer,
+				later(() -> load(request)).thenCompose((response) -> this.engine.watches()
+					.watchers(WATCHERS_MAX)
+					.thenApply((watchers) -> response.addAllWatchers(watchers)
+						.setWatcherCount(Math.max(watchers.size(), this.engine.watches().stats().watchers()))
+						.build())));
+	}
+
+	private <T> CompletableFuture<T> later(Supplier<T> work) {
+		try {
+			return CompletableFuture.supplyAsync(work, this.engine.workers().scrapes());
+		}
+		catch (RejectedExecutionException ex) {
+			return CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
+		}
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // the observer gets both outcomes
+	private static <T> void respond(StreamObserver<T> observer, CompletableFuture<T> outcome) {
+		outcome.whenComplete((response, failure) -> {
+			if (failure != null) {
+				observer.onError(Statuses
+					.of((failure instanceof CompletionException) ? requireNonNull(failure.getCause()) : failure));
+				return;
+			}
+			observer.onNext(response);
+			observer.onCompleted();
+		});
+	}
+
+	private OverviewResponse overview(Credentials credentials) {
+		Access access = this.engine.auth().access();
+		CallerRanges caller = access.ranges(credentials);
+		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
+		KvClusterStatus piloted = this.cluster.get();
+		OverviewResponse.Builder response = OverviewResponse.newBuilder()
+			.setViewer(viewer(caller))
+			.setMemberId(status.memberId())
+			.setName(status.name())
+			.setRelease(status.version())
+			.setNowMillis(this.engine.clock().now().toEpochMilli())
+			.setDurable(this.engine.data().freeSpace() != null)
+			.addAllWarnings(warnings(piloted))
+			.addAllAlarms(status.alarms())
+			.setMaxTxnOps(this.options.maxTxnOps())
+			.setMaxRequestBytes(this.options.port().limits().maxRequestBytes());
+		MemberStates.describe(status, piloted, response);
+		describeKeys(caller, response);
+		if (caller.root()) {
+			response.setResources(resources(status)).setActivity(activity(status));
+		}
+		access.checkUnchanged(caller.info());
+		return response.build();
+	}
+
+	private static Viewer viewer(CallerRanges caller) {
+		return Viewer.newBuilder()
+			.setUser(caller.info().user())
+			.setRoot(caller.root())
+			.addAllReadable(caller.readable().stream().map(MemberInspection::interval).toList())
+			.addAllWritable(caller.writable().stream().map(MemberInspection::interval).toList())
+			.build();
+	}
+
+	private static Interval interval(KeyRange range) {
+		byte[] end = range.end();
+		return Interval.newBuilder()
+			.setKey(Bytes.wrap(range.start()))
+			.setRangeEnd((end != null) ? Bytes.wrap(end) : ByteString.EMPTY)
+			.build();
+	}
+
+	private List<String> warnings(@Nullable KvClusterStatus piloted) {
+		return Stream.concat(Stream.of(healthReason()), (piloted != null) ? piloted.warnings().stream() : Stream.of())
+			.filter((warning) -> !warning.isEmpty())
+			.toList();
+	}
+
+	private String healthReason() {
+		if (!this.engine.isUp()) {
+			return this.engine.failure().toString();
+		}
+		String hang = this.engine.consensus().hang();
+		return hang.isEmpty() ? StatusReader.waitingReason(this.engine, this.options.cluster().peers()) : hang;
+	}
+
+	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {
+		StoreView view = this.engine.store().view();
+		long oldest = Math.max(1, view.compactRevision());
+		response.setRevision(view.revision())
+			.setOldestRevision(oldest)
+			.setOldest(this.engine.changeTimes().period(oldest))
+			.setKeyCount(caller.readable().stream().mapToLong(view::count).sum())
+			.setDataBytes(caller.readable().stream().mapToLong(view::dataBytes).sum());
+	}
+
+	private Resources resources(KvServerStatus status) {
+		KvServerStatus.Space space = status.space();
+		Runtime runtime = Runtime.getRuntime();
+		return Resources.newBuilder()
+			.setDatabaseBytes(space.size())
+			.setInUseBytes(space.inUse())
+			.setHistoryBytes(this.engine.store().historySize().obsoleteBytes())
+			.setQuotaBytes((space.quota() == Long.MAX_VALUE) ? 0 : space.quota())
+			.setStoreHeapBytes(this.engine.heap().bytes())
+			.setStoreHeapMaxBytes(this.engine.heap().bytesMax())
+			.setHeapBytes(runtime.totalMemory() - runtime.freeMemory())
+			.setHeapMaxBytes(runtime.maxMemory())
+			.setLeaseCount(status.leases())
+			.setWatcherCount(status.watches().watchers())
+			.build();
+	}
+
+	private Activity activity(KvServerStatus status) {
+		OperationMetrics operations = this.engine.store().metrics().operations();
+		Activity.Builder activity = Activity.newBuilder()
+			.setRangeCount(operations.ranges().value())
+			.setPutCount(operations.puts().value())
+			.setDeleteCount(operations.deletes().value())
+			.setEventCount(status.watches().eventsSent());
+		TrafficReport traffic = this.engine.requests().traffic().look();
+		Optional.ofNullable(traffic.latency(false)).ifPresent(activity::setReads);
+		Optional.ofNullable(traffic.latency(true)).ifPresent(activity::setWrites);
+		return activity.build();
+	}
+
+	private LoadResponse.Builder load(LoadRequest request) {
+		TrafficReport traffic = this.engine.requests().traffic().look();
+		List<SlowRequest> slow = Stream
+			.of(slow(this.engine.metrics().slowCalls().requests(), "A call: "),
+					slow(this.engine.metrics().apply().slow(), "Applying a request of kind "),
+					slow(this.engine.store().metrics().slowReads(), "A read of kind "))
+			.flatMap(Function.identity())
+			.sorted(Comparator.comparingLong(SlowRequest::getTimeMillis).reversed())
+			.limit(SLOW_MAX)
+			.toList();
+		return LoadResponse.newBuilder()
+			.addAllBusy(traffic.busy(request.getPrefix(), request.getSeparator(), BUSY_MAX))
+			.addAllSlow(slow);
+	}
+
+	private static Stream<SlowRequest> slow(SlowRequests requests, String title) {
+		return requests.latest()
+			.stream()
+			.map((logged) -> SlowRequest.newBuilder()
+				.setTimeMillis(logged.time().toEpochMilli())
+				.setDurationMicros(TimeUnit.NANOSECONDS.toMicros(logged.nanos()))
+				.setDescription(title + logged.description())
+				.setOtherCount(logged.others())
+				.build());
+	}
+
+}

@@ -1,0 +1,81 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.inspectpb.MemberState;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvServerStatus;
+
+/**
+ * What a member knows about its cluster. An autopilot asks all members. Without it, only
+ * the leader knows about the others.
+ */
+final class MemberStates {
+
+	private MemberStates() {
+	}
+
+	/** Sets the fields about the cluster; {@code piloted} is null without autopilot. */
+	static void describe(KvServerStatus status, @Nullable KvClusterStatus piloted, OverviewResponse.Builder response) {
+		response.setClusterId(status.clusterId()).setLeaderId(status.leaderId()).setTerm(status.term());
+		for (Member member : status.members()) {
+			response.addMembers((piloted != null) ? surveyed(member, piloted) : known(member, status));
+		}
+		if (status.leaderId() == 0) {
+			response.setFailuresTolerated(-1);
+		}
+		else if (piloted != null) {
+			response.setFailuresTolerated(piloted.failuresTolerated());
+		}
+		else if (!status.responding().isEmpty()) {
+			response.setFailuresTolerated(failuresTolerated(status));
+		}
+	}
+
+	private static MemberState surveyed(Member member, KvClusterStatus piloted) {
+		MemberState.Builder state = MemberState.newBuilder().setMember(member);
+		MemberStatus found = find(member.getID(), piloted);
+		MemberStatus leader = find(piloted.leaderId(), piloted);
+		if (found != null) {
+			// The survey calls no member healthy without a leader, nor one that lags.
+			state.setHealthy(found.healthy() || found.appliedIndex() > 0);
+		}
+		if (found != null && found.appliedIndex() > 0 && leader != null) {
+			state.setLag(Math.max(0, leader.appliedIndex() - found.appliedIndex()));
+		}
+		return state.build();
+	}
+
+	private static @Nullable MemberStatus find(long id, KvClusterStatus piloted) {
+		return piloted.members().stream().filter((member) -> member.id() == id).findFirst().orElse(null);
+	}
+
+	private static MemberState known(Member member, KvServerStatus status) {
+		MemberState.Builder state = MemberState.newBuilder().setMember(member);
+		boolean self = member.getID() == status.memberId();
+		if (self || !status.responding().isEmpty()) {
+			state.setHealthy(self || status.responding().contains(member.getID()));
+		}
+		Long lag = status.lags().get(member.getID());
+		if (lag != null || self) {
+			state.setLag((lag != null) ? lag : 0);
+		}
+		return state.build();
+	}
+
+	private static int failuresTolerated(KvServerStatus status) {
+		List<Long> voters = status.members()
+			.stream()
+			.filter((member) -> !member.getIsLearner())
+			.map(Member::getID)
+			.toList();
+		int responding = (int) voters.stream().filter(status.responding()::contains).count();
+		return Math.max(-1, responding - (voters.size() / 2 + 1));
+	}
+
+}

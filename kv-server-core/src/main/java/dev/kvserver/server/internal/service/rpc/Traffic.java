@@ -1,0 +1,139 @@
+package dev.kvserver.server.internal.service.rpc;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+
+/**
+ * Samples the KV requests of an engine while somebody looks at them. Otherwise a request
+ * costs one volatile read, and the first one after that time frees the samples.
+ * <p>
+ * Counters for prefixes would need to know the prefix and the separator in advance. So
+ * whole samples are kept, and each query groups them as it needs. Thread-safe.
+ */
+public final class Traffic {
+
+	/** How long requests are sampled after a query, and how long a sample is kept. */
+	static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+	private final Clock clock;
+
+	/** None while nobody looks. Written under the lock. */
+	private volatile @Nullable TrafficRing ring;
+
+	/** When the sampling ends. Written under the lock. */
+	private volatile long endNanos;
+
+	Traffic(Clock clock) {
+		this.clock = clock;
+	}
+
+	/**
+	 * Samples the requests of the next ten seconds, and returns those so far. Copies some
+	 * thousand references.
+	 * @return the samples of the last ten seconds; none if nobody has looked in that time
+	 */
+	public synchronized TrafficReport look() {
+		long now = this.clock.nanoTime();
+		TrafficRing current = this.ring;
+		if (current == null || hasEnded(now)) {
+			current = new TrafficRing(now);
+		}
+		this.endNanos = now + WINDOW_NANOS;
+		this.ring = current;
+		return current.report(now);
+	}
+
+	private boolean hasEnded(long nowNanos) {
+		return nowNanos - this.endNanos >= 0;
+	}
+
+	/** Returns the completion to use for a range, a put, a deletion or a txn. */
+	Completion sample(Message request, Completion completion) {
+		TrafficRing current = this.ring;
+		if (current == null) {
+			return completion;
+		}
+		if (hasEnded(this.clock.nanoTime())) {
+			stop();
+			return completion;
+		}
+		int weight = current.weight();
+		return (ThreadLocalRandom.current().nextInt(weight) == 0) ? new Sampled(request, weight, current, completion)
+				: completion;
+	}
+
+	private synchronized void stop() {
+		if (hasEnded(this.clock.nanoTime())) {
+			this.ring = null;
+		}
+	}
+
+	/** Adds a sample before it passes the outcome on. */
+	private final class Sampled implements Completion {
+
+		private final long begin = Histogram.begin();
+
+		private final Message request;
+
+		private final int weight;
+
+		private final TrafficRing target;
+
+		private final Completion completion;
+
+		Sampled(Message request, int weight, TrafficRing target, Completion completion) {
+			this.request = request;
+			this.weight = weight;
+			this.target = target;
+			this.completion = completion;
+		}
+
+		@Override
+		public void done(Message response) {
+			add(response);
+			this.completion.done(response);
+		}
+
+		@Override
+		public void done(Message response, ResponseMemory taken) {
+			add(response);
+			this.completion.done(response, taken);
+		}
+
+		@Override
+		public void failed(Throwable failure) {
+			add(null);
+			this.completion.failed(failure);
+		}
+
+		private void add(@Nullable Message response) {
+			this.target.add(TrafficSample.of(this.request, response, this.weight, Traffic.this.clock.nanoTime(),
+					Histogram.begin() - this.begin));
+		}
+
+		@Override
+		public ResponseMemory memory() {
+			return this.completion.memory();
+		}
+
+		@Override
+		public void onAbandoned(Runnable action) {
+			this.completion.onAbandoned(action);
+		}
+
+		@Override
+		public boolean isAbandoned() {
+			return this.completion.isAbandoned();
+		}
+
+	}
+
+}
