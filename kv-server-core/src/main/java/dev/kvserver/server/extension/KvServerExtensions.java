@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extensions of the application for the client port. Immutable.
  * <p>
- * Interceptors and the authenticator must be known when the port is opened, since they
- * apply from the first call on. Handlers and services can be added later.
+ * Interceptors, the authenticator and the web UI must be known when the port is opened,
+ * since they apply from the first call on. Handlers and services can be added later.
  *
  * @param httpHandlers HTTP handlers with different paths
  * @param services further gRPC services, like etcd's {@code ServiceRegister}, each with
@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param starting whether the application is still starting and will add handlers and
  * services; until then, calls of unknown services fail with UNAVAILABLE, and unknown
  * paths get status 503
+ * @param webUi web pages that call the server's own services, {@code null} for none
  */
 public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
-		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
+		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting,
+		@Nullable KvWebUi webUi) {
 
 	/** No extensions. */
 	public static final KvServerExtensions NONE = new KvServerExtensions(List.of(), List.of(), List.of());
@@ -41,7 +43,20 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	}
 
 	/**
-	 * Creates extensions without an authenticator.
+	 * Creates extensions without a web UI.
+	 * @param httpHandlers see {@link #httpHandlers()}
+	 * @param services see {@link #services()}
+	 * @param interceptors see {@link #interceptors()}
+	 * @param authenticator see {@link #authenticator()}
+	 * @param starting see {@link #starting()}
+	 */
+	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
+			List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
+		this(httpHandlers, services, interceptors, authenticator, starting, null);
+	}
+
+	/**
+	 * Creates extensions without an authenticator and a web UI.
 	 * @param httpHandlers see {@link #httpHandlers()}
 	 * @param services see {@link #services()}
 	 * @param interceptors see {@link #interceptors()}
@@ -49,6 +64,16 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
 			List<? extends ServerInterceptor> interceptors) {
 		this(httpHandlers, services, List.copyOf(interceptors), null, false);
+	}
+
+	/**
+	 * Returns these extensions with another web UI.
+	 * @param other see {@link #webUi()}
+	 * @return a copy
+	 */
+	public KvServerExtensions withWebUi(@Nullable KvWebUi other) {
+		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
+				this.starting, other);
 	}
 
 }

@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -160,7 +162,7 @@ class ForwardingTests {
 				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))));
 		this.cluster.extensions = new KvServerExtensions(List.of(), List.of(),
 				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant"))),
-				(call, headers) -> user(headers), false);
+				(call, headers) -> user(headers), false, EmptyWebUi.UI);
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");
@@ -179,6 +181,48 @@ class ForwardingTests {
 			each.close();
 		}
 		this.cluster.close();
+	}
+
+	@Test
+	void interceptorsOfAWebUiApplyToItsForwardedCalls() throws Exception {
+		assertThat(post("/ui/api/kv/range")).isEqualTo(200);
+		assertThat(post("/ui/api/kv/deleterange")).isEqualTo(403);
+		assertThat(post("/v3/kv/deleterange")).isEqualTo(200);
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, CLIENT })
+	void inspectShowsTheKeysOfItsUserEverywhere(int replica) {
+		available(() -> put(this.root, "inspected"));
+		available(() -> put(this.root, "a/inspected"));
+		String search = "{\"text\":\"aW5zcGVjdGVk\"}";
+		await().untilAsserted(() -> {
+			assertThat(post(replica, "root", "/ui/api/inspect/search", search).body()).contains("YS9pbnNwZWN0ZWQ=",
+					"aW5zcGVjdGVk");
+			assertThat(post(replica, "alice", "/ui/api/inspect/search", search).body()).contains("YS9pbnNwZWN0ZWQ=")
+				.doesNotContain("aW5zcGVjdGVk");
+			assertThat(post(replica, "alice", "/ui/api/inspect/load", "{}").statusCode()).isEqualTo(403);
+			assertThat(post(replica, "root", "/ui/api/inspect/load", "{}").statusCode()).isEqualTo(200);
+		});
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, CLIENT })
+	void overviewHasTheSurveyOfTheAutopilot(int replica) {
+		await().untilAsserted(() -> assertThat(overview(replica)).contains("\"failures_tolerated\":1", "\"leader_id\"")
+			.containsPattern("(\"lag\":\"\\d+\",\"healthy\":true.*){3}"));
+	}
+
+	private String overview(int replica) throws Exception {
+		return post(replica, "alice", "/ui/api/inspect/overview", "{}").body();
+	}
+
+	private int post(String path) throws Exception {
+		return post(CLIENT, "root", path, "{\"key\":\"dWk=\"}").statusCode();
+	}
+
+	private HttpResponse<String> post(int replica, String user, String path, String body) throws Exception {
+		return EmptyWebUi.post(this.cluster.get(replica), user, path, body);
 	}
 
 	@ParameterizedTest
@@ -448,6 +492,11 @@ class ForwardingTests {
 		assertThat(outcome(() -> put(this.root, "key"))).isEqualTo("OK");
 		this.cluster.stop(2);
 		await().until(() -> metric(0, "etcd_server_has_leader") == 0);
+		for (int replica : List.of(0, CLIENT)) {
+			await().untilAsserted(() -> assertThat(overview(replica))
+				.contains("\"failures_tolerated\":-1", "The cluster has no leader", "\"healthy\":false")
+				.doesNotContain("\"leader_id\""));
+		}
 		assertThatThrownBy(operations::disarm).isInstanceOfSatisfying(KvException.class,
 				(ex) -> assertThat(ex.code()).isEqualTo(Status.Code.UNAVAILABLE));
 		Channel requiring = with(this.root, key("hasleader"), "true");

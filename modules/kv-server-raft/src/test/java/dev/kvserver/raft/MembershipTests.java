@@ -275,6 +275,11 @@ class MembershipTests {
 		this.cluster.start(learner, (peers) -> peers.existing(true));
 		await("the learner's data").until(
 				() -> this.cluster.get(learner).status().appliedIndex() == this.cluster.get(0).status().appliedIndex());
+		for (String method : List.of("overview", "load", "children")) {
+			await().untilAsserted(() -> assertThat(
+					EmptyWebUi.post(this.cluster.get(learner), "", "/ui/api/inspect/" + method, "{}").statusCode())
+				.isEqualTo(200));
+		}
 		await("its promotion").until(() -> {
 			try {
 				promote(id);

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -148,7 +149,7 @@ final class ServerCluster implements AutoCloseable {
 					peers));
 		KvServer server = this.opener.apply(this.options.apply(builder).build());
 		this.servers.set(member, server);
-		server.listen();
+		server.listen(KvServerExtensions.NONE.withWebUi(EmptyWebUi.UI));
 	}
 
 	InetSocketAddress address(int member) {

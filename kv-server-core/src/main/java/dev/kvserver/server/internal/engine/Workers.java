@@ -36,6 +36,8 @@ public final class Workers implements AutoCloseable {
 
 	private final WorkerPool inspection = new WorkerPool("kv-inspect", READERS, INSPECTIONS_WAITING_MAX);
 
+	private final WorkerPool overviews = new WorkerPool("kv-overview", 1, INSPECTIONS_WAITING_MAX);
+
 	private final WorkerPool scrapes = new WorkerPool("kv-scrape", 1, SCRAPES_WAITING_MAX);
 
 	private final ExtensionThreads extensions = new ExtensionThreads();
@@ -56,10 +58,7 @@ public final class Workers implements AutoCloseable {
 		return this.gatewayJobs;
 	}
 
-	/**
-	 * Creates the page of the metrics, and other short reports about the member. The page
-	 * needs no login, so it must not delay reads.
-	 */
+	/** Creates the page of the metrics. It needs no login, so it must not delay reads. */
 	public Executor scrapes() {
 		return this.scrapes.executor();
 	}
@@ -67,6 +66,11 @@ public final class Workers implements AutoCloseable {
 	/** Runs the calls of the service Inspect, which must not delay other reads. */
 	public Executor inspection() {
 		return this.inspection.executor();
+	}
+
+	/** Runs the method Overview of that service, which must not wait for the others. */
+	public Executor overviews() {
+		return this.overviews.executor();
 	}
 
 	/** Runs jobs that can take minutes, one at a time. */
@@ -88,7 +92,8 @@ public final class Workers implements AutoCloseable {
 
 	@Override
 	public void close() {
-		List.of(this.inspection, this.scrapes, this.snapshots, this.maintenance, this.gateway, this.readers)
+		List.of(this.inspection, this.overviews, this.scrapes, this.snapshots, this.maintenance, this.gateway,
+				this.readers)
 			.forEach(WorkerPool::close);
 		this.extensions.close();
 	}

@@ -5,20 +5,24 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
+import dev.kvserver.server.internal.transport.gateway.PageApiRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.HttpTree;
+import dev.kvserver.server.internal.transport.http.WebPages;
 import dev.kvserver.server.internal.transport.port.CallCounting;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
@@ -30,6 +34,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
@@ -79,9 +84,9 @@ public final class ClientPort implements AutoCloseable {
 			describe(List.of());
 			services.addAll(Reflection.services(() -> requireNonNull(this.reflection)));
 		}
-		List<ServerInterceptor> interceptors = this.backend.interceptors();
+		List<ServerInterceptor> interceptors = this.backend.interceptors(List.of());
 		CallMetrics calls = this.backend.calls();
-		this.routes = routes(services, interceptors);
+		this.routes = routes(services, interceptors, added.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
 				this.backend.memory(), KvPort.holdings(portOptions, this.backend::requiresLogin));
 		// Created now, since there may be no memory for it later.
@@ -131,18 +136,44 @@ public final class ClientPort implements AutoCloseable {
 		}
 	}
 
-	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
+	private HttpRoutes routes(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors,
+			@Nullable KvWebUi ui) {
 		List<HttpRoute> routes = this.backend.routes(() -> !this.complete);
 		if (this.autopilot != null && this.options.endpoints().health()) {
 			routes.add(toleranceRoute(this.autopilot));
 		}
 		List<HttpTree> trees = new ArrayList<>();
 		if (this.options.endpoints().gateway()) {
-			List<ServerInterceptor> counted = new ArrayList<>(interceptors);
-			counted.add(0, new CallCounting(this.backend.calls()));
-			trees.add(new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.backend.workers().gateway()));
+			trees.add(gateway(services, interceptors));
 		}
-		return new HttpRoutes(routes, trees, this.backend::requiresLogin);
+		return new HttpRoutes(routes, trees, this.backend::requiresLogin, (ui != null) ? pages(ui) : null);
+	}
+
+	private GatewayRoutes gateway(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
+		List<ServerInterceptor> counted = new ArrayList<>(interceptors);
+		counted.add(0, new CallCounting(this.backend.calls()));
+		return new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.backend.workers().gateway());
+	}
+
+	private WebPages pages(KvWebUi ui) {
+		HttpTree files = new ExtensionRoutes(List.of(ui.files()), this.backend.workers().extensions()).trees().get(0);
+		return new WebPages(files, new PageApiRoutes(files.prefix() + "api/", () -> {
+			List<ServerServiceDefinition> services = Stream.concat(this.own.stream(), Stream.of(this.backend.inspect()))
+				.map((service) -> only(ui.methods(), service))
+				.toList();
+			return gateway(services, this.backend.interceptors(ui.interceptors()));
+		}));
+	}
+
+	private static ServerServiceDefinition only(Set<String> methods, ServerServiceDefinition service) {
+		String name = service.getServiceDescriptor().getName();
+		ServerServiceDefinition.Builder kept = ServerServiceDefinition.builder(name);
+		for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+			if (methods.contains(name + "/*") || methods.contains(method.getMethodDescriptor().getFullMethodName())) {
+				kept.addMethod(method);
+			}
+		}
+		return kept.build();
 	}
 
 	/** Not a part of {@code /readyz}, or one failed member would make all unready. */

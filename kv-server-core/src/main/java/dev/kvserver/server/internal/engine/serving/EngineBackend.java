@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -60,9 +61,9 @@ final class EngineBackend implements PortBackend {
 	}
 
 	@Override
-	public List<ServerInterceptor> interceptors() {
-		return Services.interceptors(this.options, this.engine, this.added.interceptors(), this.added.authenticator(),
-				this.forwarder);
+	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
+		List<ServerInterceptor> all = Stream.concat(this.added.interceptors().stream(), more.stream()).toList();
+		return Services.interceptors(this.options, this.engine, all, this.added.authenticator(), this.forwarder);
 	}
 
 	@Override

@@ -57,6 +57,10 @@ public final class Forwarder implements AutoCloseable {
 	/** Not those of the application's services, since these can wait for a member. */
 	private final ExtensionThreads threads = new ExtensionThreads();
 
+	private final boolean hasAuthenticator;
+
+	private final SlowCalls slowCalls;
+
 	private final ServerInterceptor chain;
 
 	/** The calls that do not end by themselves. */
@@ -80,14 +84,9 @@ public final class Forwarder implements AutoCloseable {
 		this.memory = memory;
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
 				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
-		List<ServerInterceptor> interceptors = new ArrayList<>();
-		if (!added.isEmpty() || authenticator != null) {
-			interceptors.add(this.auth.first());
-			interceptors.addAll(this.threads.around(added));
-			interceptors.add(new ClosedCalls());
-		}
-		interceptors.add(new SlowCalls(options.requestLog().slowCall()));
-		this.chain = new Chain(interceptors);
+		this.hasAuthenticator = authenticator != null;
+		this.slowCalls = new SlowCalls(options.requestLog().slowCall());
+		this.chain = interceptor(added);
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
@@ -96,30 +95,54 @@ public final class Forwarder implements AutoCloseable {
 			.thenApply(StringValue::getValue);
 	}
 
-	/** Returns the interceptors that precede {@link #forward}, as one. */
-	ServerInterceptor interceptor() {
-		return this.chain;
+	/**
+	 * Returns the interceptors that precede {@link #forward}, as one.
+	 * @param added those of the application among them
+	 */
+	ServerInterceptor interceptor(List<ServerInterceptor> added) {
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		if (!added.isEmpty() || this.hasAuthenticator) {
+			interceptors.add(this.auth.first());
+			interceptors.addAll(this.threads.around(added));
+			interceptors.add(new ClosedCalls());
+		}
+		interceptors.add(this.slowCalls);
+		return new Chain(interceptors);
 	}
 
 	/**
 	 * Returns the first interceptor of an engine. Calls about the member itself, such as
 	 * for its status, stay with it.
+	 * @param added the interceptors of the application
 	 */
-	ServerInterceptor beforeEngine() {
-		return this::divert;
+	ServerInterceptor beforeEngine(List<ServerInterceptor> added) {
+		ServerInterceptor before = interceptor(added);
+		return new ServerInterceptor() {
+
+			@Override
+			public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+					ServerCallHandler<Q, A> next) {
+				return divert(before, call, headers, next);
+			}
+
+		};
 	}
 
-	private <Q, A> ServerCall.Listener<Q> divert(ServerCall<Q, A> call, Metadata headers,
+	private <Q, A> ServerCall.Listener<Q> divert(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
 		return (this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
-				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(call, headers)
+				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(before, call, headers)
 						: next.startCall(call, headers);
 	}
 
 	/** Passes a call through the interceptors to a member. */
 	<Q, A> ServerCall.Listener<Q> start(ServerCall<Q, A> call, Metadata headers) {
-		return this.closed ? FailureInterceptor.reject(call) : this.chain.interceptCall(call, headers, this::forward);
+		return start(this.chain, call, headers);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> start(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers) {
+		return this.closed ? FailureInterceptor.reject(call) : before.interceptCall(call, headers, this::forward);
 	}
 
 	/** Passes a call to a member, after the interceptors. */

@@ -3,9 +3,6 @@ package dev.kvserver.server.internal.engine.serving;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,7 +12,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.inspectpb.Activity;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
@@ -26,13 +22,12 @@ import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.inspectpb.Resources;
 import dev.kvserver.proto.inspectpb.SlowRequest;
 import dev.kvserver.proto.inspectpb.Viewer;
+import dev.kvserver.proto.inspectpb.WatcherState;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
-import dev.kvserver.server.internal.service.rpc.Access;
 import dev.kvserver.server.internal.service.rpc.CallerRanges;
-import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.rpc.LimitedReads;
 import dev.kvserver.server.internal.service.rpc.TrafficReport;
-import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
@@ -42,12 +37,10 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
-import static java.util.Objects.requireNonNull;
-
 /**
- * The methods of the service Inspect that describe a member instead of keys. They can
- * block on the disk, but are short, and each open page repeats them once a second. So
- * they share the thread of the metrics, and do not wait behind searches.
+ * The methods of the service Inspect that describe a member instead of keys. Each open
+ * page repeats Overview once a second. It has its own thread, so that it does not wait
+ * behind searches, and cannot keep the metrics from being scraped.
  */
 final class MemberInspection implements InspectGrpc.AsyncService {
 
@@ -66,56 +59,32 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 	/** Returns {@code null} without autopilot. */
 	private final Supplier<@Nullable KvClusterStatus> cluster;
 
+	private final LimitedReads reads;
+
+	private final LimitedReads overviews;
+
 	MemberInspection(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
+			Supplier<@Nullable KvClusterStatus> cluster, LimitedReads reads) {
 		this.options = options;
 		this.engine = engine;
 		this.clientUrls = clientUrls;
 		this.cluster = cluster;
+		this.reads = reads;
+		this.overviews = new LimitedReads(engine.auth().access(), engine.workers().overviews(), engine.memory());
 	}
 
 	@Override
 	public void overview(OverviewRequest request, StreamObserver<OverviewResponse> observer) {
-		Credentials credentials = this.engine.auth().access().ofCall();
-		respond(observer, later(() -> overview(credentials)));
+		this.overviews.respond(observer, this::overview);
 	}
 
 	/** The interceptor has checked that the caller has the role root. */
 	@Override
 	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
-		respond(observer,
-				later(() -> load(request)).thenCompose((response) -> this.engine.watches()
-					.watchers(WATCHERS_MAX)
-					.thenApply((watchers) -> response.addAllWatchers(watchers)
-						.setWatcherCount(Math.max(watchers.size(), this.engine.watches().stats().watchers()))
-						.build())));
+		this.reads.respond(observer, (caller) -> load(request));
 	}
 
-	private <T> CompletableFuture<T> later(Supplier<T> work) {
-		try {
-			return CompletableFuture.supplyAsync(work, this.engine.workers().scrapes());
-		}
-		catch (RejectedExecutionException ex) {
-			return CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
-		}
-	}
-
-	@SuppressWarnings("FutureReturnValueIgnored") // the observer gets both outcomes
-	private static <T> void respond(StreamObserver<T> observer, CompletableFuture<T> outcome) {
-		outcome.whenComplete((response, failure) -> {
-			if (failure != null) {
-				observer.onError(Statuses
-					.of((failure instanceof CompletionException) ? requireNonNull(failure.getCause()) : failure));
-				return;
-			}
-			observer.onNext(response);
-			observer.onCompleted();
-		});
-	}
-
-	private OverviewResponse overview(Credentials credentials) {
-		Access access = this.engine.auth().access();
-		CallerRanges caller = access.ranges(credentials);
+	private OverviewResponse overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
 		KvClusterStatus piloted = this.cluster.get();
 		OverviewResponse.Builder response = OverviewResponse.newBuilder()
@@ -134,7 +103,6 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		if (caller.root()) {
 			response.setResources(resources(status)).setActivity(activity(status));
 		}
-		access.checkUnchanged(caller.info());
 		return response.build();
 	}
 
@@ -209,7 +177,9 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		return activity.build();
 	}
 
-	private LoadResponse.Builder load(LoadRequest request) {
+	/** Waits for the watch thread. */
+	private LoadResponse load(LoadRequest request) {
+		List<WatcherState> watchers = this.engine.watches().watchers(WATCHERS_MAX).join();
 		TrafficReport traffic = this.engine.requests().traffic().look();
 		List<SlowRequest> slow = Stream
 			.of(slow(this.engine.metrics().slowCalls().requests(), "A call: "),
@@ -221,7 +191,10 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.toList();
 		return LoadResponse.newBuilder()
 			.addAllBusy(traffic.busy(request.getPrefix(), request.getSeparator(), BUSY_MAX))
-			.addAllSlow(slow);
+			.addAllSlow(slow)
+			.addAllWatchers(watchers)
+			.setWatcherCount(Math.max(watchers.size(), this.engine.watches().stats().watchers()))
+			.build();
 	}
 
 	private static Stream<SlowRequest> slow(SlowRequests requests, String title) {

@@ -24,8 +24,9 @@ interface PortBackend extends AutoCloseable {
 
 	/**
 	 * Returns the interceptors of all services, in the order in which they are passed.
+	 * @param more follow those of the application, also if a call is forwarded
 	 */
-	List<ServerInterceptor> interceptors();
+	List<ServerInterceptor> interceptors(List<ServerInterceptor> more);
 
 	/** Returns the HTTP routes besides the gateway. */
 	List<HttpRoute> routes(BooleanSupplier starting);

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
@@ -64,12 +65,15 @@ final class ReplicaBackend implements PortBackend {
 
 	private final Forwarder forwarder;
 
+	private final List<ServerInterceptor> added;
+
 	ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
 		this.memory = KvPort.memory(options.port());
 		this.workers = new Workers(this.memory);
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
+		this.added = added.interceptors();
 		this.forwarder = new Forwarder(options, autopilot, this.memory, added.interceptors(), added.authenticator());
 	}
 
@@ -94,8 +98,8 @@ final class ReplicaBackend implements PortBackend {
 	}
 
 	@Override
-	public List<ServerInterceptor> interceptors() {
-		return List.of(this.forwarder.interceptor());
+	public List<ServerInterceptor> interceptors(List<ServerInterceptor> more) {
+		return List.of(this.forwarder.interceptor(Stream.concat(this.added.stream(), more.stream()).toList()));
 	}
 
 	@Override

@@ -183,7 +183,7 @@ public final class Services {
 		LimitedReads reads = new LimitedReads(this.engine.auth().access(), this.engine.workers().inspection(),
 				this.engine.memory());
 		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.changeTimes(),
-				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster))
+				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster, reads))
 			.bindService();
 	}
 
@@ -193,7 +193,7 @@ public final class Services {
 		AuthInterceptor auth = engine.auth().interceptor(authenticator);
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (forwarder != null) {
-			interceptors.add(forwarder.beforeEngine());
+			interceptors.add(forwarder.beforeEngine(added));
 		}
 		if (!added.isEmpty() || authenticator != null) {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);

@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.service.inspect;
 
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +48,14 @@ final class QueueListing {
 	private final NavigableMap<ByteString, Members> found = new TreeMap<>(BY_BYTES);
 
 	/**
-	 * The counted queues that can have further keys. There are several if the name of one
-	 * begins with the prefix of another.
+	 * The counted queues that can have further keys, by the length of their prefix, with
+	 * which {@link #previous} begins. There are several if the name of one begins with
+	 * the prefix of another.
 	 */
-	private final List<ByteString> open = new ArrayList<>();
+	private final BitSet open = new BitSet();
+
+	/** The last key that was in a queue. */
+	private byte[] previous = {};
 
 	private long count;
 
@@ -71,9 +75,11 @@ final class QueueListing {
 		if (prefix == null || !prefix.startsWith(this.request.getPrefix())) {
 			return;
 		}
-		this.open.removeIf((other) -> !Bytes.wrap(key.key()).startsWith(other));
-		if (!this.open.contains(prefix)) {
-			this.open.add(prefix);
+		int common = Arrays.mismatch(this.previous, key.key());
+		this.previous = key.key();
+		this.open.clear(common + 1, Integer.MAX_VALUE);
+		if (!this.open.get(prefix.size())) {
+			this.open.set(prefix.size());
 			this.count++;
 		}
 		if (BY_BYTES.compare(prefix, this.request.getStart()) >= 0) {

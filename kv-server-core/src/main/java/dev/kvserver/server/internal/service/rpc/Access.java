@@ -96,7 +96,7 @@ public final class Access {
 	}
 
 	/** Checks that users and roles have not changed since a read was allowed. */
-	public void checkUnchanged(AuthInfo info) {
+	void checkUnchanged(AuthInfo info) {
 		if (!info.isAnonymous()) {
 			this.auth.checkUnchanged(info);
 		}

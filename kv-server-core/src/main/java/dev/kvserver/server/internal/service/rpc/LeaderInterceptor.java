@@ -9,7 +9,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
-import dev.kvserver.proto.inspectpb.OverviewRequest;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.support.loop.Agent;
@@ -87,8 +87,9 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		if (unary) {
-			return this.membership.isLearner() ? new LearnerCall<>(call, next.startCall(call, headers))
-					: next.startCall(call, headers);
+			// Like a serializable range, Inspect only reads the state of this member.
+			boolean checked = this.membership.isLearner() && !InspectGrpc.SERVICE_NAME.equals(method.getServiceName());
+			return checked ? new LearnerCall<>(call, next.startCall(call, headers)) : next.startCall(call, headers);
 		}
 		return wantsLeader ? new Stream<>(call).start(next, headers) : next.startCall(call, headers);
 	}
@@ -141,7 +142,7 @@ public final class LeaderInterceptor implements ServerInterceptor, Agent {
 
 		@Override
 		public void onMessage(Q message) {
-			if (message instanceof StatusRequest || message instanceof OverviewRequest
+			if (message instanceof StatusRequest
 					|| (message instanceof RangeRequest range && range.getSerializable())) {
 				super.onMessage(message);
 			}

@@ -7,7 +7,9 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Nesting;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
@@ -66,8 +68,13 @@ public final class Traffic {
 			return completion;
 		}
 		int weight = current.weight();
-		return (ThreadLocalRandom.current().nextInt(weight) == 0) ? new Sampled(request, weight, current, completion)
-				: completion;
+		boolean chosen = ThreadLocalRandom.current().nextInt(weight) == 0 && isMeasurable(request);
+		return chosen ? new Sampled(request, weight, current, completion) : completion;
+	}
+
+	/** The size is computed recursively, and the request has not been checked yet. */
+	private static boolean isMeasurable(Message request) {
+		return !(request instanceof TxnRequest txn) || Nesting.fits(txn);
 	}
 
 	private synchronized void stop() {

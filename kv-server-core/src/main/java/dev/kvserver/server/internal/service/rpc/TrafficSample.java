@@ -70,7 +70,6 @@ record TrafficSample(long timeNanos, long durationNanos, int weight, boolean wri
 			case REQUEST_RANGE -> Operation.of(op.getRequestRange().getKey(), false, all);
 			case REQUEST_PUT -> Operation.of(op.getRequestPut().getKey(), true, all);
 			case REQUEST_DELETE_RANGE -> Operation.of(op.getRequestDeleteRange().getKey(), true, all);
-			// The nesting of a rejected txn can have any depth.
 			case REQUEST_TXN -> (response != null && index < response.getResponsesCount())
 					? anyOf(op.getRequestTxn(), response.getResponses(index).getResponseTxn(), all) : null;
 			case REQUEST_NOT_SET -> null;

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@code evil.example} can resolve it to 127.0.0.1 ("DNS rebinding"). The server's own
  * web pages are therefore recognized by an IP address, {@code localhost}, TLS, or a
  * configured name.
+ * <p>
+ * etcd's default allows every origin. That does not apply to the {@link WebPages}, which
+ * a user does not expect other sites to reach.
  */
 final class AccessCheck {
 
@@ -29,9 +32,12 @@ final class AccessCheck {
 
 	private final Set<String> hosts;
 
-	AccessCheck(HttpAccess access) {
+	private final boolean forPages;
+
+	AccessCheck(HttpAccess access, boolean forPages) {
 		this.origins = access.origins();
 		this.hosts = access.hosts();
+		this.forPages = forPages;
 	}
 
 	/**
@@ -62,8 +68,9 @@ final class AccessCheck {
 	 * @param secure whether the request was received over TLS
 	 */
 	@Nullable HttpReply crossOrigin(HttpRequest head, boolean secure) {
-		String origin = head.headers().get(HttpHeaderNames.ORIGIN);
-		if (allowedOrigin(head) != null || isNavigation(head) || isSameOrigin(head, origin, secure)) {
+		String origin = origin(head, secure);
+		if (allowsAll() || (origin != null && isListed(origin)) || isNavigation(head)
+				|| isSameOrigin(head, origin, secure)) {
 			return null;
 		}
 		return HttpReply.error(403, """
@@ -73,13 +80,32 @@ final class AccessCheck {
 				""".formatted((origin != null) ? ", " + origin : ""));
 	}
 
+	/**
+	 * The origin of a request, {@code null} if it is unknown. Without TLS, a browser says
+	 * nothing about a GET for a host name. The pages are then refused at once, with a
+	 * message that the user sees, instead of their calls later.
+	 */
+	private @Nullable String origin(HttpRequest head, boolean secure) {
+		String origin = head.headers().get(HttpHeaderNames.ORIGIN);
+		boolean implied = origin == null && this.forPages && !secure && !head.headers().contains(FETCH_SITE);
+		return implied ? "http://" + authority(head) : origin;
+	}
+
+	private boolean allowsAll() {
+		return !this.forPages && this.origins.contains(HttpAccess.ALL);
+	}
+
+	private boolean isListed(String origin) {
+		return !origin.equals(HttpAccess.ALL) && this.origins.contains(origin);
+	}
+
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
 	@Nullable String allowedOrigin(HttpRequest head) {
-		if (this.origins.contains(HttpAccess.ALL)) {
+		if (allowsAll()) {
 			return HttpAccess.ALL;
 		}
 		String origin = head.headers().get(HttpHeaderNames.ORIGIN, "");
-		return this.origins.contains(origin) ? origin : null;
+		return isListed(origin) ? origin : null;
 	}
 
 	/**

@@ -104,7 +104,7 @@ public final class Exchange {
 		HttpReply refusal = this.filter.refusal(this.head, target);
 		HttpRoute route = (refusal != null) ? HttpRoute.always(refusal) : router.apply(this.head, target);
 		RequestBody body = new RequestBody(this.channel, this.head, route, this.holding, this.transport::onPartWanted);
-		this.routed = new Routed(target, route, body, (refusal != null) ? null : this.filter.origin(this.head));
+		this.routed = new Routed(target, route, body, (refusal != null) ? null : this.filter.origin(this.head, target));
 		boolean waits = HttpUtil.is100ContinueExpected(this.head);
 		boolean skipsBody = body.isTooLong() || (waits && !body.isWanted());
 		if (waits && !skipsBody) {
@@ -201,7 +201,8 @@ public final class Exchange {
 		send(request, (reply != null) ? reply : HttpReply.error(500, "Internal Server Error"));
 	}
 
-	private void send(Routed request, HttpReply reply) {
+	private void send(Routed request, HttpReply given) {
+		HttpReply reply = this.filter.complete(request.target(), given);
 		request.body().release();
 		this.onAbandoned = null;
 		HttpStream streamed = reply.stream();

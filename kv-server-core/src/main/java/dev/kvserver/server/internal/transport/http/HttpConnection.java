@@ -442,9 +442,12 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			}
 		}
 
+		/** After the port was closed, no event loop is left to report the write. */
 		@Override
 		public void end() {
-			writeLast(LastHttpContent.EMPTY_LAST_CONTENT);
+			if (!this.context.executor().isShuttingDown()) {
+				writeLast(LastHttpContent.EMPTY_LAST_CONTENT);
+			}
 		}
 
 		private void writeLast(LastHttpContent last) {

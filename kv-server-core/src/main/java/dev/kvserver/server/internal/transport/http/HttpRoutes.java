@@ -41,6 +41,8 @@ public final class HttpRoutes {
 
 	private final boolean forBrowsers;
 
+	private final @Nullable WebPages pages;
+
 	/**
 	 * Creates the table.
 	 * @param routes the routes, no two for the same method and path
@@ -56,7 +58,7 @@ public final class HttpRoutes {
 	 * the same prefix
 	 */
 	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees) {
-		this(routes, trees, () -> false);
+		this(routes, trees, () -> false, null);
 	}
 
 	/**
@@ -66,9 +68,11 @@ public final class HttpRoutes {
 	 * the same prefix
 	 * @param authEnabled whether authentication is enabled. The gateway then refuses
 	 * clients with a common name in their certificate, since it ignores certificates
+	 * @param pages the server's own web pages, {@code null} for none
 	 */
-	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled) {
-		this(routes, trees, authEnabled, true);
+	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled,
+			@Nullable WebPages pages) {
+		this(routes, trees, authEnabled, true, pages);
 	}
 
 	/**
@@ -84,13 +88,20 @@ public final class HttpRoutes {
 	/** Such a table has no gateway, for which alone authentication matters here. */
 	private static HttpRoutes withoutBrowsers(List<HttpRoute> routes) {
 		BooleanSupplier authEnabled = () -> false;
-		return new HttpRoutes(routes, List.of(), authEnabled, false);
+		return new HttpRoutes(routes, List.of(), authEnabled, false, null);
 	}
 
-	private HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled, boolean forBrowsers) {
+	private HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees, BooleanSupplier authEnabled, boolean forBrowsers,
+			@Nullable WebPages pages) {
 		this.authEnabled = authEnabled;
 		this.forBrowsers = forBrowsers;
-		this.table = Table.of(routes, trees);
+		this.pages = pages;
+		List<HttpTree> allTrees = new ArrayList<>(trees);
+		if (pages != null) {
+			pages.checkOthers(routes, trees);
+			allTrees.addAll(List.of(pages.files(), pages.api()));
+		}
+		this.table = Table.of(routes, allTrees);
 	}
 
 	/**
@@ -108,6 +119,9 @@ public final class HttpRoutes {
 	 * @throws IllegalArgumentException if a route already exists
 	 */
 	public void complete(List<HttpRoute> routes, List<HttpTree> trees) {
+		if (this.pages != null) {
+			this.pages.checkOthers(routes, trees);
+		}
 		Table before = this.table;
 		List<HttpRoute> allRoutes = new ArrayList<>(routes);
 		before.routes().values().forEach((byMethod) -> allRoutes.addAll(byMethod.values()));
@@ -136,6 +150,11 @@ public final class HttpRoutes {
 		return this.forBrowsers;
 	}
 
+	/** Whether a request is for the server's own web pages. */
+	boolean isForPages(RequestTarget target) {
+		return this.pages != null && this.pages.contains(target.routed());
+	}
+
 	/**
 	 * Finds the route of a request, or one that reports why there is none. OPTIONS is
 	 * allowed for every path if browsers are.
@@ -156,6 +175,11 @@ public final class HttpRoutes {
 		TreeMap<String, HttpRoute> byMethod = now.routes().get(path);
 		if (byMethod == null) {
 			HttpTree tree = now.tree(path);
+			// An application that is starting may still add a handler for the root.
+			boolean freeRoot = path.equals("/") && tree == null && !now.expectsMore() && isRead(method);
+			if (this.pages != null && (freeRoot || this.pages.lacksSlash(path))) {
+				return HttpRoute.always(this.pages.redirect());
+			}
 			if (tree != null) {
 				return tree.find(method, current(target.path()));
 			}
@@ -196,7 +220,7 @@ public final class HttpRoutes {
 
 	private static HttpReply redirect(String method, String location) {
 		HttpReply bare = new HttpReply(307, Map.of(), ByteString.EMPTY).with("Location", location);
-		if (!method.equals("GET") && !method.equals("HEAD")) {
+		if (!isRead(method)) {
 			return bare;
 		}
 		String escaped = location.replace("&", "&amp;")
@@ -207,6 +231,10 @@ public final class HttpRoutes {
 		return new HttpReply(307, bare.headers(),
 				ByteString.copyFromUtf8("<a href=\"" + escaped + "\">Temporary Redirect</a>.\n\n"))
 			.with("Content-Type", "text/html; charset=utf-8");
+	}
+
+	private static boolean isRead(String method) {
+		return method.equals("GET") || method.equals("HEAD");
 	}
 
 	private static HttpReply methodNotAllowed(Map<String, HttpRoute> byMethod) {

@@ -17,6 +17,8 @@ public final class RequestFilter {
 
 	private final AccessCheck access;
 
+	private final AccessCheck pageAccess;
+
 	/** Whether the connection uses TLS. */
 	private final boolean secure;
 
@@ -34,7 +36,8 @@ public final class RequestFilter {
 	public RequestFilter(Channel channel, HttpRoutes routes, HttpAccess access) {
 		SslHandler handler = channel.pipeline().get(SslHandler.class);
 		this.routes = routes;
-		this.access = new AccessCheck(access);
+		this.access = new AccessCheck(access, false);
+		this.pageAccess = new AccessCheck(access, true);
 		this.secure = handler != null;
 		this.commonName = (handler != null) ? TlsContext.commonName(handler.engine().getSession()) : null;
 	}
@@ -50,12 +53,21 @@ public final class RequestFilter {
 			return null;
 		}
 		HttpReply refused = this.secure ? this.routes.refusal(target, this.commonName) : this.access.misdirected(head);
-		return (refused != null) ? refused : this.access.crossOrigin(head, this.secure);
+		return (refused != null) ? refused : access(target).crossOrigin(head, this.secure);
 	}
 
 	/** The value of {@code Access-Control-Allow-Origin}, {@code null} for none. */
-	@Nullable String origin(HttpRequest head) {
-		return this.routes.areForBrowsers() ? this.access.allowedOrigin(head) : null;
+	@Nullable String origin(HttpRequest head, RequestTarget target) {
+		return this.routes.areForBrowsers() ? access(target).allowedOrigin(head) : null;
+	}
+
+	/** Adds the headers that every response for a target has. */
+	HttpReply complete(RequestTarget target, HttpReply reply) {
+		return this.routes.isForPages(target) ? WebPages.protect(reply) : reply;
+	}
+
+	private AccessCheck access(RequestTarget target) {
+		return this.routes.isForPages(target) ? this.pageAccess : this.access;
 	}
 
 }

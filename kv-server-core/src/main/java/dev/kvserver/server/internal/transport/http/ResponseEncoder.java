@@ -104,7 +104,10 @@ final class ResponseEncoder {
 		FullHttpResponse response = new DefaultFullHttpResponse(version(request),
 				HttpResponseStatus.valueOf(reply.status()), body);
 		addHeaders(response.headers(), origin, reply);
-		response.headers().setInt(CONTENT_LENGTH, reply.body().size());
+		// With this status, the length would be that of the body that the client has.
+		if (reply.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
+			response.headers().setInt(CONTENT_LENGTH, reply.body().size());
+		}
 		return response;
 	}
 

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
@@ -185,6 +188,38 @@ class MemberInspectionTests {
 			.satisfies((ex) -> assertThat(ex.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
 		put("a/2", "");
 		assertThat(load("").getBusyList()).as("sampled for a restricted user").isEmpty();
+	}
+
+	@Test
+	void overviewAndLoadDoNotShareTheThreadOfTheMetrics() {
+		open();
+		CompletableFuture<String> release = new CompletableFuture<>();
+		try {
+			assertThatExceptionOfType(RejectedExecutionException.class).isThrownBy(() -> {
+				while (!release.isDone()) {
+					this.engine.workers().scrapes().execute(release::join);
+				}
+			});
+			assertThat(overview("alice").getName()).isEqualTo("m1");
+			assertThat(load("").getWatcherCount()).isZero();
+		}
+		finally {
+			release.complete("");
+		}
+	}
+
+	@Test
+	void tooDeepTxnIsRefusedWhileRequestsAreSampled() {
+		open();
+		TxnRequest txn = TxnRequest.getDefaultInstance();
+		for (int i = 0; i < 50_000; i++) {
+			txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(txn)).build();
+		}
+		load("");
+
+		assertThat(this.engine.embedded().txn(txn)).failsWithin(TIMEOUT)
+			.withThrowableThat()
+			.withMessageContaining(EtcdError.NESTED_TOO_DEEP.text());
 	}
 
 	@Test

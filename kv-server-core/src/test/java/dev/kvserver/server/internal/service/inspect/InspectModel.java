@@ -65,7 +65,7 @@ record InspectModel(NavigableMap<Long, NavigableMap<String, KeyValue>> states, l
 		KeyState.Builder state = KeyState.newBuilder()
 			.setModRevision(kv.getModRevision())
 			.setValueBytes(kv.getValue().size());
-		return kv.equals(at(revision()).get(text(kv.getKey())))
+		return Objects.equals(kv, at(revision()).get(text(kv.getKey())))
 				? state.setCreateRevision(kv.getCreateRevision()).setLease(kv.getLease()) : state;
 	}
 

@@ -1,0 +1,53 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.server.extension.HttpReply;
+
+/**
+ * The server's own web pages, for which the rules of {@link AccessCheck} are stricter.
+ *
+ * @param files the files; the prefix is one name between slashes
+ * @param api the calls of the pages, below that prefix
+ */
+public record WebPages(HttpTree files, HttpTree api) {
+
+	boolean contains(String path) {
+		return path.startsWith(this.files.prefix());
+	}
+
+	/** Whether a path is the prefix without its last slash. */
+	boolean lacksSlash(String path) {
+		return this.files.prefix().length() == path.length() + 1 && this.files.prefix().startsWith(path);
+	}
+
+	/**
+	 * Leads from a path in the root to the pages. The location is relative, since a proxy
+	 * may offer the server under any path.
+	 */
+	HttpReply redirect() {
+		return new HttpReply(307, Map.of("Location", this.files.prefix().substring(1)), ByteString.EMPTY);
+	}
+
+	/** Rejects other routes that would hide a part of the pages, or be hidden by them. */
+	void checkOthers(List<HttpRoute> routes, List<HttpTree> trees) {
+		for (String path : Stream.concat(routes.stream().map(HttpRoute::path), trees.stream().map(HttpTree::prefix))
+			.toList()) {
+			if (contains(path) || lacksSlash(path)) {
+				throw new IllegalArgumentException("The HTTP handler for " + path + " conflicts with the web UI at "
+						+ this.files.prefix() + ". Give the handler another path, or turn the web UI off "
+						+ "(for the console: 'kv.console.enabled=false').");
+			}
+		}
+	}
+
+	/** Keeps browsers from guessing the type of a response, and from storing data. */
+	static HttpReply protect(HttpReply reply) {
+		HttpReply typed = reply.with("X-Content-Type-Options", "nosniff");
+		return reply.headers().containsKey("Cache-Control") ? typed : typed.with("Cache-Control", "no-store");
+	}
+
+}
