@@ -39,6 +39,7 @@
 		<module>kv-server-core</module>
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>
+		<module>modules/kv-console</module>
 		<module>modules/kv-etcd</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>

@@ -24,7 +24,7 @@ record SourceFile(String path, String text) {
 			"node_modules");
 
 	private static final Set<String> TEXT_ENDINGS = Set.of("java", "proto", "xml", "yml", "yaml", "properties", "md",
-			"sh", "go", "mod", "txt", "json", "imports", "config");
+			"sh", "go", "mod", "txt", "json", "imports", "config", "js", "css");
 
 	/**
 	 * Reads every text file of the repository that the tests run in, build products left
@@ -57,6 +57,11 @@ record SourceFile(String path, String text) {
 
 	boolean isJava() {
 		return this.path.endsWith(".java");
+	}
+
+	/** Whether this is Java, JavaScript or CSS. */
+	boolean isCode() {
+		return isJava() || this.path.endsWith(".js") || this.path.endsWith(".css");
 	}
 
 	List<String> lines() {

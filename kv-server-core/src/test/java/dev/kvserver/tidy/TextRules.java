@@ -38,14 +38,14 @@ final class TextRules {
 	static List<String> complaints(SourceFile file) {
 		List<String> complaints = new ArrayList<>();
 		List<String> lines = file.lines();
-		if (file.isJava() && lines.stream().filter(NOT_CODE.asMatchPredicate().negate()).count() > CODE_LINES_MAX) {
+		if (file.isCode() && lines.stream().filter(NOT_CODE.asMatchPredicate().negate()).count() > CODE_LINES_MAX) {
 			complaints.add(file.complaint(lines.size(), "file has more than " + CODE_LINES_MAX + " lines of code"));
 		}
 		boolean sample = false;
 		for (int i = 0; i < lines.size(); i++) {
 			String line = lines.get(i);
 			sample ^= line.startsWith("```");
-			boolean wrapped = file.isJava() || (file.path().endsWith(".md") && !sample && !line.startsWith("|"));
+			boolean wrapped = file.isCode() || (file.path().endsWith(".md") && !sample && !line.startsWith("|"));
 			if (wrapped && columns(line) > COLUMNS_MAX) {
 				complaints.add(file.complaint(i + 1, "line is longer than " + COLUMNS_MAX + " columns"));
 			}

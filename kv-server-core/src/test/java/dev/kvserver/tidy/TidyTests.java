@@ -75,6 +75,17 @@ class TidyTests {
 		assertThat(complaintsAbout(java(line + "x"))).hasSize(1);
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "web/js/main.js", "web/css/theme.css" })
+	void scriptsAndStylesHaveTheLimitsOfJava(String path) throws IOException {
+		String line = "x".repeat(TextRules.COLUMNS_MAX);
+		String code = "a\n".repeat(TextRules.CODE_LINES_MAX - 1) + line;
+		assertThat(complaintsAbout(new SourceFile(path, code))).isEmpty();
+		assertThat(complaintsAbout(new SourceFile(path, code + "x"))).hasSize(1);
+		assertThat(complaintsAbout(new SourceFile(path, code + "\nb"))).hasSize(1);
+		assertThat(SourceFile.ofRepository()).anyMatch((file) -> file.path().endsWith(path));
+	}
+
 	@Test
 	void longLineOfADocumentIsFoundExceptInTablesAndSamples() throws IOException {
 		String line = "x".repeat(TextRules.COLUMNS_MAX + 1);

@@ -1,0 +1,118 @@
+/*
+ * Calls the server. Requests and responses are those of etcd's JSON gateway, with two conversions: bytes are binary
+ * strings, and revisions, sizes and counts are numbers. Ids stay strings, since they have 64 bits. As in the gateway,
+ * fields with a default value are missing.
+ */
+
+const BYTES = /^(key|keys|value|prefix|range_end|separator|start|next|text|blob)$/;
+const NUMBER = /(^version|^lag|^term|^deleted|revision|TTL|_count|_bytes|_seconds|_millis|_micros)$/;
+
+/** The token of the user. It is only in memory, since other pages of the application can have the same origin. */
+let token;
+
+/** A failed call. The code is that of gRPC, and 0 if the server has not responded. */
+export class ApiError extends Error {
+	constructor(code, message) {
+		super(message);
+		this.code = code;
+	}
+
+	get needsLogin() {
+		return /^etcdserver: (user name is empty|invalid auth token|revision of auth store is old)/.test(this.message);
+	}
+
+	get isCompacted() {
+		return this.message.endsWith('required revision has been compacted');
+	}
+
+	/** Whether the same call can succeed later. */
+	get isTransient() {
+		return [0, 4, 8, 14].includes(this.code) || this.needsLogin;
+	}
+}
+
+/** Sets the token for all later calls; undefined for none. */
+export function useToken(next) {
+	token = next;
+}
+
+/** Makes a call with one response, such as call('kv/range', { key }). */
+export async function call(path, request = {}, signal = undefined) {
+	const response = await post(path, [request], signal);
+	return decode(await connected(response.text(), signal));
+}
+
+/** Makes a call with a stream of responses, and yields those that have arrived together. */
+export async function* stream(path, requests, signal) {
+	const response = await post(path, requests, signal);
+	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+	let incomplete = '';
+	for (let part; !(part = await connected(reader.read(), signal)).done; ) {
+		const lines = part.value.split('\n');
+		lines[0] = incomplete + lines[0];
+		incomplete = lines.pop();
+		yield lines.map(decode).map(({ result, error }) => {
+			if (error) {
+				throw new ApiError(error.code, error.message);
+			}
+			return result;
+		});
+	}
+}
+
+async function post(path, requests, signal) {
+	const headers = { 'Content-Type': 'application/json', ...(token && { 'Grpc-Metadata-Token': token }) };
+	const body = requests.map(encode).join('\n');
+	const response = await connected(fetch(`api/${path}`, { method: 'POST', headers, body, signal }), signal);
+	if (!response.ok) {
+		throw failure(response, await connected(response.text(), signal));
+	}
+	return response;
+}
+
+async function connected(promise, signal) {
+	try {
+		return await promise;
+	} catch (cause) {
+		throw signal?.reason?.name === 'AbortError' ? cause : new ApiError(0, 'The server does not respond.');
+	}
+}
+
+/** Proxies and the checks of the port do not respond with JSON. */
+function failure(response, body) {
+	const type = response.headers.get('Content-Type') ?? '';
+	if (type.startsWith('application/json')) {
+		const json = JSON.parse(body);
+		const { code, message } = json.error ?? json;
+		return new ApiError(code ?? 2, message ?? '');
+	}
+	const message = type.startsWith('text/plain') ? body.trim() : `The response has the status ${response.status}.`;
+	return new ApiError(response.status >= 500 ? 0 : 2, message);
+}
+
+function encode(request) {
+	const isBytes = (name, value) => BYTES.test(name) && typeof value === 'string';
+	return JSON.stringify(request, (name, value) => (isBytes(name, value) ? btoa(value) : value));
+}
+
+function decode(json) {
+	return convert('', JSON.parse(json));
+}
+
+function convert(name, value) {
+	if (typeof value === 'string') {
+		if (BYTES.test(name)) {
+			return atob(value);
+		}
+		return NUMBER.test(name) ? Number(value) : value;
+	}
+	if (Array.isArray(value)) {
+		return value.map((element) => convert(name, element));
+	}
+	if (typeof value === 'object') {
+		for (const field in value) {
+			value[field] = convert(field, value[field]);
+		}
+	}
+	return value;
+}

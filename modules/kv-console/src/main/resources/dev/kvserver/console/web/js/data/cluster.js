@@ -1,0 +1,31 @@
+/* What an overview says about the cluster. */
+import { printableName } from '../core/bytes.js';
+import { hex } from '../core/format.js';
+
+/** What each alarm means, and what to do. */
+export const ALARMS = {
+	NOSPACE: 'The quota or the disk is full, so only reads and deletions are accepted. Delete keys, compact, '
+		+ 'defragment each member, and then disarm the alarm.',
+	CORRUPT: 'The data of this member differs from that of the others, so reads and writes are refused. Replace the '
+		+ 'member or restore a backup, and then disarm the alarm.',
+};
+
+/** Returns a tone and a label for the whole cluster. */
+export function clusterState({ leader_id: leader, alarms, warnings, members = [] }) {
+	if (!leader || alarms) {
+		return { tone: 'bad', label: leader ? 'Alarm' : 'No leader' };
+	}
+	const degraded = warnings || members.some(({ healthy }) => healthy === false);
+	return degraded ? { tone: 'warn', label: 'Degraded' } : { tone: 'good', label: 'Healthy' };
+}
+
+/** The members in the order of their names. */
+export function membersByName({ members = [] }) {
+	const name = ({ member }) => member.name ?? '';
+	return members.toSorted((a, b) => name(a).localeCompare(name(b), 'en', { numeric: true }));
+}
+
+/** The name of a member, or its id if it has none. */
+export function memberName({ members = [] }, id) {
+	return printableName(members.find(({ member }) => member.ID === id)?.member.name) || hex(id);
+}

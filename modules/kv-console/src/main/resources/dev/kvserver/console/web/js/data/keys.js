@@ -1,0 +1,93 @@
+/* Reads and writes keys with etcd's KV service. A revision that is undefined is the current one. */
+import { call } from '../core/api.js';
+import { size } from '../core/format.js';
+import { session } from '../core/session.js';
+import { ofPrefix, readableParts, toRequest } from './ranges.js';
+
+/** What the page holds in memory at once. */
+export const BYTES_MAX = 64 << 20;
+
+const BATCH_BYTES = 1 << 20;
+
+/** The fields of an operation besides its key and value, generously. */
+const OPERATION_BYTES = 64;
+
+/** Returns the KeyValue of a key, or undefined. */
+export async function readKey(key, revision, signal) {
+	const { kvs } = await call('kv/range', { key, revision, serializable: true }, signal);
+	return kvs && complete(kvs[0]);
+}
+
+/** Reads many keys, given as { key, value_bytes }. Returns a Map of those that exist. */
+export async function readKeys(keys, revision, signal) {
+	const found = new Map();
+	for (const batch of batches(keys, ({ key, value_bytes: bytes = 0 }) => key.length + bytes)) {
+		const success = batch.map(({ key }) => ({ request_range: { key, revision, serializable: true } }));
+		const { responses } = await call('kv/txn', { success }, signal);
+		responses.flatMap((each) => each.response_range.kvs ?? []).forEach((kv) => found.set(kv.key, complete(kv)));
+	}
+	return found;
+}
+
+/** Returns the KeyValues with a prefix that the user may read, all at one revision. */
+export async function readPrefix(prefix, revision, signal) {
+	const listed = await call('inspect/children', { prefix, revision, limit: 1 }, signal);
+	requireFit(listed.data_bytes);
+	const limit = Math.min(1000, Math.ceil((BATCH_BYTES * listed.key_count) / listed.data_bytes));
+	const found = [];
+	for (const part of listed.key_count ? readableParts(ofPrefix(prefix)) : []) {
+		const request = { ...toRequest(part), revision: listed.revision, limit, serializable: true };
+		for (let more = true; more; request.key = `${found.at(-1)?.key}\0`) {
+			const page = await call('kv/range', request, signal);
+			found.push(...(page.kvs ?? []).map(complete));
+			more = page.more;
+		}
+	}
+	return found;
+}
+
+/** Throws an error if the page should not hold so many bytes. */
+export function requireFit(bytes = 0) {
+	if (bytes > BYTES_MAX) {
+		const limit = size(BYTES_MAX);
+		throw new Error(`This is more than the ${limit} that the console handles at once. Choose a longer prefix.`);
+	}
+}
+
+/**
+ * Writes changes in one transaction, unless someone else has changed one of the keys. A change has a key, the
+ * KeyValue "before" that the user has seen, and the value "after". Either is undefined if there is no such key. A key
+ * keeps its lease. Returns the new revision, or undefined if nothing was written.
+ */
+export async function write(changes) {
+	const compare = changes.map(({ key, before }) => ({ key, target: 'MOD', mod_revision: before?.mod_revision ?? 0 }));
+	const success = changes.map(({ key, before, after }) => (after === undefined
+		? { request_delete_range: { key } }
+		: { request_put: { key, value: after, lease: before?.lease } }));
+	const { succeeded, header } = await call('kv/txn', { compare, success });
+	return succeeded ? header.revision : undefined;
+}
+
+/** Splits changes into as few transactions as the limits of the server allow. */
+export function transactions(changes) {
+	return batches(changes, ({ key, after = '' }) => 2 * key.length + after.length, session.overview.max_request_bytes);
+}
+
+function batches(items, bytesOf, bytesMax = BATCH_BYTES) {
+	const all = [];
+	let bytes = Infinity;
+	for (const item of items) {
+		const added = bytesOf(item) + OPERATION_BYTES;
+		if (bytes + added > bytesMax || all.at(-1).length === session.overview.max_txn_ops) {
+			all.push([]);
+			bytes = 0;
+		}
+		all.at(-1).push(item);
+		bytes += added;
+	}
+	return all;
+}
+
+function complete(kv) {
+	return { value: '', ...kv };
+}

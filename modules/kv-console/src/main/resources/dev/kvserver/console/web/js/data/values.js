@@ -1,0 +1,118 @@
+/* What a value is, and how it looks as text. Values are never evaluated or deserialized. */
+import { fromHex, fromText, printable, toHex, toText } from '../core/bytes.js';
+import { size } from '../core/format.js';
+
+const SECRET_KEY = /secret|passw(or)?d|token|credential|(private|api|access)[-_.]?key/i;
+const SECRET_VALUES = [
+	/PRIVATE KEY-----/i,
+	// A field of JSON, YAML, properties or XML.
+	/(secret|passw(or)?d|token|(secret|private|api|access)[-_.]?key)["']?\s*[:=>]/i,
+	// A password in a URL.
+	/:\/\/[^/\s:@]{0,64}:[^/\s@]{1,128}@/,
+];
+const EXCERPT_BYTES = 160;
+
+/** Without a limit, the indentation of nested arrays would have a quadratic size. */
+const INDENTS_MAX = 16;
+
+/** The formats in which a value can be edited, with their labels. */
+export const FORMATS = { text: 'Text', json: 'JSON', yaml: 'YAML', hex: 'Hex' };
+
+/** Whether a value should not appear on a shared screen unless the user asks for it. */
+export function looksSecret(key, value = '') {
+	return value !== '' && (SECRET_KEY.test(key) || SECRET_VALUES.some((pattern) => pattern.test(value)));
+}
+
+/** Guesses the format of a value: one of FORMATS, or "kubernetes". */
+export function formatOf(key, value) {
+	if (value.startsWith('k8s\0')) {
+		return 'kubernetes';
+	}
+	if (/[\0-\x08\x0e-\x1f]/.test(value) || toText(value) === undefined) {
+		return 'hex';
+	}
+	if (/^\s*[[{]/.test(value) && (key.endsWith('.json') || isJson(value))) {
+		return 'json';
+	}
+	return /\.ya?ml$/.test(key) || /^[\w.-]+:( [^\n]*)?\n/.test(value) ? 'yaml' : 'text';
+}
+
+/** Explains a value that is not readable, or returns undefined. */
+export function describeBinary(value) {
+	if (value.startsWith('k8s:enc:')) {
+		return 'Encrypted by Kubernetes';
+	}
+	return value.startsWith('\xac\xed\0\x05') ? 'A serialized Java object' : undefined;
+}
+
+/** Returns a value as the text of a format. Throws an error if it is malformed. */
+export async function display(value, format) {
+	if (format === 'kubernetes') {
+		const [{ decodeKubernetes }, { dump }] = await Promise.all([import('./kubernetes.js'), import('js-yaml')]);
+		return dump(await decodeKubernetes(value), { lineWidth: -1, noArrayIndent: true });
+	}
+	return format === 'hex' ? toHex(value) : toText(value);
+}
+
+/** Returns the value for the text of one of FORMATS. Throws an error if it is malformed hex. */
+export function parse(text, format) {
+	return format === 'hex' ? fromHex(text) : fromText(text);
+}
+
+/** Returns what is wrong with JSON or YAML, or undefined. */
+export async function syntaxError(text, format) {
+	const check = format === 'yaml' ? (await import('js-yaml')).loadAll : JSON.parse;
+	try {
+		if (format === 'json' || format === 'yaml') {
+			check(text);
+		}
+		return undefined;
+	} catch (error) {
+		return `This is not valid ${FORMATS[format]}: ${error.message.split('\n')[0]}`;
+	}
+}
+
+/** Indents JSON. Its tokens are copied, since parsing would round large numbers. Throws an error if it is malformed. */
+export function indentJson(text) {
+	JSON.parse(text);
+	let depth = 0;
+	const line = () => `\n${'  '.repeat(Math.min(depth, INDENTS_MAX))}`;
+	return text.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
+		switch (token) {
+			case '{': case '[':
+				depth++;
+				return token + line();
+			case '}': case ']':
+				depth--;
+				return line() + token;
+			case ',':
+				return token + line();
+			case ':':
+				return ': ';
+			default:
+				return token.trim();
+		}
+	});
+}
+
+/** Returns the beginning of a value, for a list. */
+export function excerpt(key, value = '') {
+	const head = value.slice(0, EXCERPT_BYTES);
+	if (looksSecret(key, value && value.slice(0, 2 * EXCERPT_BYTES))) {
+		return '••••••••';
+	}
+	if (/[\0-\x08]/.test(head)) {
+		const kind = describeBinary(head) ?? (head.startsWith('k8s\0') ? 'A Kubernetes object' : 'Binary');
+		return `${kind}, ${size(value.length)}`;
+	}
+	return printable(head.replace(/[\t\n\r ]+/g, ' ')) + (value.length > head.length ? '…' : '');
+}
+
+function isJson(text) {
+	try {
+		JSON.parse(text);
+		return true;
+	} catch {
+		return false;
+	}
+}

@@ -1,0 +1,98 @@
+/* What an application would import. The parameters are "application", "profiles", "prefix" and "format". */
+import { html, nothing } from 'lit';
+import { call } from '../core/api.js';
+import { fromText, printableName } from '../core/bytes.js';
+import { integer } from '../core/format.js';
+import { go, link } from '../core/route.js';
+import { readConfiguration } from '../data/configuration.js';
+import { excerpt } from '../data/values.js';
+import { Screen } from '../ui/component.js';
+import {
+	badge, bytesField, card, choice, empty, heading, keyLink, keyText, notice, numeric, table, tabs,
+} from '../ui/parts.js';
+import { EACH_REVISION, Query } from '../ui/query.js';
+
+const FORMATS = { 'key-value': 'key-value', yaml: 'yaml', properties: 'properties', files: 'files' };
+const ROWS_MAX = 1000;
+
+class Configuration extends Screen {
+	#result = new Query(this, {
+		inputs: () => Object.values(this.#settings),
+		version: EACH_REVISION,
+		load: async (wanted, profiles, prefix, format, signal) => {
+			const known = await applications(prefix, format, signal);
+			const application = wanted ?? known[0];
+			const active = profiles.split(',').map((profile) => profile.trim()).filter(Boolean);
+			const imported = await readConfiguration({ prefix, application, profiles: active, format }, signal);
+			return { known, application, ...imported };
+		},
+	});
+
+	get #settings() {
+		const { application, profiles = '', prefix = 'config/', format } = this.parameters;
+		return { application, profiles, prefix, format: Object.hasOwn(FORMATS, format) ? format : 'key-value' };
+	}
+
+	render() {
+		const { profiles, prefix, format } = this.#settings;
+		const { known = [], application = this.parameters.application } = this.#result.value ?? {};
+		const change = (name) => (value) => go('configuration', { ...this.parameters, [name]: value });
+		const summary = html`What an application imports with <code>spring.config.import=kv:</code>`;
+		const tab = (name) => {
+			const url = link('configuration', { ...this.parameters, application: name });
+			return [keyText(name), url, name === application];
+		};
+		return html`
+			${heading('Configuration', summary, html`
+				${bytesField('Application', application, 'its name', change('application'))}
+				${bytesField('Profiles', profiles, 'none', change('profiles'))}
+				${bytesField('Prefix', prefix, 'none', change('prefix'))}
+				${choice('Format', FORMATS, format, change('format'))}`)}
+			${known.length > 1 ? tabs(known.map(tab), 'Applications') : nothing}
+			${this.#result.render(({ sources, properties }) => html`
+				${sources.flatMap(({ errors }) => errors).map((error) => notice('bad', error))}
+				<div class="columns uneven">${propertiesCard(properties)}${sourcesCard(sources)}</div>`)}`;
+	}
+}
+
+/** The names that have configuration of their own. In the names of files, a profile cannot be told from a name. */
+async function applications(prefix, format, signal) {
+	const separator = format === 'files' ? '.' : '/';
+	const { children = [] } = await call('inspect/children', { prefix, separator, limit: 100 }, signal);
+	const names = children.filter(({ folder }) => folder).map(({ key }) => key.slice(prefix.length, -1).split(',')[0]);
+	return [...new Set(names)].filter((name) => name && !/^application(-|$)/.test(name));
+}
+
+function propertiesCard(properties) {
+	const content = properties.length > 0
+		? table(['Property', 'Value', 'Key'], properties.slice(0, ROWS_MAX).flatMap(rows))
+		: empty('Nothing would be imported',
+			html`Try <code>etcdctl put config/orders/mail/host mx.example.org</code>.`);
+	return card('Properties', content, properties.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)}` : nothing);
+}
+
+function sourcesCard(sources) {
+	const row = ({ prefix, properties }) => [
+		html`<a class="key" href=${link('keys', { prefix })}>${keyText(prefix)}</a>`,
+		integer(properties.length),
+	];
+	const content = table(['Prefix', numeric('Properties')], sources.toReversed().map(row));
+	return card('Sources, the strongest first', content);
+}
+
+function rows({ candidates, restricted }) {
+	const warning = restricted ? badge('warn', 'only if the application allows it') : nothing;
+	return candidates.map(({ name, value, key }, i) => {
+		const shown = excerpt(name, fromText(value));
+		if (i > 0) {
+			return ['', html`<del class="key muted">${shown}</del>`, keyLink(key)];
+		}
+		return [
+			html`<span class="first key">${printableName(name)}</span>`,
+			html`<b class="key">${shown}</b> ${warning}`,
+			html`${keyLink(key)} ${candidates.length > 1 ? badge('good', 'wins') : nothing}`,
+		];
+	});
+}
+
+customElements.define('kv-configuration', Configuration);

@@ -1,0 +1,76 @@
+/*
+ * The tree, and beside it the selected folder or key. The parameters are "prefix" or "key" for the selection, "view"
+ * for the tab of a key, "revision", "separator", and "search" with "values".
+ */
+import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { integer } from '../core/format.js';
+import { go, link } from '../core/route.js';
+import { session } from '../core/session.js';
+import { Screen } from '../ui/component.js';
+import { bytesField, heading, notice } from '../ui/parts.js';
+import './keys/folder.js';
+import './keys/key.js';
+import './keys/search.js';
+import './keys/tree.js';
+
+class Keys extends Screen {
+	render() {
+		const { separator = '/', revision: typed } = this.parameters;
+		const revision = Number.parseInt(typed, 10) || undefined;
+		const place = { separator, revision, linkTo: (target) => link('keys', { ...this.#kept(), ...target }) };
+		return html`
+			${heading('Keys', 'Counts and sizes are exact, and follow each change.', html`
+				${bytesField('Separator', separator, 'none', (next) => this.#change({ separator: next }))}
+				${bytesField('Revision', typed, 'current', (next) => this.#change({ revision: next || undefined }))}`)}
+			${revision ? this.#past(revision) : nothing}
+			<div class="split">
+				<section class="card side">${revision ? nothing : this.#finder()}${this.#list(place)}</section>
+				<section class="card detail">${this.#detail(place)}</section>
+			</div>`;
+	}
+
+	#past(revision) {
+		return notice('info', html`
+			<span>This is the store at revision ${integer(revision)}. The current one is
+				${integer(session.revision)}.</span>
+			<a href=${link('keys', { ...this.parameters, revision: undefined })}>Show the present</a>`);
+	}
+
+	#finder() {
+		const { search, values } = this.parameters;
+		const toggle = (event) => this.#change({ values: event.target.checked ? 'yes' : undefined });
+		return html`<div class="finder">
+			${bytesField('Search', search, 'Search keys', (next) => this.#change({ search: next || undefined }))}
+			<label><input type="checkbox" .checked=${Boolean(values)} @change=${toggle}> and values</label>
+		</div>`;
+	}
+
+	#list(place) {
+		const { key, prefix = '', search, values } = this.parameters;
+		if (search && !place.revision) {
+			return html`
+				<kv-search .text=${search} .inValues=${Boolean(values)} .place=${place} .selected=${key}></kv-search>`;
+		}
+		return html`<kv-tree .place=${place} .selected=${key ?? prefix} .folder=${!key}></kv-tree>`;
+	}
+
+	#detail(place) {
+		const { key, prefix = '', view, start } = this.parameters;
+		return key
+			? keyed(key, html`<kv-key .key=${key} .view=${view} .place=${place}></kv-key>`)
+			: html`<kv-folder .path=${prefix} .start=${start} .place=${place}></kv-folder>`;
+	}
+
+	#change(changes) {
+		go('keys', { ...this.parameters, start: undefined, ...changes });
+	}
+
+	/** The parameters that stay when the selection changes. */
+	#kept() {
+		const { revision, separator, search, values } = this.parameters;
+		return { revision, separator, search, values };
+	}
+}
+
+customElements.define('kv-keys', Keys);

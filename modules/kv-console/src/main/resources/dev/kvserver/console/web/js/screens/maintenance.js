@@ -1,0 +1,84 @@
+/* Snapshots, space, alarms and members. */
+import { html, nothing } from 'lit';
+import { printableName } from '../core/bytes.js';
+import { count, hex, size } from '../core/format.js';
+import { session } from '../core/session.js';
+import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import { Screen } from '../ui/component.js';
+import { ACTIONS, badge, card, empty, heading, notice, table } from '../ui/parts.js';
+import * as dialogs from './maintenance/dialogs.js';
+
+class Maintenance extends Screen {
+	render() {
+		const { overview } = session;
+		const title = heading('Maintenance', 'Each action shows what it will do first.');
+		if (!session.viewer.root) {
+			const refusal = empty('This needs the role root', 'Log in as another user.');
+			return html`${title}<section class="card">${refusal}</section>`;
+		}
+		const alarms = overview.alarms
+			? table(['Alarm', 'Member', 'Remedy', ACTIONS], overview.alarms.map(alarmRow))
+			: html`<p class="more">No alarm is raised.</p>`;
+		const members = table(['Name', 'Role', 'Peers', 'Id', ACTIONS], membersByName(overview).map(memberRow));
+		return html`${title}
+			${session.readOnly ? readOnlyNotice() : nothing}
+			<div class="columns three">${tasks(overview)}</div>
+			${card('Alarms', alarms)}
+			${card('Members', members)}`;
+	}
+}
+
+function readOnlyNotice() {
+	return notice('info', html`<span>The console is read-only. <code>kv.console.read-only=false</code> or
+		<code>--console-read-only=false</code> allows changes.</span>`);
+}
+
+function tasks({ resources, revision, oldest_revision: oldest, name }) {
+	const free = Math.max(0, (resources.database_bytes ?? 0) - (resources.in_use_bytes ?? 0));
+	return [
+		task('Snapshot', size(resources.in_use_bytes),
+			'All keys, their history, leases and users, in the format of etcd.',
+			html`<button @click=${dialogs.snapshot}>Download</button>`),
+		task('Compaction', `${size(resources.history_bytes)} of history`,
+			`Discards earlier versions of keys. The history has ${count(revision - oldest, 'revision')}.`,
+			button('Compact', dialogs.compact, revision > oldest)),
+		task('Defragmentation', `${size(free)} to release`,
+			`Returns the space of compacted history on the member ${printableName(name)}.`,
+			button('Defragment', () => dialogs.defragment(free))),
+	];
+}
+
+function task(title, figure, text, action) {
+	return html`<section class="card task">
+		<h2>${title}</h2><b>${figure}</b><p class="muted">${text}</p>${action}
+	</section>`;
+}
+
+function button(label, action, enabled = true, kind = '') {
+	return session.mayAdminister
+		? html`<button class=${kind} ?disabled=${!enabled} @click=${action}>${label}</button>`
+		: nothing;
+}
+
+function alarmRow(alarm) {
+	return [badge('bad', alarm.alarm), memberName(session.overview, alarm.memberID), ALARMS[alarm.alarm],
+		button('Disarm', () => dialogs.disarm(alarm))];
+}
+
+function memberRow({ member }) {
+	const { leader_id: leader, members } = session.overview;
+	const role = member.isLearner ? 'learner' : 'follower';
+	const promotion = member.isLearner
+		? button('Promote', () => dialogs.promote(member))
+		: button('Make leader', () => dialogs.moveLeader(member));
+	return [
+		html`<b>${printableName(member.name) || 'not started'}</b>`,
+		member.ID === leader ? badge('info', 'leader') : badge('', role),
+		html`<span class="key">${printableName(member.peerURLs?.join(', '))}</span>`,
+		html`<code class="muted">${hex(member.ID)}</code>`,
+		html`${member.ID === leader ? nothing : promotion}
+			${members.length > 1 ? button('Remove', () => dialogs.remove(member), true, 'risky') : nothing}`,
+	];
+}
+
+customElements.define('kv-maintenance', Maintenance);

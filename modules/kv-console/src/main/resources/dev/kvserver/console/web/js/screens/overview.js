@@ -1,0 +1,122 @@
+import { html, nothing } from 'lit';
+import { printableName } from '../core/bytes.js';
+import { count, hex, integer, latency, period, short, size } from '../core/format.js';
+import { link } from '../core/route.js';
+import { session } from '../core/session.js';
+import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import '../ui/chart.js';
+import { Screen } from '../ui/component.js';
+import { badge, bar, card, heading, notice, numeric, table } from '../ui/parts.js';
+
+const RATES = [
+	{ label: 'Reads', color: '--series-1', of: (sample) => sample.reads },
+	{ label: 'Writes', color: '--series-2', of: (sample) => sample.writes },
+	{ label: 'Watch events', color: '--series-3', of: (sample) => sample.events },
+];
+
+const LATENCIES = [
+	{ label: 'Read', color: '--series-1', of: (sample) => sample.readLatency?.median_micros },
+	{ label: 'p99', color: '--series-1', dash: [3, 3], of: (sample) => sample.readLatency?.p99_micros },
+	{ label: 'Write', color: '--series-2', of: (sample) => sample.writeLatency?.median_micros },
+	{ label: 'p99', color: '--series-2', dash: [3, 3], of: (sample) => sample.writeLatency?.p99_micros },
+];
+
+const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Lag'), 'Clients', 'Id'];
+
+class Overview extends Screen {
+	render() {
+		const { overview } = session;
+		return html`
+			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
+				+ `data ${overview.durable ? 'on disk' : 'in memory'}`)}
+			${(overview.alarms ?? []).map(alarm)}
+			${(overview.warnings ?? []).map((warning) => notice('warn', warning))}
+			<div class="tiles">${tiles(overview)}</div>
+			${overview.activity ? html`<div class="columns">
+				${card('Operations per second', html`<kv-chart .series=${RATES} .format=${short}></kv-chart>`)}
+				${card('Latency', html`<kv-chart .series=${LATENCIES} .format=${latency}></kv-chart>`)}
+			</div>` : nothing}
+			<div class=${overview.resources ? 'columns uneven' : ''}>
+				${card('Members', table(MEMBER_COLUMNS, membersByName(overview).map(memberRow)))}
+				${overview.resources ? card('Space', space(overview.resources)) : nothing}
+			</div>`;
+	}
+}
+
+function alarm({ alarm: type, memberID }) {
+	return notice('bad', html`<strong>Alarm ${type} on ${memberName(session.overview, memberID)}.</strong>
+		<span>${ALARMS[type]} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
+}
+
+function tiles(overview) {
+	const { leader_id: leader, resources, viewer } = overview;
+	const keysLabel = viewer.root ? 'Keys' : 'Keys you may read';
+	return [
+		toleranceTile(overview),
+		tile('Leader', leader ? memberName(overview, leader) : 'none', `term ${integer(overview.term)}`),
+		tile(keysLabel, integer(overview.key_count), size(overview.data_bytes), 'keys'),
+		tile('Revisions of history', integer(overview.revision - overview.oldest_revision),
+			overview.oldest_revision > 1 ? `since ${period(overview.oldest)}` : 'never compacted', 'history'),
+		resources ? tile('Leases', integer(resources.lease_count), 'in the cluster', 'leases') : nothing,
+		resources ? tile('Watchers', integer(resources.watcher_count), 'on this member', 'load') : nothing,
+	];
+}
+
+function toleranceTile({ failures_tolerated: tolerated, members }) {
+	const label = 'Failures tolerated';
+	if (tolerated === undefined) {
+		return tile(label, '?', 'only the leader knows');
+	}
+	const voters = members.filter(({ member }) => !member.isLearner).length;
+	const note = tolerated < 0 ? 'no majority' : `of ${count(voters, 'voting member')}`;
+	return tile(label, integer(Math.max(0, tolerated)), note);
+}
+
+function tile(label, value, note, screen) {
+	const content = html`<span>${label}</span><b>${value}</b><small>${note}</small>`;
+	return screen
+		? html`<a class="card tile" href=${link(screen)}>${content}</a>`
+		: html`<div class="card tile">${content}</div>`;
+}
+
+function memberRow({ member, lag, healthy }) {
+	const { leader_id: leader, member_id: self } = session.overview;
+	const role = member.isLearner ? 'learner' : 'follower';
+	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
+	return [
+		html`<b>${printableName(member.name) || 'not started'}</b>
+			${member.ID === self ? html`<small>this one</small>` : nothing}`,
+		member.ID === leader ? badge('info', 'leader') : badge('', role),
+		healthy === undefined ? '–' : state,
+		lag === undefined ? '–' : integer(lag),
+		html`<span class="key">${printableName(member.clientURLs?.join(', '))}</span>`,
+		html`<code class="muted">${hex(member.ID)}</code>`,
+	];
+}
+
+function space(resources) {
+	const history = `${size(resources.history_bytes)} of history`;
+	return html`<div class="gauges">
+		${gauge('Database', resources.database_bytes, resources.quota_bytes, history)}
+		${gauge('Heap of the store', resources.store_heap_bytes, resources.store_heap_max_bytes)}
+		${gauge('Heap of the JVM', resources.heap_bytes, resources.heap_max_bytes)}
+	</div>`;
+}
+
+function gauge(label, bytes = 0, bytesMax, note) {
+	const share = bytes / bytesMax;
+	return html`<div>
+		<span>${label} <small>${note}</small></span>
+		<span><b>${size(bytes)}</b> <small>${bytesMax ? `of ${size(bytesMax)}` : 'no limit'}</small></span>
+		${bar(share, toneOf(share))}
+	</div>`;
+}
+
+function toneOf(share) {
+	if (share > 0.9) {
+		return 'bad';
+	}
+	return share > 0.75 ? 'warn' : '';
+}
+
+customElements.define('kv-overview', Overview);

@@ -1,0 +1,88 @@
+import { html, nothing, render } from 'lit';
+import { session } from '../core/session.js';
+import { problem } from './parts.js';
+
+const TOAST_MILLIS = 6000;
+
+/**
+ * Shows what an action will do, and runs it when the user agrees. The options are:
+ *
+ *   title, action   the heading, and the label of the button
+ *   load(signal)    optional: reads what the user has to see first
+ *   body(loaded)    the content; its inputs have names
+ *   ready(loaded)   optional: whether there is anything to do
+ *   run(fields, loaded, { signal, report })
+ *                   does it, and returns a message. If it throws an error, the dialog stays open and shows it
+ *   danger, wide    the looks
+ *   typed           optional: a text that the user has to type, for what is hard to undo
+ */
+export function confirm(options) {
+	const dialog = document.body.appendChild(document.createElement('dialog'));
+	const closed = new AbortController();
+	const state = { loading: Boolean(options.load), typed: '' };
+	const update = (changes) => render(content(options, Object.assign(state, changes), handlers), dialog);
+	const handlers = {
+		cancel: () => dialog.close(),
+		type: (event) => update({ typed: event.target.value }),
+		async submit(event) {
+			event.preventDefault();
+			const fields = Object.fromEntries(new FormData(event.target));
+			const report = (progress) => update({ progress });
+			update({ running: true, error: undefined });
+			try {
+				const message = await options.run(fields, state.loaded, { signal: closed.signal, report });
+				dialog.close();
+				toast(message);
+			} catch (error) {
+				update({ running: false, progress: undefined, error });
+				if (closed.signal.aborted && error.name !== 'AbortError') {
+					toast(error.message);
+				}
+			}
+			await session.changed();
+		},
+	};
+	dialog.className = options.wide ? 'wide' : '';
+	dialog.ariaLabel = options.title;
+	dialog.addEventListener('close', () => {
+		closed.abort();
+		dialog.remove();
+	});
+	update({});
+	dialog.showModal();
+	options.load?.(closed.signal).then((loaded) => update({ loaded, loading: false }), (error) => update({ error }));
+}
+
+function content(options, state, handlers) {
+	const ready = !state.loading && (options.ready?.(state.loaded) ?? true);
+	const blocked = !ready || state.running || state.typed !== (options.typed ?? '');
+	const waiting = state.error ? nothing : html`<p class="loading" role="status">Loading…</p>`;
+	const working = state.running ? 'Working…' : nothing;
+	return html`<form @submit=${handlers.submit}>
+		<h2>${options.title}</h2>
+		<div class="body">
+			${state.loading ? waiting : options.body(state.loaded)}
+			${ready && options.typed ? typedField(options.typed, handlers.type) : nothing}
+		</div>
+		${state.error ? problem(state.error) : nothing}
+		<footer>
+			<span role="status">${state.progress ?? working}</span>
+			<button type="button" @click=${handlers.cancel}>Cancel</button>
+			<button class=${options.danger ? 'danger' : 'primary'} ?disabled=${blocked}>${options.action}</button>
+		</footer>
+	</form>`;
+}
+
+function typedField(text, onInput) {
+	return html`<label class="field"><span>Type <code>${text}</code> to confirm</span>
+		<input autocomplete="off" spellcheck="false" @input=${onInput}></label>`;
+}
+
+/** Shows a message for a few seconds. */
+export function toast(message) {
+	if (message) {
+		const element = document.querySelector('.toasts').appendChild(document.createElement('div'));
+		element.textContent = message;
+		setTimeout(() => element.remove(), TOAST_MILLIS);
+	}
+}

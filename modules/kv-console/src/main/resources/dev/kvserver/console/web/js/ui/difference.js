@@ -1,0 +1,158 @@
+/* The element <kv-difference>, and one that first reads the two values. */
+import { html, nothing } from 'lit';
+import { printableName, toHex } from '../core/bytes.js';
+import { count } from '../core/format.js';
+import { readKey } from '../data/keys.js';
+import { display, formatOf, indentJson, looksSecret } from '../data/values.js';
+import { Component } from './component.js';
+import { Query } from './query.js';
+
+const CONTEXT_LINES = 3;
+const CONTEXT_CHARACTERS = 200;
+const LINE_LENGTH_MAX = 2000;
+
+/** For each run of removed or added lines. */
+const LINES_MAX = 1000;
+
+/** The search for the shortest difference takes quadratic time. */
+const EDITS_MAX = 1000;
+
+/** Shows the changed lines between the values "before" and "after" of a key. Either can be undefined. */
+class Difference extends Component {
+	static properties = { key: {}, before: {}, after: {}, revealed: {} };
+
+	#lines = new Query(this, { inputs: () => [this.key, this.before, this.after], load: compare });
+
+	render() {
+		if (!this.revealed && (looksSecret(this.key, this.before) || looksSecret(this.key, this.after))) {
+			return masked(() => (this.revealed = true));
+		}
+		return this.#lines.render((lines) => html`<div class="difference" tabindex="0">${lines.map(row)}</div>`);
+	}
+}
+
+/** Shows what a revision has done to a key. */
+class Change extends Component {
+	static properties = { key: {}, revision: {}, first: {} };
+
+	#values = new Query(this, {
+		inputs: () => [this.key, this.revision, this.first],
+		load: (key, revision, first, signal) => Promise.all([
+			first ? undefined : readKey(key, revision - 1, signal),
+			readKey(key, revision, signal),
+		]),
+	});
+
+	render() {
+		return this.#values.render(([before, after]) => html`
+			<kv-difference .key=${this.key} .before=${before?.value} .after=${after?.value}></kv-difference>`);
+	}
+}
+
+/** A line that opens. Its content is only created then. */
+class Disclosure extends Component {
+	static properties = { summary: {}, content: {}, open: {} };
+
+	render() {
+		return html`<details .open=${Boolean(this.open)} @toggle=${(event) => (this.open = event.target.open)}>
+			<summary>${this.summary}</summary>${this.open ? this.content : nothing}
+		</details>`;
+	}
+}
+
+/** Stands for a value that looks like a secret. */
+export function masked(onReveal) {
+	return html`<div class="masked">
+		This looks like a secret. <button type="button" @click=${onReveal}>Reveal</button>
+	</div>`;
+}
+
+function row({ kind, text }) {
+	switch (kind) {
+		case 'added':
+			return html`<div class="added"><ins>${text}</ins></div>`;
+		case 'removed':
+			return html`<div class="removed"><del>${text}</del></div>`;
+		default:
+			return html`<div class=${kind}>${text}</div>`;
+	}
+}
+
+async function compare(key, before, after) {
+	if (before === after) {
+		return [{ kind: 'gap', text: 'The value is the same.' }];
+	}
+	const [{ diffArrays }, [removed, added]] = await Promise.all([import('diff'), linesOf(key, [before, after])]);
+	const parts = diffArrays(removed, added, { maxEditLength: EDITS_MAX })
+		?? [{ removed: true, value: removed }, { added: true, value: added }];
+	return parts.flatMap((part, i) => {
+		if (part.removed) {
+			return changedLines('removed', part.value, parts[i + 1]?.added ? parts[i + 1].value : []);
+		}
+		if (part.added) {
+			return changedLines('added', part.value, parts[i - 1]?.removed ? parts[i - 1].value : []);
+		}
+		return sameLines(part.value, i === 0, i === parts.length - 1);
+	});
+}
+
+/** Uses the most readable form in which the values differ. */
+async function linesOf(key, values) {
+	const formats = new Set(values.filter((value) => value !== undefined).map((value) => formatOf(key, value)));
+	const only = (format) => formats.size === 1 && formats.has(format);
+	const forms = [
+		only('kubernetes') && ((value) => display(value, 'kubernetes')),
+		only('json') && (async (value) => indentJson(await display(value, 'text'))),
+		!formats.has('hex') && !formats.has('kubernetes') && ((value) => display(value, 'text')),
+		toHex,
+	];
+	for (const form of forms.filter(Boolean)) {
+		const converted = values.map((value) => (value === undefined ? value : form(value)));
+		const texts = await Promise.all(converted).catch(() => []);
+		if (texts[0] !== texts[1]) {
+			return texts.map((text) => text?.split('\n') ?? []);
+		}
+	}
+	throw new Error('The values cannot be compared.');
+}
+
+/** "others" are the lines that these replace, or that replace them. */
+function changedLines(kind, texts, others) {
+	const lines = texts.slice(0, LINES_MAX).map((text, i) => ({ kind, text: visible(text, others[i]) }));
+	return texts.length > LINES_MAX ? [...lines, gap(texts.length - LINES_MAX, 'more line')] : lines;
+}
+
+function sameLines(texts, first, last) {
+	const line = (text) => ({ kind: 'same', text: visible(text) });
+	const head = first ? 0 : CONTEXT_LINES;
+	const tail = last ? 0 : CONTEXT_LINES;
+	const hidden = texts.length - head - tail;
+	if (hidden <= 1) {
+		return texts.map(line);
+	}
+	return [...texts.slice(0, head).map(line), gap(hidden, 'unchanged line'), ...texts.slice(head + hidden).map(line)];
+}
+
+/** A long line is cut around the first character in which it differs from the other one. */
+function visible(line, other = '') {
+	const begin = line.length > LINE_LENGTH_MAX ? Math.max(0, commonLength(line, other) - CONTEXT_CHARACTERS) : 0;
+	const end = begin + LINE_LENGTH_MAX;
+	const shown = line.slice(begin, end).replace(/(?!\t)\p{C}/gu, (character) => printableName(character));
+	return `${begin > 0 ? '…' : ''}${shown}${end < line.length ? '…' : ''}`;
+}
+
+function commonLength(a, b) {
+	let length = 0;
+	while (length < a.length && a[length] === b[length]) {
+		length++;
+	}
+	return length;
+}
+
+function gap(number, noun) {
+	return { kind: 'gap', text: count(number, noun) };
+}
+
+customElements.define('kv-difference', Difference);
+customElements.define('kv-change', Change);
+customElements.define('kv-disclosure', Disclosure);

@@ -1,0 +1,80 @@
+/* The element <kv-editor>. It is large, so only screens that show a value import it. */
+import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import { json } from '@codemirror/lang-json';
+import { yaml } from '@codemirror/lang-yaml';
+import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting } from '@codemirror/language';
+import { EditorState } from '@codemirror/state';
+import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
+import { tags } from '@lezer/highlight';
+import { ReactiveElement } from 'lit';
+
+const LANGUAGES = { json, yaml, kubernetes: yaml };
+
+const COLORS = HighlightStyle.define([
+	{ tag: tags.propertyName, color: 'var(--code-name)' },
+	{ tag: tags.string, color: 'var(--code-string)' },
+	{ tag: [tags.number, tags.bool, tags.null], color: 'var(--code-number)' },
+	{ tag: [tags.comment, tags.meta], color: 'var(--muted)' },
+]);
+
+const THEME = EditorView.theme({
+	'&': { maxHeight: 'max(20rem, 100vh - 380px)', font: '12.5px/1.6 var(--mono)' },
+	'&.cm-focused': { outline: 'none' },
+	'.cm-scroller': { font: 'inherit' },
+	'.cm-content': { minHeight: '9rem', padding: '8px 0', caretColor: 'var(--text)' },
+	'.cm-gutters': {
+		minWidth: '2.5rem',
+		justifyContent: 'end',
+		border: 'none',
+		background: 'none',
+		color: 'var(--muted)',
+	},
+	'.cm-lineNumbers .cm-gutterElement': { paddingRight: '8px' },
+	'.cm-specialChar': { color: 'var(--bad)' },
+});
+
+/**
+ * Edits the property "text", and sends the event "edit" when the user has changed it. It has a shadow root, since
+ * CodeMirror would otherwise add a style element, which the security policy forbids.
+ */
+class Editor extends ReactiveElement {
+	static properties = { text: {}, format: {}, readOnly: {} };
+
+	#view;
+
+	update(changed) {
+		super.update(changed);
+		this.#view ??= new EditorView({ parent: this.renderRoot, root: this.renderRoot });
+		if (changed.has('format') || changed.has('readOnly') || this.text !== this.#view.state.sliceDoc()) {
+			this.#view.setState(EditorState.create({ doc: this.text, extensions: this.#extensions() }));
+		}
+	}
+
+	disconnectedCallback() {
+		this.#view?.destroy();
+		this.#view = undefined;
+		super.disconnectedCallback();
+	}
+
+	#extensions() {
+		return [
+			// Otherwise carriage returns would be lost.
+			EditorState.lineSeparator.of('\n'),
+			EditorState.readOnly.of(this.readOnly),
+			EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
+			EditorView.lineWrapping,
+			EditorView.updateListener.of((update) => update.docChanged && this.#edited(update.state.sliceDoc())),
+			keymap.of([...defaultKeymap, ...historyKeymap]),
+			LANGUAGES[this.format]?.() ?? [],
+			[history(), lineNumbers(), highlightSpecialChars(), bracketMatching(), indentOnInput()],
+			[syntaxHighlighting(COLORS), THEME],
+		];
+	}
+
+	#edited(text) {
+		this.text = text;
+		this.dispatchEvent(new Event('edit'));
+	}
+}
+
+customElements.define('kv-editor', Editor);

@@ -1,0 +1,169 @@
+/* Small templates that several screens use. Lit escapes all text in them. */
+import { html, nothing } from 'lit';
+import { live } from 'lit/directives/live.js';
+import { fromPrintable, printable } from '../core/bytes.js';
+import { count, integer } from '../core/format.js';
+import { link } from '../core/route.js';
+import { session } from '../core/session.js';
+import { folders } from '../data/ranges.js';
+
+const KEY_BYTES_MAX = 300;
+
+/** What to tell the user besides the message of the server. */
+const EXPLANATIONS = [
+	[/has been compacted/, () => 'This revision was compacted. '
+		+ `The history now begins at revision ${integer(session.overview.oldest_revision)}.`],
+	[/future revision/, () => `This revision does not exist yet. The current one is ${integer(session.revision)}.`],
+	[/permission denied/, () => 'Your roles or the settings of the server do not allow this.'],
+	[/no leader|timed out|leader changed/, () => 'The cluster has not responded. A change may still take effect.'],
+	[/space exceeded/, () => 'The store is full. Delete keys, then compact and defragment it under Maintenance.'],
+	[/too large/, () => 'The request is larger than the server allows.'],
+	[/too many requests/, () => 'The server is too busy for this at the moment.'],
+	[/authentication failed/, () => 'The name or the password is wrong.'],
+	[/invalid auth management/, () => 'Users and roles that the application declares can only be changed in its '
+		+ 'settings. The user root and its role cannot be removed while authentication is enabled.'],
+];
+
+export function problem(error) {
+	const explanation = EXPLANATIONS.find(([pattern]) => pattern.test(error.message))?.[1]();
+	return html`<div class="notice bad" role="alert">
+		<span>${explanation ?? error.message}</span>${explanation ? html`<code>${error.message}</code>` : nothing}
+	</div>`;
+}
+
+/** The tone is "info", "good", "warn" or "bad". */
+export function notice(tone, content) {
+	return html`<div class="notice ${tone}" role="status">${content}</div>`;
+}
+
+export function badge(tone, text) {
+	return html`<span class="badge ${tone}">${text}</span>`;
+}
+
+/** The kind is "primary", "risky" or "quiet", if any. */
+export function button(label, onClick, kind = nothing) {
+	return html`<button class=${kind} @click=${onClick}>${label}</button>`;
+}
+
+/** Ends a list that leaves out a number of keys, if it does. */
+export function moreKeys(number) {
+	return number > 0 ? html`<p class="more">and ${count(number, 'more key')}</p>` : nothing;
+}
+
+/** Says that there is nothing, and how something gets here. */
+export function empty(title, hint = nothing) {
+	return html`<div class="empty"><strong>${title}</strong><p>${hint}</p></div>`;
+}
+
+export function needsRoot(what) {
+	return empty('This needs the role root', `${what} can reveal keys outside your ranges.`);
+}
+
+export function heading(title, summary, actions = nothing) {
+	return html`<header class="heading">
+		<div><h1>${title}</h1><p>${summary}</p></div>
+		<div class="actions">${actions}</div>
+	</header>`;
+}
+
+export function card(title, content, actions = nothing) {
+	return html`<section class="card">
+		<header><h2>${title}</h2><div class="actions">${actions}</div></header>${content}
+	</section>`;
+}
+
+/** A column of numbers. */
+export function numeric(title) {
+	return { title, kind: 'number' };
+}
+
+/** The column of buttons. */
+export const ACTIONS = { title: 'Actions', kind: 'buttons' };
+
+/** A column is a title, numeric() or ACTIONS. A row is a list of cells. */
+export function table(columns, rows) {
+	const header = (column) => html`<th class=${column.kind ?? ''}><span>${column.title ?? column}</span></th>`;
+	const cell = (content, i) => html`<td class=${columns[i].kind ?? ''}>${content}</td>`;
+	return html`<div class="scroll" tabindex="0"><table>
+		<thead><tr>${columns.map(header)}</tr></thead>
+		<tbody>${rows.map((row) => html`<tr>${row.map(cell)}</tr>`)}</tbody>
+	</table></div>`;
+}
+
+/** Pairs of a name and a value. Those without a value are left out. */
+export function facts(pairs) {
+	return html`<dl class="facts">${Object.entries(pairs)
+		.filter(([, value]) => value !== undefined)
+		.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+}
+
+/** A bar for a share from 0 to 1. The style is set as a property, since the security policy forbids the attribute. */
+export function bar(share, tone = '') {
+	return html`<span class="bar ${tone}"><span .style=${`width: ${Math.min(100, 100 * share || 0)}%`}></span></span>`;
+}
+
+/** The text of a key. Very long ones are cut. */
+export function keyText(key) {
+	return printable(key.slice(0, KEY_BYTES_MAX)) + (key.length > KEY_BYTES_MAX ? '…' : '');
+}
+
+export function keyLink(key, parameters = {}) {
+	return html`<a class="key" href=${link('keys', { key, ...parameters })}>${keyText(key)}</a>`;
+}
+
+/** The first keys of a list, for a dialog. */
+export function keyList(keys, shownMax) {
+	const items = keys.slice(0, shownMax).map((key) => html`<li class="key">${keyText(key)}</li>`);
+	const rest = keys.length - shownMax;
+	return html`<ul class="plain">${items}</ul>
+		${rest > 0 ? html`<p class="muted">and ${count(rest, 'more key')}</p>` : nothing}`;
+}
+
+/** The folders of a key or a prefix as links, and then the rest of it. */
+export function breadcrumbs(key, separator, linkTo) {
+	const above = folders(key, separator).filter((folder) => folder !== key);
+	const name = (end, i) => keyText(end.slice(above[i - 1]?.length ?? 0));
+	const links = above.map((folder, i) => html`<a href=${linkTo(folder)}>${name(folder, i)}</a>`);
+	return html`<span class="key">${links}${name(key, above.length)}</span>`;
+}
+
+export function changeBadge({ created, deleted }) {
+	if (deleted) {
+		return badge('bad', 'deleted');
+	}
+	return created ? badge('good', 'created') : badge('info', 'changed');
+}
+
+/** Links between the views of a screen, as [label, URL, whether it is the current one]. */
+export function tabs(entries, name = 'Views') {
+	return html`<nav class="tabs" aria-label=${name}>${entries.map(([label, url, current]) => html`
+		<a href=${url} aria-current=${current ? 'page' : nothing}>${label}</a>`)}</nav>`;
+}
+
+/** An input for bytes. It reports them when the user presses Enter or leaves it. */
+export function bytesField(label, value, placeholder, onChange) {
+	return html`<label class="field">${label}<input class="key" .value=${printable(value ?? '')} spellcheck="false"
+		placeholder=${placeholder} @change=${(event) => onChange(fromPrintable(event.target.value))}></label>`;
+}
+
+/** A choice among the entries of an object, from values to labels. */
+export function choice(label, options, value, onChange) {
+	return html`<label class="field">${label}<select @change=${(event) => onChange(event.target.value)}>${
+		Object.entries(options).map(([each, text]) => html`
+			<option value=${each} .selected=${live(each === value)}>${text}</option>`)}</select></label>`;
+}
+
+/** Links to the first and the next page of a list. A URL is undefined if there is no such page. */
+export function pager(first, next, nextLabel = 'Next page') {
+	return first || next ? html`<footer class="pager">
+		${first ? html`<a class="button" href=${first}>First page</a>` : nothing}
+		${next ? html`<a class="button" href=${next}>${nextLabel}</a>` : nothing}
+	</footer>` : nothing;
+}
+
+/** Lets the browser save a file. */
+export function download(name, parts) {
+	const href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
+	Object.assign(document.createElement('a'), { href, download: name }).click();
+	setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
