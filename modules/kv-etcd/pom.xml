@@ -76,6 +76,10 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-console</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-core</artifactId>
 		</dependency>
 		<dependency>
@@ -272,6 +276,7 @@
 									<target>
 										<java sourcefile="${project.build.testSourceDirectory}/dev/kvserver/etcd/RelocatedLibraries.java" classpathref="maven.compile.classpath" fork="true" failonerror="true">
 											<arg file="../kv-server-raft/target/bom.json" />
+											<arg file="../kv-console/target/bom.json" />
 											<arg file="${project.build.directory}/bom.json" />
 										</java>
 										<copy file="${project.build.directory}/bom.json" todir="${distribution}" />

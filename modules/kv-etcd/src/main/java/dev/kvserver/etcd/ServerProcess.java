@@ -12,11 +12,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.console.KvConsole;
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
@@ -161,8 +163,10 @@ final class ServerProcess {
 	}
 
 	private void listen(KvServer server) throws FatalException {
+		KvConsole console;
 		try {
-			server.listen();
+			console = KvConsole.of(server.options(), ifSet(EtcdFlag.ENABLE_CONSOLE), ifSet(EtcdFlag.CONSOLE_READ_ONLY));
+			server.listen(KvServerExtensions.NONE.withWebUi((console != null) ? console.webUi() : null));
 		}
 		catch (RuntimeException ex) {
 			if (this.etcdImport != null && hasOneAddress()) {
@@ -170,6 +174,9 @@ final class ServerProcess {
 				this.etcdImport.giveBack();
 			}
 			throw failure(ex, "listener failed");
+		}
+		if (console != null) {
+			logger.info(console.announcement(server));
 		}
 		this.values.urls(EtcdFlag.LISTEN_PEER_URLS)
 			.forEach((url) -> logger.atInfo().addKeyValue("address", address(url)).log("serving peer traffic"));
@@ -179,6 +186,10 @@ final class ServerProcess {
 				.log("anyone who can connect to the peer port can read and change all data; "
 						+ "use https with --peer-trusted-ca-file, or a firewall");
 		}
+	}
+
+	private @Nullable Boolean ifSet(EtcdFlag flag) {
+		return this.values.isSet(flag) ? this.values.bool(flag) : null;
 	}
 
 	/** If it cannot be opened, no client has written anything. */

@@ -12,9 +12,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 /**
- * A step of the profile {@code release}: adds SOFAJRaft and its libraries to the bill of
- * materials of the command. They are inside the jar of kv-server-raft, so Maven does not
- * count them as dependencies of the command.
+ * A step of the profile {@code release}: adds SOFAJRaft and its libraries, and the
+ * JavaScript libraries of the console, to the bill of materials of the command. They are
+ * inside the jars of kv-server-raft and kv-console, so Maven does not count them as
+ * dependencies of the command.
  */
 public final class RelocatedLibraries {
 
@@ -22,18 +23,30 @@ public final class RelocatedLibraries {
 	}
 
 	/**
-	 * Changes the second file.
-	 * @param arguments the CycloneDX files of kv-server-raft and of the command
+	 * Changes the last file.
+	 * @param arguments the CycloneDX files of kv-server-raft, of kv-console and of the
+	 * command
 	 */
 	public static void main(String[] arguments) throws IOException {
-		JsonObject raft = JsonParser.parseString(Files.readString(Path.of(arguments[0]))).getAsJsonObject();
-		Path file = Path.of(arguments[1]);
-		JsonObject command = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
-		String library = reference(raft, "com.alipay.sofa/jraft-core");
-		dependencies(command, reference(command, "dev.kvserver/kv-server-raft")).getAsJsonArray("dependsOn")
-			.add(library);
-		copy(library, raft, command);
-		Files.writeString(file, new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(command));
+		JsonObject command = read(arguments[2]);
+		add(read(arguments[0]), "com\\.alipay\\.sofa/jraft-core@.*", command, "kv-server-raft");
+		add(read(arguments[1]), "org\\.(mvnpm|webjars).*", command, "kv-console");
+		Files.writeString(Path.of(arguments[2]),
+				new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(command));
+	}
+
+	private static JsonObject read(String file) throws IOException {
+		return JsonParser.parseString(Files.readString(Path.of(file))).getAsJsonObject();
+	}
+
+	/** Adds the libraries that match a pattern, as dependencies of a module. */
+	private static void add(JsonObject from, String pattern, JsonObject to, String module) {
+		entries(from, "components").map((component) -> component.get("bom-ref").getAsString())
+			.filter((library) -> library.matches("pkg:maven/" + pattern))
+			.forEach((library) -> {
+				dependencies(to, reference(to, "dev.kvserver/" + module)).getAsJsonArray("dependsOn").add(library);
+				copy(library, from, to);
+			});
 	}
 
 	/** Copies a component and all that it depends on, unless it is there already. */

@@ -26,10 +26,13 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -92,6 +95,30 @@ class ServerProcessTests {
 			systemd.close();
 		}
 		assertThat(StandardCharsets.US_ASCII.decode(notice).toString()).isEqualTo("READY=1");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "127.0.0.1, , , /console/", "127.0.0.1, , true, /console/ (read-only)", "127.0.0.1, false, , ''",
+			"0.0.0.0, , , ''", "0.0.0.0, true, , /console/ (read-only)", "0.0.0.0, true, false, /console/" })
+	void consoleIsServedAndAnnounced(String host, @Nullable String enabled, @Nullable String readOnly, String end)
+			throws FlagException, FatalException, IOException, InterruptedException {
+		FlagValues flags = flags();
+		flags.set(EtcdFlag.LISTEN_CLIENT_URLS, "http://" + host + ":0");
+		if (enabled != null) {
+			flags.set(EtcdFlag.ENABLE_CONSOLE, enabled);
+		}
+		if (readOnly != null) {
+			flags.set(EtcdFlag.CONSOLE_READ_ONLY, readOnly);
+		}
+		try (KvServer server = new ServerProcess(flags, Map.of()).start()) {
+			HttpRequest root = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port())).build();
+			assertThat(HttpClient.newHttpClient().send(root, BodyHandlers.discarding()).statusCode())
+				.isEqualTo(end.isEmpty() ? 404 : 307);
+			assertThat(Files.readAllLines(this.directory.resolve("log")))
+				.filteredOn((line) -> line.contains("KV console at http://"))
+				.hasSize(end.isEmpty() ? 0 : 1)
+				.allSatisfy((line) -> assertThat(line).contains(":" + server.port() + end + '"'));
+		}
 	}
 
 	@Test

@@ -14,6 +14,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import io.grpc.MethodDescriptor;
@@ -25,19 +26,21 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
 /**
- * Runtime hints for native images: the JSON gateway accesses messages by reflection, and
- * RocksDB extracts its native library.
+ * Runtime hints for native images: the JSON gateway accesses messages by reflection,
+ * RocksDB extracts its native library, and the console serves resources.
  */
 final class KvRuntimeHints implements RuntimeHintsRegistrar {
 
 	private static final List<ServiceDescriptor> SERVICES = List.of(KVGrpc.getServiceDescriptor(),
 			WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
 			MaintenanceGrpc.getServiceDescriptor(), ClusterGrpc.getServiceDescriptor(),
-			ElectionGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor());
+			ElectionGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), InspectGrpc.getServiceDescriptor());
 
 	@Override
 	public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
 		hints.resources().registerPattern("librocksdbjni*").registerPattern("*pb/*.proto");
+		hints.resources().registerPattern("dev/kvserver/console/web/**");
+		hints.reflection().registerTypeIfPresent(classLoader, ConsoleSetup.CONSOLE_CLASS);
 		Set<Class<?>> seen = new HashSet<>();
 		for (ServiceDescriptor service : SERVICES) {
 			for (MethodDescriptor<?, ?> method : service.getMethods()) {

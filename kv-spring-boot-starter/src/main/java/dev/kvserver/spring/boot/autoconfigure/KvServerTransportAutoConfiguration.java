@@ -33,7 +33,7 @@ import org.springframework.context.annotation.Role;
 @AutoConfiguration(after = KvServerAutoConfiguration.class)
 @ConditionalOnBean(KvServer.class)
 @Conditional({ EmbeddedServerCondition.class, OpenPortCondition.class })
-@EnableConfigurationProperties(KvServerProperties.class)
+@EnableConfigurationProperties({ KvServerProperties.class, KvConsoleProperties.class })
 public final class KvServerTransportAutoConfiguration {
 
 	private static final String START_STOP = "kvServerStartStopLifecycle";
@@ -52,15 +52,17 @@ public final class KvServerTransportAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = START_STOP)
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
-			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain) {
+			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
+			KvConsoleProperties consoleProperties) {
 		ApplicationServices services = new ApplicationServices(Standby.application(context),
 				properties.getGrpc().getServices(), properties.getInterceptors());
+		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
-				chain.authenticator(), true);
+				chain.authenticator(), true, (console != null) ? console.webUi() : null);
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
-				services.create(chain), first.interceptors(), first.authenticator(), false);
+				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi());
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
-				new StartupReport(server.options(), chain.names()), properties.getLifecycle().getPhase());
+				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);
 		return lifecycle;
 	}

@@ -16,9 +16,11 @@ import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the start of the server in one line, followed by warnings about its configuration.
+ * Logs the start of the server in one line, followed by the address of the console and
+ * warnings about the configuration.
  */
 final class StartupReport {
 
@@ -28,7 +30,10 @@ final class StartupReport {
 
 	private final List<String> interceptors;
 
-	StartupReport(KvServerOptions options, List<String> interceptors) {
+	private final @Nullable ConsoleSetup console;
+
+	StartupReport(KvServerOptions options, List<String> interceptors, @Nullable ConsoleSetup console) {
+		this.console = console;
 		this.interceptors = interceptors;
 		this.options = options;
 	}
@@ -40,6 +45,9 @@ final class StartupReport {
 	void log(List<InetSocketAddress> bound) {
 		logger
 			.info("KV server started" + listenAddresses(bound) + ", " + role() + ", interceptors " + this.interceptors);
+		if (this.console != null) {
+			logger.info(this.console.announcement().get());
+		}
 		List<String> exposed = texts(bound,
 				(address) -> this.options.port().speaksPlaintext(address) && !ip(address).isLoopbackAddress());
 		if (!exposed.isEmpty()) {

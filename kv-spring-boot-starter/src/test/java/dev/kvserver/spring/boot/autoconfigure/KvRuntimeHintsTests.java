@@ -4,6 +4,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.proto.v3lockpb.LockRequest;
@@ -34,11 +35,18 @@ class KvRuntimeHintsTests {
 	void messagesBuildersAndEnumsCanBeAccessedByReflection() {
 		for (Class<?> type : new Class<?>[] { RangeRequest.class, RangeRequest.Builder.class,
 				RangeRequest.SortOrder.class, TxnRequest.class, Compare.class, Compare.CompareResult.class,
-				KeyValue.class, Event.class, Event.EventType.class, AlarmType.class, LockRequest.class }) {
+				KeyValue.class, Event.class, Event.EventType.class, AlarmType.class, LockRequest.class,
+				OverviewResponse.class }) {
 			assertThat(RuntimeHintsPredicates.reflection()
 				.onType(type)
 				.withMemberCategory(MemberCategory.INVOKE_PUBLIC_METHODS)).as(type.getName()).accepts(this.hints);
 		}
+	}
+
+	@Test
+	void filesOfTheConsoleAreResources() {
+		assertThat(RuntimeHintsPredicates.resource().forResource("dev/kvserver/console/web/lib/lit/index.js"))
+			.accepts(this.hints);
 	}
 
 	@Test

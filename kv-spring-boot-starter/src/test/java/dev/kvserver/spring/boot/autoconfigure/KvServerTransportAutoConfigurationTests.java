@@ -124,7 +124,7 @@ class KvServerTransportAutoConfigurationTests {
 
 	@Test
 	void startIsReportedInOneLine(CapturedOutput output) {
-		this.contextRunner.withPropertyValues("kv.server.name=m1").run((context) -> {
+		this.contextRunner.withPropertyValues("kv.server.name=m1", "kv.console.enabled=false").run((context) -> {
 			int port = context.getBean(KvServer.class).port();
 			assertThat(output.getOut().lines().filter((line) -> line.contains("KV"))).singleElement()
 				.asString()

@@ -196,6 +196,13 @@ public enum EtcdFlag {
 
 	PEER_PREVIOUS_SECRET_FILE(OWN, TEXT, "", "File with the former secret, which is accepted while it is replaced."),
 
+	ENABLE_CONSOLE(OWN, BOOLEAN, "true",
+			"Whether to serve the console at /console/. Unless set, it needs the gateway, "
+					+ "and HTTP only on loopback addresses."),
+
+	CONSOLE_READ_ONLY(OWN, BOOLEAN, "false",
+			"Whether the console refuses changes. Unless set, it does if HTTP is served on other addresses."),
+
 	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false",
 			"Whether to remove all other members at the start. "
 					+ "With --autopilot, the name of the member that continues after the majority was lost."),
