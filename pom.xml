@@ -387,6 +387,13 @@
 			</modules>
 		</profile>
 		<profile>
+			<!-- Also builds the tests of the console, which need Chromium. -->
+			<id>browser</id>
+			<modules>
+				<module>tests/kv-browser</module>
+			</modules>
+		</profile>
+		<profile>
 			<!-- Error Prone and NullAway check the tests, too, which doubles the time to compile them. -->
 			<id>check-tests</id>
 			<properties>

@@ -1,0 +1,91 @@
+package dev.kvserver.browser;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.console.KvConsole;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.DeclaredRole;
+import dev.kvserver.server.options.DeclaredUser;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortOptions;
+
+/** A server in memory with the console, and a client with all permissions. */
+final class ConsoleServer implements AutoCloseable {
+
+	final KvServer server;
+
+	final KvClient client;
+
+	ConsoleServer() {
+		this(KvServerOptions.builder(), false);
+	}
+
+	ConsoleServer(KvServerOptions.Builder options, boolean readOnly) {
+		this(options, readOnly, 0);
+	}
+
+	/** A port other than 0 is for a server that replaces a closed one. */
+	ConsoleServer(KvServerOptions.Builder options, boolean readOnly, int port) {
+		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+		this.server = KvServer.open(options.port(PortOptions.builder().addresses(List.of(address)).build()).build());
+		this.server.listen(KvServerExtensions.NONE.withWebUi(new KvConsole(readOnly).webUi()));
+		this.client = KvClient.builder(this.server.store()).build();
+	}
+
+	/**
+	 * Options with the users root and editor, whose passwords are their names. The editor
+	 * may write flags/, and read config/orders/.
+	 */
+	static KvServerOptions.Builder withUsers() {
+		AuthDeclaration users = AuthDeclaration.ENABLED.withUser("root", DeclaredUser.NO_PASSWORD.withPassword("root"))
+			.withRole("flags", new DeclaredRole(Set.of("flags/", "config/orders/"), Set.of("flags/")))
+			.withUser("editor", DeclaredUser.NO_PASSWORD.withPassword("editor").withRoles(List.of("flags")));
+		return KvServerOptions.builder().auth(AuthOptions.DEFAULTS.withBcryptCost(4).withDeclaration(users));
+	}
+
+	/** Adds the console to a server that is listening, and returns its URL. */
+	static String addConsole(KvServer server) {
+		server.stopListening();
+		server.listen(KvServerExtensions.NONE.withWebUi(new KvConsole(false).webUi()));
+		return url(server);
+	}
+
+	private static String url(KvServer server) {
+		return "http://localhost:" + server.port() + KvConsole.PATH;
+	}
+
+	String url() {
+		return url(this.server);
+	}
+
+	/** The value of a key as text, {@code null} if there is no such key. */
+	@Nullable String get(String key) {
+		KvEntry entry = this.client.get(key);
+		return (entry != null) ? entry.text() : null;
+	}
+
+	/** The keys with a prefix, and their values. */
+	Map<ByteString, ByteString> all(String prefix) {
+		return this.client.getAll(prefix).stream().collect(Collectors.toMap(KvEntry::key, KvEntry::value));
+	}
+
+	@Override
+	public void close() {
+		this.client.close();
+		this.server.close();
+	}
+
+}

@@ -1,0 +1,165 @@
+package dev.kvserver.browser;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.spring.boot.test.KvTestCluster;
+import dev.kvserver.testing.Waiting;
+
+import static dev.kvserver.browser.Tab.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Failures of members, maintenance, and proxies. */
+class OperationTests {
+
+	@Test
+	void thePageExplainsAStoppedLeaderAndRecovers() {
+		try (KvTestCluster cluster = KvTestCluster.start(3)) {
+			int leader = cluster.leader();
+			int follower = (leader + 1) % 3;
+			try (Tab ofLeader = new Tab(ConsoleServer.addConsole(cluster.server(leader))).mayFail("");
+					Tab ofFollower = new Tab(ConsoleServer.addConsole(cluster.server(follower)))) {
+				expect(ofLeader.show("live").main()).containsText("Waiting for changes");
+				expect(ofFollower.show("overview").row("member" + leader)).containsText("leader");
+				cluster.stop(leader);
+				expect(ofLeader.main()).containsText("The connection is lost");
+				expect(ofFollower.row("member" + cluster.leader())).containsText("leader");
+				cluster.server(follower).store().put("meanwhile", ByteString.EMPTY, Duration.ofSeconds(30));
+				cluster.stop((leader + 2) % 3);
+				expect(ofFollower.main()).containsText("The cluster has no leader");
+				cluster.restart(leader);
+				ConsoleServer.addConsole(cluster.server(leader));
+				expect(ofLeader.find(".change a")).hasText("meanwhile");
+				expect(ofLeader.find(".notice")).hasCount(0);
+				expect(ofFollower.main()).not().containsText("The cluster has no leader");
+			}
+		}
+	}
+
+	@Test
+	void liveFollowsAServerInMemoryThatHasRestarted() {
+		ConsoleServer first = new ConsoleServer();
+		int port = first.server.port();
+		try (Tab tab = new Tab(first.url()).mayFail("")) {
+			try (first) {
+				expect(tab.show("live").main()).containsText("Waiting for changes");
+				first.client.put("before", "1");
+				expect(tab.find(".change a")).hasText("before");
+			}
+			try (ConsoleServer second = new ConsoleServer(KvServerOptions.builder(), false, port)) {
+				expect(tab.main()).containsText("Waiting for changes");
+				second.client.put("after", "1");
+				expect(tab.find(".change a")).hasText("after");
+			}
+		}
+	}
+
+	@Test
+	void theLeaderIsMovedAndAMemberRemoved() {
+		try (KvTestCluster cluster = KvTestCluster.start(3);
+				Tab tab = new Tab(ConsoleServer.addConsole(cluster.server(cluster.leader())))) {
+			String next = "member" + (cluster.leader() + 1) % 3;
+			String last = "member" + (cluster.leader() + 2) % 3;
+			expect(tab.show("overview").find(".tile b").first()).hasText("1");
+			tab.show("maintenance").press(tab.row(last), "Remove");
+			expect(tab.dialog()).containsText("This leaves 2 voting members, of which 0 can fail");
+			tab.field("to confirm").fill(last);
+			// Members must have been connected for some time.
+			Waiting.await("the removal").pollInSameThread().until(() -> {
+				tab.mayFail("cluster/member/remove").press("Remove");
+				expect(tab.find("dialog button.danger:disabled")).hasCount(0);
+				return tab.dialog().count() == 0;
+			});
+			expect(tab.row(last)).hasCount(0);
+			tab.press(tab.row(next), "Make leader");
+			tab.agree("Make leader");
+			expect(tab.row(next).locator(".badge")).hasText("leader");
+		}
+	}
+
+	@Test
+	void anAlarmShowsItsRemedyAndMaintenanceEndsIt(@TempDir Path directory) {
+		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(kv.url())) {
+			kv.client.put("a", "1");
+			long revision = kv.client.put("a", "2");
+			kv.server.controls().alarm(AlarmType.NOSPACE, true, Duration.ofSeconds(30));
+			expect(tab.show("overview").main()).containsText("Delete keys, compact, defragment");
+			tab.show("maintenance").loaded("maintenance");
+			for (String action : List.of("Compact", "Defragment", "Disarm")) {
+				tab.press(action);
+				tab.agree(action);
+			}
+			expect(tab.find(".top")).containsText("Healthy");
+			assertThat(kv.server.status().compactRevision()).isEqualTo(revision);
+			tab.press("Download");
+			Path snapshot = tab.page.waitForDownload(() -> tab.agree("Download")).path();
+			try (ConsoleServer restored = new ConsoleServer(
+					KvServerOptions.builder().dataDirectory(directory).restore(RestoreOptions.of(snapshot)), false)) {
+				assertThat(restored.get("a")).isEqualTo("2");
+			}
+		}
+	}
+
+	@Test
+	void theConsoleWorksBehindAProxyUnderAnyPath() throws IOException {
+		HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+		ExecutorService threads = Executors.newCachedThreadPool();
+		String root = "http://localhost:" + proxy.getAddress().getPort() + "/tools/kv/";
+		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(root + "console/")) {
+			HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+			proxy.createContext("/tools/kv/", (exchange) -> forward(exchange, client, kv.server.port()));
+			proxy.setExecutor(threads);
+			proxy.start();
+			tab.page.navigate(root);
+			tab.loaded("overview").show("keys?key=a").editor().fill("1");
+			EditingTests.save(tab);
+			assertThat(kv.get("a")).isEqualTo("1");
+		}
+		finally {
+			proxy.stop(0);
+			threads.shutdownNow();
+		}
+	}
+
+	/** Removes the path of the proxy, and changes the host as proxies do by default. */
+	private static void forward(HttpExchange exchange, HttpClient client, int port) throws IOException {
+		String path = exchange.getRequestURI().getPath().substring("/tools/kv".length());
+		HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+			.method(exchange.getRequestMethod(),
+					HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
+		exchange.getRequestHeaders().forEach((name, values) -> {
+			if (!Set.of("Host", "Connection", "Content-length").contains(name)) {
+				request.header(name, values.get(0));
+			}
+		});
+		try (exchange) {
+			HttpResponse<byte[]> response = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+				.join();
+			response.headers().map().forEach(exchange.getResponseHeaders()::put);
+			exchange.sendResponseHeaders(response.statusCode(),
+					(response.body().length > 0) ? response.body().length : -1);
+			exchange.getResponseBody().write(response.body());
+		}
+	}
+
+}

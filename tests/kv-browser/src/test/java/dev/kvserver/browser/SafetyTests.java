@@ -1,0 +1,238 @@
+package dev.kvserver.browser;
+
+import java.util.List;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.client.KvElection;
+import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServices;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.options.KvServerOptions;
+
+import static dev.kvserver.browser.Tab.expect;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Logins, permissions, other origins, and hostile data. */
+class SafetyTests {
+
+	private static final String MARKUP = "<img src=x onerror=console.error(1)>";
+
+	@AutoClose
+	private final ConsoleServer kv = new ConsoleServer(ConsoleServer.withUsers(), false);
+
+	private final Tab tab = new Tab(this.kv.url());
+
+	@AfterEach
+	void closeTab() {
+		this.tab.close();
+	}
+
+	@Test
+	void withoutALoginNoScreenShowsAnythingAndTheTokenIsNotStored() {
+		this.tab.mayFail("inspect/overview", "auth/authenticate");
+		for (String screen : Tab.SCREENS) {
+			expect(this.tab.show(screen).find("kv-login form")).isVisible();
+			expect(this.tab.find(".frame")).hasCount(0);
+		}
+		this.tab.field("User").fill("root");
+		this.tab.enter("Password", "wrong");
+		expect(this.tab.find("kv-login")).containsText("The name or the password is wrong");
+		this.tab.logIn("root").loaded("overview");
+		assertThat(this.tab.page.context().storageState()).isEqualTo("{\"cookies\":[],\"origins\":[]}");
+		assertThat(this.tab.page.evaluate("sessionStorage.length")).isEqualTo(0);
+		this.tab.show("keys?key=a").editor().fill("draft");
+		this.tab.show("overview").loaded("overview").press("Log out");
+		expect(this.tab.dialog()).containsText("unsaved changes of 1 key");
+		this.tab.agree("Discard and log out");
+		expect(this.tab.find(".frame")).hasCount(0);
+		expect(this.tab.logIn("root").find("kv-chart canvas")).hasCount(2);
+		this.tab.press("Log out");
+		expect(this.tab.find(".frame")).hasCount(0);
+	}
+
+	@Test
+	void aRestrictedUserSeesOnlyItsRanges() {
+		Shop.open(this.kv.client);
+		this.tab.logIn("editor");
+		for (String screen : Tab.SCREENS) {
+			assertThat(this.tab.show(screen).loaded(screen).main().innerText()).as(screen)
+				.doesNotContain("stock", "registry", "payments", "invoices", "mx.example.org", "2026-1");
+		}
+		expect(this.tab.show("keys").row("All keys").locator(".count")).hasText("6");
+		this.tab.enter("Search", "e");
+		expect(this.tab.find(".matches a")).hasCount(6);
+		expect(this.tab.show("keys?key=config/orders/limits/timeout").editor()).hasText("5s");
+		expect(this.tab.main()).not().containsText("Review and save");
+		expect(this.tab.mayFail("kv/range").show("keys?key=stock/sku-4100").main()).containsText("do not allow this");
+		expect(this.tab.show("live").main()).containsText("Waiting for changes");
+		List.of("stock/sku-1", "flags/new").forEach((key) -> this.kv.client.put(key, "1"));
+		expect(this.tab.find(".change a")).hasText("flags/new");
+	}
+
+	@Test
+	void aDraftSurvivesTheEndOfALogin() {
+		try (Tab root = new Tab(this.kv.url()).logIn("root")) {
+			addUser(root, "guest", "flags");
+			this.tab.logIn("guest").mayFail("").show("keys?key=flags/beta").editor().fill("draft");
+			this.tab.press("Review and save");
+			expect(this.tab.dialog()).isVisible();
+			root.press(root.row("guest"), "Password");
+			root.field("Password").fill("next");
+			root.agree("Change");
+		}
+		expect(this.tab.find("kv-login")).containsText("Your login has expired");
+		expect(this.tab.dialog()).hasCount(0);
+		this.tab.enter("Password", "next");
+		expect(this.tab.find("kv-login")).hasCount(0);
+		EditingTests.save(this.tab);
+		assertThat(this.kv.get("flags/beta")).isEqualTo("draft");
+	}
+
+	@Test
+	void rootChangesAccessAndAsksWhoCanWrite() {
+		this.tab.logIn("root").show("access").press("Add role");
+		this.tab.field("Name").fill("warehouse");
+		this.tab.agree("Add");
+		grant("WRITE", "stock/");
+		addUser(this.tab, "clerk", "warehouse");
+		this.kv.client.put("stock/visible", "1");
+		this.kv.client.put("stock/hidden", "1");
+		grant("READ", "stock/v");
+		try (Tab clerk = new Tab(this.kv.url()).logIn("clerk")) {
+			expect(clerk.show("keys?prefix=stock/").find("kv-folder header")).containsText("1 key");
+			expect(clerk.find("kv-folder header")).not().containsText("Delete");
+			grant("READ", "stock/");
+			expect(this.tab.row("warehouse").last()).containsText("read and write stock/*");
+		}
+		Locator users = this.tab.show("access?key=stock/1").find(".card:has-text('Who can write') td b");
+		expect(users).hasText(new String[] { "clerk", "root" });
+		this.tab.press("Revoke read and write stock/*");
+		expect(this.tab.dialog()).containsText("This affects clerk");
+		this.tab.agree("Revoke");
+		expect(users).hasText(new String[] { "root" });
+		this.tab.mayFail("auth/user/delete").press(this.tab.row("editor"), "Delete");
+		this.tab.press("Delete");
+		expect(this.tab.dialog()).containsText("declare");
+	}
+
+	private void grant(String type, String prefix) {
+		this.tab.press(this.tab.find(".card:has(h2:text-is('Roles')) tr:has-text('warehouse')"), "Grant");
+		this.tab.field("Permission").selectOption(type);
+		this.tab.dialog().locator("[name=key]").fill(prefix);
+		this.tab.agree("Grant");
+		expect(this.tab.main()).containsText(prefix + "*");
+	}
+
+	private static void addUser(Tab root, String name, String role) {
+		root.show("access").press("Add user");
+		root.field("Name").fill(name);
+		root.field("Password").fill(name);
+		root.agree("Add");
+		root.press(root.row(name), "Grant");
+		root.field("Role").selectOption(role);
+		root.agree("Grant");
+	}
+
+	@Test
+	void aReadOnlyConsoleOffersNoChange() {
+		try (ConsoleServer readOnly = new ConsoleServer(KvServerOptions.builder(), true);
+				Tab viewer = new Tab(readOnly.url())) {
+			Shop.open(readOnly.client);
+			for (String screen : Tab.SCREENS) {
+				assertThat(viewer.show(screen).loaded(screen).find("main button").allInnerTexts()).as(screen)
+					.isSubsetOf("Export", "Refresh", "Pause", "Download");
+			}
+		}
+	}
+
+	@Test
+	void aPageOfAnotherOriginCanNeitherWriteNorFrameTheConsole() {
+		try (ConsoleServer open = new ConsoleServer();
+				BrowserContext other = requireNonNull(this.tab.page.context().browser()).newContext()) {
+			Page page = other.newPage();
+			page.navigate("http://127.0.0.1:" + this.kv.server.port() + "/version");
+			assertThat(page.evaluate("""
+					async (url) => {
+						const body = '{"success":[{"request_put":{"key":"YQ=="}}]}';
+						await fetch(`${url}api/kv/txn`, { method: 'POST', mode: 'no-cors', body }).catch(() => {});
+						const frame = Object.assign(document.createElement('iframe'), { src: url });
+						await new Promise((loaded) => (document.body.appendChild(frame).onload = loaded));
+						const overview = fetch(`${url}api/inspect/overview`, { method: 'POST' });
+						return overview.then(() => 'read', () => 'refused');
+					}""", open.url())).isEqualTo("refused");
+			assertThat(open.get("a")).isNull();
+			assertThat(page.frames().get(1).locator("kv-console").count()).isZero();
+		}
+	}
+
+	@Test
+	void markupAndInvalidBytesAreShownAsText() {
+		ByteString key = ByteString.copyFromUtf8(MARKUP + "/../%2F&#+\u202e\\").concat(ByteString.fromHex("ff00"));
+		String shown = MARKUP + "/../%2F&#+\\xe2\\x80\\xae\\\\\\xff\\x00";
+		try (ConsoleServer hostile = new ConsoleServer(KvServerOptions.builder().name(MARKUP), false);
+				Tab viewer = new Tab(hostile.url())) {
+			expect(viewer.show("live").main()).containsText("Waiting for changes");
+			hostile.client.txn(TxnRequest.newBuilder().addSuccess(QueueKeys.put(key, key, 0)).build());
+			expect(viewer.find(".change a")).hasText(shown);
+			viewer.find(".change a").click();
+			expect(viewer.find(".detail h2")).hasText(shown);
+			expect(viewer.editor()).containsText("ff 00");
+			addMarkup(hostile, viewer);
+			for (String screen : Tab.SCREENS) {
+				if (!screen.equals("live")) {
+					expect(viewer.show(screen).loaded(screen).main()).containsText(MARKUP);
+					expect(viewer.find("main img")).hasCount(0);
+				}
+			}
+		}
+	}
+
+	@Test
+	void hugeKeysAndValuesDoNotFreezeThePage() {
+		ByteString huge = ByteString.fromHex("ff".repeat(1_000_000));
+		this.kv.client.txn(TxnRequest.newBuilder().addSuccess(QueueKeys.put(huge, ByteString.EMPTY, 0)).build());
+		this.kv.client.put("/".repeat(4_000), "deep");
+		this.kv.client.put("nested.json", "[".repeat(50_000) + "]".repeat(50_000));
+		this.kv.client.put("open.json", "[" + "\"\\".repeat(400_000));
+		this.kv.client.put("config/a.properties", "a" + " ".repeat(100_000) + "b\u2028c\rd=e");
+		this.tab.logIn("root").show("keys").find("a.entry:has-text('xff')").click();
+		expect(this.tab.main()).containsText("This key is too long for a link");
+		expect(this.tab.show("keys?key=" + "/".repeat(4_000)).editor()).hasText("deep");
+		expect(this.tab.find(".detail h2 a")).hasCount(32);
+		expect(this.tab.show("keys?view=versions&key=nested.json").find(".gap")).hasText("98,999 more lines");
+		expect(this.tab.show("keys?view=versions&key=open.json").find("ins")).hasCount(1);
+		expect(this.tab.show("configuration?format=files&application=a").find("td b")).hasCount(2);
+	}
+
+	@Test
+	void secretsAreRecognizedInValues() {
+		List<String> secrets = List.of("{\"secretKey\":\"abc\"}", "aws_secret_access_key=abc", "private_key: abc",
+				"password  = abc", "redis://:pw@h", "<password>x</password>");
+		secrets.forEach((value) -> this.kv.client.put("a" + secrets.indexOf(value), value));
+		this.kv.client.put("b", "http://host:80/a@b");
+		Locator excerpts = this.tab.logIn("root").show("keys").find(".excerpt");
+		expect(excerpts.last()).hasText("http://host:80/a@b");
+		assertThat(excerpts.allInnerTexts()).filteredOn((text) -> text.contains("••••")).hasSameSizeAs(secrets);
+	}
+
+	private static void addMarkup(ConsoleServer kv, Tab tab) {
+		kv.client.put("config/application/" + MARKUP, MARKUP);
+		new KvServices(kv.client).register(MARKUP, KvInstance.of("a:1").withMetadata(Map.of(MARKUP, MARKUP)));
+		KvElection.join(kv.client, MARKUP, MARKUP, (leadership) -> {
+		});
+		tab.show("access").press("Add role");
+		tab.field("Name").fill(MARKUP);
+		tab.agree("Add");
+	}
+
+}

@@ -1,0 +1,156 @@
+package dev.kvserver.browser;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.testing.Waiting;
+
+import static dev.kvserver.browser.Tab.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The history, undo, and the live view. */
+class UndoTests {
+
+	@AutoClose
+	private final ConsoleServer kv = new ConsoleServer();
+
+	private final Tab tab = new Tab(this.kv.url());
+
+	@AfterEach
+	void closeTab() {
+		this.tab.close();
+	}
+
+	@Test
+	void aDeletedPrefixReturnsWithoutItsLeasedKeys() {
+		IntStream.range(0, 1_200).forEach((i) -> this.kv.client.put("orders/" + i, Shop.order(i)));
+		Map<ByteString, ByteString> before = this.kv.all("orders/");
+		this.kv.client.put("orders/lock", ByteString.EMPTY, this.kv.client.lease(Duration.ofMinutes(1), (lost) -> {
+		}));
+		this.tab.show("keys?prefix=orders/").loaded("keys").press("Delete");
+		expect(this.tab.dialog()).containsText("1,201 keys");
+		expect(this.tab.find("button.danger")).isDisabled();
+		this.tab.field("to confirm").fill("orders/");
+		this.tab.agree("Delete");
+		assertThat(this.kv.all("orders/")).isEmpty();
+		this.tab.show("history?prefix=orders/").press(this.tab.row("and 1,181 more keys"), "Undo");
+		expect(this.tab.dialog()).containsText("This creates 1,200 keys");
+		expect(this.tab.dialog()).containsText("It skips 1 key");
+		expect(this.tab.dialog().locator("summary").first()).containsText("orders/lock");
+		expect(this.tab.dialog()).containsText("it is not atomic");
+		this.tab.agree("Undo");
+		assertThat(this.kv.all("orders/")).isEqualTo(before);
+	}
+
+	@Test
+	void undoOfATransactionLeavesLaterChanges() {
+		List.of("a", "b").forEach((key) -> this.kv.client.put(key, "old"));
+		this.kv.client.txn(TxnRequest.newBuilder()
+			.addAllSuccess(Stream.of("a", "b", "c").map((key) -> Shop.put(key, "new")).toList())
+			.build());
+		this.kv.client.put("b", "later");
+		this.tab.show("history").press(this.tab.find("[aria-label='Revision 4']"), "Undo");
+		expect(this.tab.dialog()).containsText("changed again later");
+		this.tab.agree("Undo");
+		assertThat(Stream.of("a", "b", "c").map(this.kv::get)).containsExactly("old", "later", null);
+		assertThat(this.kv.server.status().revision()).isEqualTo(6);
+	}
+
+	@Test
+	void undoStopsIfAKeyChangesAfterThePreview() {
+		this.kv.client.put("a", "1");
+		this.tab.show("history").press("Undo");
+		expect(this.tab.dialog()).containsText("deletes 1");
+		this.kv.client.put("a", "2");
+		this.tab.press("Undo");
+		expect(this.tab.dialog()).containsText("Someone else has changed a key");
+		assertThat(this.kv.get("a")).isEqualTo("2");
+	}
+
+	@Test
+	void versionsAndDeletedKeysCanBeRestored() {
+		this.kv.client.put("a", "one");
+		this.kv.client.put("a", "two");
+		this.kv.client.delete("a");
+		this.tab.show("history?view=deleted").press("Restore");
+		this.tab.agree("Undo");
+		expect(this.tab.main()).containsText("No deleted keys");
+		this.tab.show("keys?key=a&view=versions");
+		expect(this.tab.find(".version .badge")).hasText(new String[] { "created", "deleted", "changed", "created" });
+		expect(this.tab.row("Revision 3")).containsText(Pattern.compile("\\d\\d:\\d\\d"));
+		this.tab.row("Revision 3").locator("summary").click();
+		expect(this.tab.row("Revision 3").locator("del, ins")).hasText(new String[] { "one", "two" });
+		this.tab.press(this.tab.row("Revision 2"), "Restore");
+		this.tab.agree("Undo");
+		assertThat(this.kv.get("a")).isEqualTo("one");
+	}
+
+	@Test
+	void theTreeOfAnEarlierRevisionCanBeReturnedTo() {
+		long revision = this.kv.client.put("app/old", "1");
+		this.kv.client.delete("app/old");
+		List.of("app/new", "other").forEach((key) -> this.kv.client.put(key, "2"));
+		this.tab.show("keys?prefix=app/&revision=" + revision);
+		expect(this.tab.find(".tree .name")).hasText(new String[] { "All keys", "app/", "old" });
+		this.tab.press("Return to this state");
+		this.tab.agree("Undo");
+		assertThat(Stream.of("app/old", "app/new", "other").map(this.kv::get)).containsExactly("1", null, "2");
+	}
+
+	@Test
+	void historyIsCompactedWhileItIsShown() {
+		IntStream.range(0, 5).forEach((i) -> this.kv.client.put("a", "value " + i));
+		try (Tab tree = new Tab(this.kv.url()).mayFail("inspect/children")) {
+			expect(tree.show("keys?revision=2").main()).containsText("value 0");
+			expect(this.tab.show("history").find(".transaction")).hasCount(5);
+			this.kv.server.operations().compact(5);
+			expect(tree.main()).containsText("This revision was compacted. The history now begins at revision 5");
+			tree.find("a:has-text('Show the present')").click();
+			expect(tree.main()).containsText("value 4");
+		}
+		expect(this.tab.find(".transaction")).hasCount(1);
+		expect(this.tab.main()).containsText("The history begins at revision 5");
+		this.tab.show("keys?key=a&view=versions").row("Revision 5").locator("summary").click();
+		expect(this.tab.row("Revision 5")).containsText("value 3");
+	}
+
+	@Test
+	void liveGroupsChangesByTransactionAndMissesNoneInAPause() {
+		expect(this.tab.show("live?prefix=app/").main()).containsText("Waiting for changes");
+		this.kv.client.put("other", "0");
+		this.kv.client.txn(TxnRequest.newBuilder()
+			.addSuccess(Shop.put("app/a", "1"))
+			.addSuccess(Shop.put("app/token", "s3cr3t"))
+			.build());
+		expect(this.tab.find(".transaction .change")).hasCount(2);
+		expect(this.tab.find(".transaction")).not().containsText("s3cr3t");
+		this.tab.press("Pause");
+		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
+		this.kv.client.delete("app/a");
+		this.tab.press("Continue");
+		expect(this.tab.find(".transaction .badge")).hasText(new String[] { "deleted", "created", "created" });
+		expect(this.tab.find(".when small").first()).isEmpty();
+		this.tab.press("Pause");
+		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
+		this.kv.client.put("app/compacted", "1");
+		this.kv.server.operations().compact(this.kv.client.put("app/kept", "1"));
+		this.tab.press("Continue");
+		expect(this.tab.find(".change a").first()).hasText("app/kept");
+		expect(this.tab.main()).containsText("1 revision skipped");
+		this.kv.client.put("app/now", "1");
+		expect(this.tab.row("app/now").locator(".when small")).not().isEmpty();
+		this.tab.show("keys").loaded("keys");
+		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
+	}
+
+}
