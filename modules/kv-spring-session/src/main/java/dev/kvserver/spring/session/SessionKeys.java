@@ -16,7 +16,7 @@ import java.util.Locale;
  * data/ID               the session
  * index/VALUE/ID        empty, for each index value of the session
  * new/ID                the session, only while it is created
- * leases/END/LEASE      empty, for each lease of sessions
+ * leases/END/id-LEASE   empty, for each lease of sessions
  * </pre>
  *
  * @param prefix the start of all keys

@@ -43,7 +43,8 @@ final class SessionLeases {
 
 	/** The operation that creates the key of a lease, unless it exists. */
 	RequestOp register(long endSeconds, long lease) {
-		String key = this.keys.leases(endSeconds) + Long.toHexString(lease);
+		// With only the id as its last part, the key would be that of a lock.
+		String key = this.keys.leases(endSeconds) + "id-" + Long.toHexString(lease);
 		return RequestOp.newBuilder()
 			.setRequestTxn(TxnRequest.newBuilder()
 				.addCompare(SessionRequests.hasRevision(key, 0))

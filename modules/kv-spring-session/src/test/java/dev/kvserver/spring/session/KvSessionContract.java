@@ -74,7 +74,7 @@ abstract class KvSessionContract extends SessionContract<KvSession> {
 		this.sessions.deleteById(session.getId());
 		late.changeSessionId();
 		this.other.save(late);
-		assertThat(keys()).singleElement().asString().startsWith("leases/");
+		assertThat(keys()).singleElement().asString().matches("leases/\\d+/id-\\p{XDigit}+");
 	}
 
 	@Test
