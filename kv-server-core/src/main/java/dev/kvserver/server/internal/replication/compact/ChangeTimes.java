@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.replication.compact;
 
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,8 @@ public final class ChangeTimes implements AutoCloseable {
 
 	private final Executor background;
 
+	private final Executor afterPause;
+
 	/** The end of the last row from the file, 0 for none. */
 	private final long savedMillis;
 
@@ -62,6 +65,8 @@ public final class ChangeTimes implements AutoCloseable {
 
 	private boolean saveWaits;
 
+	private boolean pausing;
+
 	private boolean unsaved;
 
 	private boolean closed;
@@ -74,6 +79,14 @@ public final class ChangeTimes implements AutoCloseable {
 	 * @param revision the current revision; later ones in the file are ignored
 	 */
 	public ChangeTimes(Clock clock, @Nullable TimesFile file, Executor background, long revision) {
+		this(clock, file, background,
+				(task) -> CompletableFuture.delayedExecutor(SAVE_NANOS, TimeUnit.NANOSECONDS, Runnable::run)
+					.execute(task),
+				revision);
+	}
+
+	ChangeTimes(Clock clock, @Nullable TimesFile file, Executor background, Executor afterPause, long revision) {
+		this.afterPause = afterPause;
 		this.clock = clock;
 		this.file = file;
 		this.background = background;
@@ -113,9 +126,27 @@ public final class ChangeTimes implements AutoCloseable {
 		}
 		this.current = caughtUp;
 		this.unsaved = true;
-		if (this.file != null && caughtUp && nowNanos - this.nextSaveNanos >= 0) {
+		if (this.file != null && caughtUp) {
+			saveSoon(nowNanos);
+		}
+	}
+
+	/** Saves at once, or after a pause if the last save was recent. */
+	private void saveSoon(long nowNanos) {
+		if (nowNanos - this.nextSaveNanos >= 0) {
 			this.nextSaveNanos = nowNanos + SAVE_NANOS;
 			saveLater();
+		}
+		else if (!this.pausing) {
+			this.pausing = true;
+			this.afterPause.execute(this::endPause);
+		}
+	}
+
+	private synchronized void endPause() {
+		this.pausing = false;
+		if (this.unsaved && !this.closed) {
+			saveSoon(this.clock.nanoTime());
 		}
 	}
 

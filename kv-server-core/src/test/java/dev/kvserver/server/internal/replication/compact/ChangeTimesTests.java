@@ -19,6 +19,8 @@ class ChangeTimesTests implements Clock {
 
 	private final List<Runnable> saves = new ArrayList<>();
 
+	private final List<Runnable> pauses = new ArrayList<>();
+
 	private final TimesFile file;
 
 	private long millis = 1000;
@@ -38,7 +40,7 @@ class ChangeTimesTests implements Clock {
 	}
 
 	private ChangeTimes open(long revision) {
-		return new ChangeTimes(this, this.file, this.saves::add, revision);
+		return new ChangeTimes(this, this.file, this.saves::add, this.pauses::add, revision);
 	}
 
 	private void apply(ChangeTimes times, long revision, long atMillis) {
@@ -103,6 +105,20 @@ class ChangeTimesTests implements Clock {
 		apply(times, 4, 13_000);
 		this.saves.remove(0).run();
 		assertThat(periods(open(4), 3, 4)).containsExactly("11999-11999", "13000-13000");
+	}
+
+	@Test
+	void endOfABurstIsSavedAfterAPause() {
+		ChangeTimes times = open(1);
+		apply(times, 2, 2000);
+		this.saves.remove(0).run();
+		apply(times, 3, 4000);
+		apply(times, 4, 6000);
+		this.millis = 14_000;
+		this.pauses.remove(0).run();
+		this.saves.remove(0).run();
+		assertThat(this.pauses).isEmpty();
+		assertThat(periods(open(4), 3, 4)).containsExactly("4000-4000", "6000-6000");
 	}
 
 	@Test
