@@ -172,6 +172,9 @@ class EditingTests {
 		expect(this.tab.find("td b")).hasText(new String[] { "c", "25", "1" });
 		expect(this.tab.find("del")).hasText("a");
 		expect(this.tab.row("server.port")).containsText("only if the application allows it");
+		this.kv.client.put("config/orders-default.properties", "mail.host=d");
+		this.tab.enter("Profiles", "");
+		expect(this.tab.row("mail.host").locator("b")).hasText("d");
 	}
 
 	@Test

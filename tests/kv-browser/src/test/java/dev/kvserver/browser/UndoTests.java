@@ -100,6 +100,9 @@ class UndoTests {
 		long revision = this.kv.client.put("app/old", "1");
 		this.kv.client.delete("app/old");
 		List.of("app/new", "other").forEach((key) -> this.kv.client.put(key, "2"));
+		expect(this.tab.show("keys?revision=2e0").main()).containsText("A revision is a number");
+		expect(this.tab.mayFail("inspect/children").show("keys?revision=1,000").main())
+			.containsText("at revision 1,000");
 		this.tab.show("keys?prefix=app/&revision=" + revision);
 		expect(this.tab.find(".tree .name")).hasText(new String[] { "All keys", "app/", "old" });
 		this.tab.press("Return to this state");

@@ -6,7 +6,7 @@ const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
 
 /** Longer periods are shown with both ends. */
-const EXACT_MILLIS = 60_000;
+const EXACT_MILLIS = 2000;
 
 export function integer(number = 0) {
 	return INTEGER.format(number);

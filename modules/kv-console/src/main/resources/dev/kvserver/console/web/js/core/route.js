@@ -30,6 +30,12 @@ export function link(screen, parameters = {}) {
 	return `#/${screen}${query.length > 0 ? '?' : ''}${query.join('&')}`;
 }
 
+/** Reads a revision, also with the commas that the page shows. Returns undefined for anything else. */
+export function revisionOf(text = '') {
+	const digits = text.replace(/[, ]/g, '');
+	return /^[1-9]\d{0,14}$/.test(digits) ? Number(digits) : undefined;
+}
+
 /** Shows a screen. */
 export function go(screen, parameters) {
 	location.hash = link(screen, parameters);

@@ -135,8 +135,7 @@ function unescaped(text) {
 
 function isActive(document, profiles) {
 	const expressions = document.filter(([name]) => ON_PROFILE.test(name)).flatMap(([, value]) => value.split(','));
-	const active = profiles.length > 0 ? profiles : ['default'];
-	return expressions.length === 0 || expressions.some((each) => matches(each, active));
+	return expressions.length === 0 || expressions.some((each) => matches(each, profiles));
 }
 
 /** Evaluates a profile expression of Spring, such as "prod & !(eu | us)". */

@@ -18,10 +18,11 @@ export function writeExport(prefix, kvs) {
 export function readExport(text) {
 	try {
 		const json = JSON.parse(text);
-		const entries = json.kvs
-			? json.kvs.map(({ key, value = '', lease }) => ({ key: atob(key), value: atob(value), lease }))
+		const ofEtcdctl = Boolean(json.header || json.kvs);
+		const entries = ofEtcdctl
+			? (json.kvs ?? []).map(({ key, value = '', lease }) => ({ key: atob(key), value: atob(value), lease }))
 			: json.entries.map((each) => ({ key: bytes(each, 'key'), value: bytes(each, 'value'), lease: each.lease }));
-		const prefix = json.kvs ? '' : bytes(json, 'prefix');
+		const prefix = ofEtcdctl ? '' : bytes(json, 'prefix');
 		check(prefix, entries.map(({ key }) => key));
 		return { prefix, entries };
 	} catch (cause) {

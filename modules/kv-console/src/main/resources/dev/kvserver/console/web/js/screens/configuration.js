@@ -8,7 +8,7 @@ import { readConfiguration } from '../data/configuration.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import {
-	badge, bytesField, card, choice, empty, heading, keyLink, keyText, notice, numeric, table, tabs,
+	badge, bytesField, card, choice, heading, keyLink, keyText, nothingFound, notice, numeric, table, tabs,
 } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
@@ -22,7 +22,8 @@ class Configuration extends Screen {
 		load: async (wanted, profiles, prefix, format, signal) => {
 			const known = await applications(prefix, format, signal);
 			const application = wanted ?? known[0];
-			const active = profiles.split(',').map((profile) => profile.trim()).filter(Boolean);
+			const named = profiles.split(',').map((profile) => profile.trim()).filter(Boolean);
+			const active = named.length > 0 ? named : ['default'];
 			const imported = await readConfiguration({ prefix, application, profiles: active, format }, signal);
 			return { known, application, ...imported };
 		},
@@ -45,7 +46,7 @@ class Configuration extends Screen {
 		return html`
 			${heading('Configuration', summary, html`
 				${bytesField('Application', application, 'its name', change('application'))}
-				${bytesField('Profiles', profiles, 'none', change('profiles'))}
+				${bytesField('Profiles', profiles, 'default', change('profiles'))}
 				${bytesField('Prefix', prefix, 'none', change('prefix'))}
 				${choice('Format', FORMATS, format, change('format'))}`)}
 			${known.length > 1 ? tabs(known.map(tab), 'Applications') : nothing}
@@ -66,7 +67,7 @@ async function applications(prefix, format, signal) {
 function propertiesCard(properties) {
 	const content = properties.length > 0
 		? table(['Property', 'Value', 'Key'], properties.slice(0, ROWS_MAX).flatMap(rows))
-		: empty('Nothing would be imported',
+		: nothingFound('Nothing would be imported',
 			html`Try <code>etcdctl put config/orders/mail/host mx.example.org</code>.`);
 	return card('Properties', content, properties.length > ROWS_MAX ? `The first ${integer(ROWS_MAX)}` : nothing);
 }

@@ -3,7 +3,7 @@ import { html, nothing } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import { call } from '../core/api.js';
 import { integer, period, size } from '../core/format.js';
-import { go, link } from '../core/route.js';
+import { go, link, revisionOf } from '../core/route.js';
 import { session } from '../core/session.js';
 import { mayWrite, ofKey } from '../data/ranges.js';
 import { search } from '../data/search.js';
@@ -27,7 +27,7 @@ class History extends Screen {
 			if (view === 'deleted') {
 				return search({ prefix, start, among: 'DELETED' }, 2 * PAGE, signal);
 			}
-			const request = { prefix, before_revision: Number.parseInt(before, 10) || 0, limit: PAGE };
+			const request = { prefix, before_revision: revisionOf(before), limit: PAGE };
 			return call('inspect/history', request, signal);
 		},
 	});

@@ -5,7 +5,7 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { integer } from '../core/format.js';
-import { go, link } from '../core/route.js';
+import { go, link, revisionOf } from '../core/route.js';
 import { session } from '../core/session.js';
 import { Screen } from '../ui/component.js';
 import { bytesField, heading, notice } from '../ui/parts.js';
@@ -17,13 +17,14 @@ import './keys/tree.js';
 class Keys extends Screen {
 	render() {
 		const { separator = '/', revision: typed } = this.parameters;
-		const revision = Number.parseInt(typed, 10) || undefined;
+		const revision = revisionOf(typed);
 		const place = { separator, revision, linkTo: (target) => link('keys', { ...this.#kept(), ...target }) };
 		return html`
-			${heading('Keys', 'Counts and sizes are exact, and follow each change.', html`
+			${heading('Keys', 'Counts follow each change. Sizes include the names of keys.', html`
 				${bytesField('Separator', separator, 'none', (next) => this.#change({ separator: next }))}
 				${bytesField('Revision', typed, 'current', (next) => this.#change({ revision: next || undefined }))}`)}
 			${revision ? this.#past(revision) : nothing}
+			${typed && !revision ? notice('warn', 'A revision is a number from 1 on. This is the present.') : nothing}
 			<div class="split">
 				<section class="card side">${revision ? nothing : this.#finder()}${this.#list(place)}</section>
 				<section class="card detail">${this.#detail(place)}</section>

@@ -7,7 +7,7 @@ import { session } from '../core/session.js';
 import { mayWrite, ofKey } from '../data/ranges.js';
 import { Screen } from '../ui/component.js';
 import { confirmRevoke } from '../ui/lease.js';
-import { ACTIONS, button, empty, heading, keyLink, numeric, pager, table } from '../ui/parts.js';
+import { ACTIONS, button, heading, keyLink, nothingFound, numeric, pager, table } from '../ui/parts.js';
 import { EACH_SECOND, Query } from '../ui/query.js';
 
 const PAGE = 25;
@@ -19,7 +19,7 @@ class Leases extends Screen {
 	#page = new Query(this, {
 		inputs: () => [this.parameters.first],
 		version: EACH_SECOND,
-		load: (first, signal) => call('inspect/leases', { first_id: first, limit: PAGE }, signal),
+		load: (first, signal) => call('inspect/leases', { first_id: idOf(first), limit: PAGE }, signal),
 	});
 
 	render() {
@@ -35,8 +35,13 @@ class Leases extends Screen {
 }
 
 function none() {
-	return empty('No leases',
+	return nothingFound('No leases',
 		html`Clients get one for locks, sessions and keys that expire. Try <code>etcdctl lease grant 60</code>.`);
+}
+
+/** Returns undefined unless the text is a signed number of 64 bits. */
+function idOf(text = '') {
+	return /^-?\d+$/.test(text) && String(BigInt.asIntN(64, BigInt(text))) === text ? text : undefined;
 }
 
 function row({ id, granted_seconds: seconds, key_count: number, keys = [] }) {

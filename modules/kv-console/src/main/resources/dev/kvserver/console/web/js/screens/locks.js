@@ -7,7 +7,9 @@ import { mayWrite, ofKey } from '../data/ranges.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import { confirmRevoke } from '../ui/lease.js';
-import { ACTIONS, badge, button, bytesField, empty, heading, keyText, numeric, pager, table } from '../ui/parts.js';
+import {
+	ACTIONS, badge, button, bytesField, heading, keyText, nothingFound, numeric, pager, table,
+} from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
 const PAGE = 15;
@@ -30,7 +32,7 @@ class Locks extends Screen {
 			${this.#page.render(({ queues, next }) => html`<section class="card">
 				${queues.length > 0
 					? table(COLUMNS, queues.flatMap(rows))
-					: empty('No lock is held, and no election runs', html`Try <code>etcdctl lock orders</code>.`)}
+					: nothingFound('No locks or elections', html`Try <code>etcdctl lock orders</code>.`)}
 				${pager(start && link('locks', { prefix }), next && link('locks', { prefix, start: next }))}
 			</section>`)}`;
 	}
@@ -60,7 +62,7 @@ function cells(queue, { key, value, mode, holds, lease, create_revision: token }
 	return [
 		badge(holds ? 'good' : '', mode ? `${state}, ${mode}` : state),
 		html`<span class="key">${queue.kind === 'election' ? excerpt('', value) : nothing}</span>`,
-		html`<a class="key" href=${link('leases', { first: lease })}>${hex(lease)}</a>`,
+		html`<a class="id" href=${link('leases', { first: lease })}>${hex(lease)}</a>`,
 		integer(token),
 		holds ? html`<kv-time-left .lease=${lease}></kv-time-left>` : '',
 		holds && mayWrite(ofKey(key)) ? button('Release', release, 'risky') : '',

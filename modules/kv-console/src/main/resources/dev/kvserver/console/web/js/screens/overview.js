@@ -30,7 +30,7 @@ class Overview extends Screen {
 			${heading('Overview', `Cluster ${hex(overview.cluster_id)}, etcd ${overview.release}, `
 				+ `data ${overview.durable ? 'on disk' : 'in memory'}`)}
 			${(overview.alarms ?? []).map(alarm)}
-			${(overview.warnings ?? []).map((warning) => notice('warn', warning))}
+			${overview.warnings ? warnings(overview) : nothing}
 			<div class="tiles">${tiles(overview)}</div>
 			${overview.activity ? html`<div class="columns">
 				${card('Operations per second', html`<kv-chart .series=${RATES} .format=${short}></kv-chart>`)}
@@ -46,6 +46,13 @@ class Overview extends Screen {
 function alarm({ alarm: type, memberID }) {
 	return notice('bad', html`<strong>Alarm ${type} on ${memberName(session.overview, memberID)}.</strong>
 		<span>${ALARMS[type]} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
+}
+
+/** Without a leader, the frame already says what matters most. */
+function warnings({ warnings: texts, leader_id: leader }) {
+	const lines = texts.map((text) => html`<p>${text}</p>`);
+	return notice('warn', leader ? html`<div>${lines}</div>`
+		: html`<details><summary>What this member reports</summary>${lines}</details>`);
 }
 
 function tiles(overview) {

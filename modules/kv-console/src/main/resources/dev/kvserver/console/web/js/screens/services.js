@@ -11,7 +11,7 @@ import { search } from '../data/search.js';
 import { excerpt } from '../data/values.js';
 import { Screen } from '../ui/component.js';
 import '../ui/lease.js';
-import { badge, bytesField, empty, heading, keyText, pager, table } from '../ui/parts.js';
+import { badge, bytesField, heading, keyText, nothingFound, pager, table } from '../ui/parts.js';
 import { EACH_REVISION, Query } from '../ui/query.js';
 
 const PAGE = 50;
@@ -42,7 +42,7 @@ class Services extends Screen {
 
 function list(services) {
 	if (services.length === 0) {
-		return empty('No service is registered',
+		return nothingFound('No service is registered',
 			html`An application registers itself with <code>kv.registration.enabled=true</code>.`);
 	}
 	return table(['Service', 'Address', 'Metadata', 'Time left'], services.flatMap(rows));

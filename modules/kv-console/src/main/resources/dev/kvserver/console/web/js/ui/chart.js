@@ -86,6 +86,7 @@ class Chart extends Component {
 				width: 1.5,
 				dash: each.dash,
 				points: { show: false },
+				spanGaps: true,
 			}))],
 		};
 	}

@@ -40,6 +40,10 @@ export function confirm(options) {
 				}
 			}
 			await session.changed();
+			if (document.activeElement === document.body) {
+				// The button that has opened the dialog is gone or disabled.
+				document.querySelector('main')?.focus({ preventScroll: true });
+			}
 		},
 	};
 	dialog.className = options.wide ? 'wide' : '';

@@ -55,6 +55,12 @@ export function empty(title, hint = nothing) {
 	return html`<div class="empty"><strong>${title}</strong><p>${hint}</p></div>`;
 }
 
+/** Like empty(), for a list that only covers the keys that the user may read. */
+export function nothingFound(title, hint) {
+	return session.viewer.root ? empty(title, hint)
+		: empty('Nothing in your ranges', 'This only covers keys that you may read.');
+}
+
 export function needsRoot(what) {
 	return empty('This needs the role root', `${what} can reveal keys outside your ranges.`);
 }

@@ -68,7 +68,7 @@ class Folder extends Component {
 		if (place.revision) {
 			const title = `Return ${keyText(prefix) || 'all keys'} to revision ${integer(place.revision)}`;
 			const undo = () => confirmUndo(title, { prefix, from: place.revision });
-			return button('Return to this state', undo, 'primary');
+			return this.#page.error ? nothing : button('Return to this state', undo, 'primary');
 		}
 		return [button('New key', () => askForKey(prefix, place), 'primary'), button('Import', confirmImport)];
 	}
@@ -97,6 +97,9 @@ class Folder extends Component {
 	}
 
 	#empty() {
+		if (this.start) {
+			return [empty('No more keys'), pager(this.place.linkTo({ prefix: this.path }))];
+		}
 		if (this.path || this.place.revision || !session.viewer.root) {
 			return empty('No keys here', html`Deleted keys can be restored in the
 				<a href=${link('history', { prefix: this.path, view: 'deleted' })}>history</a>.`);
@@ -116,8 +119,8 @@ function askForKey(prefix, place) {
 			<p class="muted">Write other bytes as <code>\\xff</code>. You enter the value next.</p>`,
 		run: (fields) => {
 			const key = fromPrintable(fields.key);
-			if (!mayWrite(ofKey(key))) {
-				throw new Error('You may not write this key.');
+			if (!mayWrite(ofKey(key)) || !mayRead(ofKey(key))) {
+				throw new Error('The editor needs the permission to read and to write this key.');
 			}
 			location.hash = place.linkTo({ key });
 		},
