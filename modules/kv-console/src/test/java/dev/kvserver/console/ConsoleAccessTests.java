@@ -49,19 +49,19 @@ class ConsoleAccessTests {
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			# The page itself
-			200 | POST /console/api/auth/status | localhost | Origin: http://localhost
+			200 | POST /console/api/inspect/overview | localhost | Origin: http://localhost
 			# Behind a TLS proxy
-			200 | POST /console/api/auth/status | kv | Origin: https://a.example, Sec-Fetch-Site: same-origin
+			200 | POST /console/api/inspect/overview | kv | Origin: https://a.example, Sec-Fetch-Site: same-origin
 			# Another port
-			403 | POST /console/api/auth/status | localhost | Origin: http://localhost:8080
+			403 | POST /console/api/inspect/overview | localhost | Origin: http://localhost:8080
 			# A sandbox
-			403 | POST /console/api/auth/status | localhost | Origin: null
+			403 | POST /console/api/inspect/overview | localhost | Origin: null
 			# A preflight
-			403 | OPTIONS /console/api/auth/status | localhost | Origin: http://evil.example
+			403 | OPTIONS /console/api/inspect/overview | localhost | Origin: http://evil.example
 			# An encoded path
-			403 | POST /%63onsole/api/auth/status | localhost | Origin: http://evil.example
+			403 | POST /%63onsole/api/inspect/overview | localhost | Origin: http://evil.example
 			# Rebinding
-			403 | POST /console/api/auth/status | evil.example | Origin: http://evil.example
+			403 | POST /console/api/inspect/overview | evil.example | Origin: http://evil.example
 			# Rebinding by GET
 			403 | GET /console/ | evil.example | Accept: */*
 			# A listed name

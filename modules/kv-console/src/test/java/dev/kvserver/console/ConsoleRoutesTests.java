@@ -42,7 +42,6 @@ class ConsoleRoutesTests {
 			Watch                login  denied ok     {"createRequest":{"key":"Yg=="}}
 			LeaseRevoke          login  denied denied {"ID":7}
 			LeaseTimeToLive      login  denied ok     {"ID":7,"keys":true}
-			AuthStatus           ok     ok     ok     {}
 			Authenticate         ok     ok     ok     {"name":"alice","password":"secret"}
 			UserAdd              login  denied denied {"name":"bob","password":"secret"}
 			UserGet              login  denied ok     {"name":"root"}

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.inspect;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
 import dev.kvserver.proto.inspectpb.HistoryRequest;
+import dev.kvserver.proto.inspectpb.LoadRequest;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,20 @@ final class InspectChecks {
 
 	private static final String NO_KEY = "exact needs a key";
 
+	private static final String LONG_SEPARATOR = "the separator is longer than 256 bytes";
+
 	private InspectChecks() {
 	}
 
 	static @Nullable String fault(ChildrenRequest request) {
 		if (request.getSeparator().size() > TEXT_BYTES_MAX) {
-			return "the separator is longer than 256 bytes";
+			return LONG_SEPARATOR;
 		}
 		return (request.getRevision() < 0) ? "the revision is negative" : ofLimit(request.getLimit());
+	}
+
+	static @Nullable String fault(LoadRequest request) {
+		return (request.getSeparator().size() > TEXT_BYTES_MAX) ? LONG_SEPARATOR : null;
 	}
 
 	static @Nullable String fault(SearchRequest request) {

@@ -83,7 +83,9 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 
 	@Override
 	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
-		this.member.load(request, observer);
+		if (accept(InspectChecks.fault(request), observer)) {
+			this.member.load(request, observer);
+		}
 	}
 
 	@Override
@@ -130,12 +132,17 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 
 	private <T extends Message> void respond(@Nullable String fault, StreamObserver<T> observer,
 			Function<CallerRanges, T> read) {
+		if (accept(fault, observer)) {
+			this.reads.respond(observer, read);
+		}
+	}
+
+	/** Ends the call if its request has a fault. */
+	private static boolean accept(@Nullable String fault, StreamObserver<?> observer) {
 		if (fault != null) {
 			observer.onError(Status.INVALID_ARGUMENT.withDescription("kvserver: " + fault).asRuntimeException());
 		}
-		else {
-			this.reads.respond(observer, read);
-		}
+		return fault == null;
 	}
 
 }

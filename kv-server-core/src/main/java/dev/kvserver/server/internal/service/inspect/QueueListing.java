@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.inspect;
 
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -47,18 +46,6 @@ final class QueueListing {
 	/** The queues of the page, and the first one after it. */
 	private final NavigableMap<ByteString, Members> found = new TreeMap<>(BY_BYTES);
 
-	/**
-	 * The counted queues that can have further keys, by the length of their prefix, with
-	 * which {@link #previous} begins. There are several if the name of one begins with
-	 * the prefix of another.
-	 */
-	private final BitSet open = new BitSet();
-
-	/** The last key that was in a queue. */
-	private byte[] previous = {};
-
-	private long count;
-
 	private QueueListing(QueuesRequest request) {
 		this.request = request;
 		this.page = new KeyPage(request.getLimit());
@@ -74,13 +61,6 @@ final class QueueListing {
 		ByteString prefix = (key.lease() != 0) ? queueOf(Bytes.wrap(key.key()), key.lease()) : null;
 		if (prefix == null || !prefix.startsWith(this.request.getPrefix())) {
 			return;
-		}
-		int common = Arrays.mismatch(this.previous, key.key());
-		this.previous = key.key();
-		this.open.clear(common + 1, Integer.MAX_VALUE);
-		if (!this.open.get(prefix.size())) {
-			this.open.set(prefix.size());
-			this.count++;
 		}
 		if (BY_BYTES.compare(prefix, this.request.getStart()) >= 0) {
 			this.found.computeIfAbsent(prefix, (absent) -> new Members()).add(key);
@@ -106,7 +86,7 @@ final class QueueListing {
 	}
 
 	private QueuesResponse response() {
-		QueuesResponse.Builder response = QueuesResponse.newBuilder().setQueueCount(this.count);
+		QueuesResponse.Builder response = QueuesResponse.newBuilder();
 		for (Map.Entry<ByteString, Members> entry : this.found.entrySet()) {
 			if (this.page.isFull()) {
 				return response.setNext(entry.getKey()).build();

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.inspectpb.BusyChild;
 import dev.kvserver.proto.inspectpb.Latency;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.FolderReader;
 
 /**
  * Estimates from the samples of {@link Traffic}. Immutable. The methods visit some
@@ -68,13 +71,13 @@ public final class TrafficReport {
 	 */
 	public List<BusyChild> busy(ByteString prefix, ByteString separator, int max) {
 		Map<ByteString, BusyChild.Builder> children = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+		byte[] separatorBytes = Bytes.of(separator);
 		for (TrafficSample sample : this.samples) {
 			TrafficSample.Operation operation = sample.operation();
 			if (operation != null && operation.key().startsWith(prefix)) {
-				int folderEnd = folderEnd(operation.key(), prefix.size(), separator);
-				ByteString name = (folderEnd > 0) ? operation.key().substring(0, folderEnd) : operation.key();
-				add(children.computeIfAbsent(name,
-						(key) -> BusyChild.newBuilder().setKey(key).setFolder(folderEnd > 0)), sample, operation);
+				KeyRange child = FolderReader.childOf(Bytes.of(operation.key()), prefix.size(), separatorBytes);
+				add(children.computeIfAbsent(Bytes.wrap(child.start()),
+						(key) -> BusyChild.newBuilder().setKey(key).setFolder(!child.isSingle())), sample, operation);
 			}
 		}
 		return children.values()
@@ -83,16 +86,6 @@ public final class TrafficReport {
 			.sorted(Comparator.comparingDouble((child) -> -child.getReadRate() - child.getWriteRate()))
 			.limit(max)
 			.toList();
-	}
-
-	/** Returns the index behind the first separator from an index on, 0 for none. */
-	private static int folderEnd(ByteString key, int from, ByteString separator) {
-		for (int i = from; !separator.isEmpty() && i + separator.size() <= key.size(); i++) {
-			if (key.byteAt(i) == separator.byteAt(0) && key.substring(i).startsWith(separator)) {
-				return i + separator.size();
-			}
-		}
-		return 0;
 	}
 
 	private void add(BusyChild.Builder child, TrafficSample sample, TrafficSample.Operation operation) {

@@ -49,7 +49,7 @@ public final class FolderReader {
 	}
 
 	/** The folder of a key, or the single key if it has no separator after the prefix. */
-	private static KeyRange childOf(byte[] key, int prefixBytes, byte[] separator) {
+	public static KeyRange childOf(byte[] key, int prefixBytes, byte[] separator) {
 		for (int at = prefixBytes; separator.length > 0 && at <= key.length - separator.length; at++) {
 			if (Arrays.equals(key, at, at + separator.length, separator, 0, separator.length)) {
 				return KeyRange.prefix(Arrays.copyOf(key, at + separator.length));

@@ -249,7 +249,6 @@ class InspectModelTests {
 			QueuesResponse response = stub.queues(request.build());
 			assertThat(response).as("%s", request)
 				.isEqualTo(QueuesResponse.newBuilder()
-					.setQueueCount(expected.size())
 					.addAllQueues(page(expected, at, request.getLimit()))
 					.setNext(next(expected, at, request.getLimit(), Queue::getPrefix))
 					.build());

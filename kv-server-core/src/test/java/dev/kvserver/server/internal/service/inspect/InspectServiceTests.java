@@ -121,6 +121,7 @@ class InspectServiceTests {
 			ByteString tooLong = bytes("x".repeat(257));
 			List<Runnable> calls = List.of(() -> stub.children(ALL.toBuilder().setRevision(-1).build()),
 					() -> stub.children(ALL.toBuilder().setSeparator(tooLong).build()),
+					() -> stub.load(LoadRequest.newBuilder().setSeparator(tooLong).build()),
 					() -> stub.search(SearchRequest.newBuilder().setText(tooLong).build()),
 					() -> stub.search(SearchRequest.newBuilder().setAmongValue(3).build()),
 					() -> stub.history(HistoryRequest.newBuilder().setExact(true).build()),
@@ -172,7 +173,7 @@ class InspectServiceTests {
 			assertThat(response.getQueues(0).getContendersList()).extracting(KeyState::getLease)
 				.isEqualTo(LongStream.range(0, 100).mapToObj((i) -> 120 - i).toList());
 			QueuesRequest part = QueuesRequest.newBuilder().setPrefix(bytes("lock/read/")).build();
-			assertThat(server.anonymous().queues(part).getQueueCount()).isZero();
+			assertThat(server.anonymous().queues(part).getQueuesList()).isEmpty();
 		}
 	}
 

@@ -21,10 +21,6 @@ export class ApiError extends Error {
 		return /^etcdserver: (user name is empty|invalid auth token|revision of auth store is old)/.test(this.message);
 	}
 
-	get isCompacted() {
-		return this.message.endsWith('required revision has been compacted');
-	}
-
 	/** Whether the same call can succeed later. */
 	get isTransient() {
 		return [0, 4, 8, 14].includes(this.code) || this.needsLogin;
