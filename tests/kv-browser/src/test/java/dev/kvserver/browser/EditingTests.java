@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.options.FilePayload;
@@ -104,6 +105,14 @@ class EditingTests {
 	}
 
 	@Test
+	void theDifferenceShowsTheFirstAndTheLastChangeOfALongLine() {
+		this.kv.client.put("line", "x".repeat(3_000) + "one" + "y".repeat(5_000) + "two" + "z".repeat(3_000));
+		this.kv.client.put("line", "x".repeat(3_000) + "ONE" + "y".repeat(5_000) + "TWO" + "z".repeat(3_000));
+		this.tab.show("keys?view=versions&key=line");
+		expect(this.tab.find("ins")).hasText(Pattern.compile("^…x+ONEy+ … 3,406 more characters … y+TWOz+…$"));
+	}
+
+	@Test
 	void formatsAreChecked() {
 		this.kv.client.put("binary", ByteString.fromHex("ff00"));
 		this.kv.client.put("json", "{\"id\":9007199254740993}");
@@ -143,6 +152,17 @@ class EditingTests {
 		assertThat(this.kv.all("new/")).hasSize(1);
 		this.tab.agree("Import");
 		assertThat(this.kv.all("new/").values()).containsExactlyInAnyOrderElementsOf(this.kv.all("old/").values());
+	}
+
+	@Test
+	void aListOfKeysWithoutValuesIsNotImported() {
+		this.kv.client.put("a", "1");
+		this.tab.show("keys").press("Import");
+		preview("{\"header\":{},\"kvs\":[{\"key\":\"YQ==\"}]}".getBytes(StandardCharsets.UTF_8));
+		expect(this.tab.dialog().last()).containsText("--keys-only");
+		preview("{\"kvs\":[{\"key\":\"YQ==\"},{\"key\":\"Yg==\",\"value\":\"Mg==\"}]}"
+			.getBytes(StandardCharsets.UTF_8));
+		expect(this.tab.dialog().last()).containsText("This changes 1 key and creates 1 key");
 	}
 
 	@Test

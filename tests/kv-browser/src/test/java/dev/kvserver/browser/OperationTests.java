@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 import com.google.protobuf.ByteString;
+import com.microsoft.playwright.Locator;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.testing.Waiting;
@@ -117,6 +119,20 @@ class OperationTests {
 					KvServerOptions.builder().dataDirectory(directory).restore(RestoreOptions.of(snapshot)), false)) {
 				assertThat(restored.get("a")).isEqualTo("2");
 			}
+		}
+	}
+
+	@Test
+	void loadShowsSlowRequestsAndLeadsIntoALargePrefix() {
+		RequestLogOptions allAreSlow = new RequestLogOptions(Duration.ofNanos(1), Duration.ofNanos(1));
+		try (ConsoleServer kv = new ConsoleServer(KvServerOptions.builder().requestLog(allAreSlow), false);
+				Tab tab = new Tab(kv.url())) {
+			kv.client.put("files/a", "1");
+			kv.client.put("files/b", "1234");
+			expect(tab.show("load").row("Applying a request")).isVisible();
+			Locator large = tab.find(".card:has-text('Large prefixes') tbody a");
+			large.click();
+			expect(large).hasText(new String[] { "files/b", "files/a" });
 		}
 	}
 

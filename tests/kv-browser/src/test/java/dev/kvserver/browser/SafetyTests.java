@@ -68,7 +68,11 @@ class SafetyTests {
 			assertThat(this.tab.show(screen).loaded(screen).main().innerText()).as(screen)
 				.doesNotContain("stock", "registry", "payments", "invoices", "mx.example.org", "2026-1");
 		}
-		expect(this.tab.show("locks").main()).containsText("Nothing in your ranges");
+		for (String route : List.of("locks", "history?prefix=stock/", "history?prefix=stock/&view=deleted",
+				"keys?search=stock")) {
+			this.tab.show("overview").loaded("overview");
+			expect(this.tab.show(route).main()).containsText("Nothing in your ranges");
+		}
 		expect(this.tab.show("keys").row("All keys").locator(".count")).hasText("6");
 		this.tab.enter("Search", "e");
 		expect(this.tab.find(".matches a")).hasCount(6);

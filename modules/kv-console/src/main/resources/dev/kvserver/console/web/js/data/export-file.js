@@ -16,6 +16,14 @@ export function writeExport(prefix, kvs) {
 
 /** Reads such a file, or the output of "etcdctl get -w json". Throws an error with a message for the user. */
 export function readExport(text) {
+	const { ofEtcdctl, prefix, entries } = parse(text);
+	if (ofEtcdctl && entries.length > 0 && entries.every(({ value }) => !value)) {
+		throw new Error('This file has no values, so it would empty the keys. Write it without --keys-only.');
+	}
+	return { prefix, entries };
+}
+
+function parse(text) {
 	try {
 		const json = JSON.parse(text);
 		const ofEtcdctl = Boolean(json.header || json.kvs);
@@ -24,7 +32,7 @@ export function readExport(text) {
 			: json.entries.map((each) => ({ key: bytes(each, 'key'), value: bytes(each, 'value'), lease: each.lease }));
 		const prefix = ofEtcdctl ? '' : bytes(json, 'prefix');
 		check(prefix, entries.map(({ key }) => key));
-		return { prefix, entries };
+		return { ofEtcdctl, prefix, entries };
 	} catch (cause) {
 		const detail = cause instanceof TypeError ? '' : ` ${cause.message}`;
 		const message = 'This file is neither an export of the console nor the output of "etcdctl get -w json".';

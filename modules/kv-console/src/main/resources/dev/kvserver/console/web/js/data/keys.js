@@ -5,7 +5,7 @@ import { session } from '../core/session.js';
 import { ofPrefix, readableParts, toRequest } from './ranges.js';
 
 /** What the page holds in memory at once. */
-export const BYTES_MAX = 64 << 20;
+const BYTES_MAX = 64 << 20;
 
 const BATCH_BYTES = 1 << 20;
 

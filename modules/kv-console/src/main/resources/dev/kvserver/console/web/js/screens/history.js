@@ -11,7 +11,8 @@ import { Screen } from '../ui/component.js';
 import '../ui/difference.js';
 import { historyBegin } from '../ui/history.js';
 import {
-	ACTIONS, button, bytesField, changeBadge, empty, heading, keyLink, keyText, moreKeys, numeric, pager, table, tabs,
+	ACTIONS, button, bytesField, changeBadge, heading, keyLink, keyText, moreKeys, nothingFound, numeric, pager, table,
+	tabs,
 } from '../ui/parts.js';
 import { confirmUndo } from '../ui/plan-dialog.js';
 import { Query } from '../ui/query.js';
@@ -55,7 +56,7 @@ class History extends Screen {
 		return html`<section class="card">
 			${transactions
 				? repeat(transactions, ({ revision }) => revision, (each) => this.#transaction(each))
-				: empty('No changes', 'Nothing has changed here since the history begins.')}
+				: nothingFound('No changes', 'Nothing has changed here since the history begins.')}
 			${pager(before && link('history', { prefix }), older, 'Older')}
 		</section>`;
 	}
@@ -91,7 +92,7 @@ class History extends Screen {
 		return html`<section class="card">
 			${matches.length > 0
 				? table(['Key', numeric('Deleted in revision'), ACTIONS], matches.map(row))
-				: empty('No deleted keys', 'Deleted keys are listed here until the history is compacted.')}
+				: nothingFound('No deleted keys', 'Deleted keys are listed here until the history is compacted.')}
 			${pager(start && link('history', { prefix, view }), next && link('history', { prefix, view, start: next }))}
 		</section>`;
 	}

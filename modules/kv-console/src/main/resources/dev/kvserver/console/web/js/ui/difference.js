@@ -133,20 +133,33 @@ function sameLines(texts, first, last) {
 	return [...texts.slice(0, head).map(line), gap(hidden, 'unchanged line'), ...texts.slice(head + hidden).map(line)];
 }
 
-/** A long line is cut around the first character in which it differs from the other one. */
+/** A long line is shown from its first to its last difference from the other one. */
 function visible(line, other = '') {
-	const begin = line.length > LINE_LENGTH_MAX ? Math.max(0, commonLength(line, other) - CONTEXT_CHARACTERS) : 0;
-	const end = begin + LINE_LENGTH_MAX;
-	const shown = line.slice(begin, end).replace(/(?!\t)\p{C}/gu, (character) => printableName(character));
+	const [head, tail] = line.length > LINE_LENGTH_MAX ? commonEnds(line, other) : [0, 0];
+	const begin = Math.max(0, head - CONTEXT_CHARACTERS);
+	const end = line.length - Math.max(0, tail - CONTEXT_CHARACTERS);
+	const shown = shorten(line.slice(begin, end)).replace(/(?!\t)\p{C}/gu, (character) => printableName(character));
 	return `${begin > 0 ? '…' : ''}${shown}${end < line.length ? '…' : ''}`;
 }
 
-function commonLength(a, b) {
-	let length = 0;
-	while (length < a.length && a[length] === b[length]) {
-		length++;
+/** The lengths of the common beginning and the common end, which do not overlap. */
+function commonEnds(a, b) {
+	const shorter = Math.min(a.length, b.length);
+	let head = 0;
+	while (head < shorter && a[head] === b[head]) {
+		head++;
 	}
-	return length;
+	let tail = 0;
+	while (head + tail < shorter && a.at(-1 - tail) === b.at(-1 - tail)) {
+		tail++;
+	}
+	return [head, tail];
+}
+
+function shorten(text) {
+	const hidden = text.length - LINE_LENGTH_MAX;
+	const half = LINE_LENGTH_MAX / 2;
+	return hidden > 0 ? `${text.slice(0, half)} … ${count(hidden, 'more character')} … ${text.slice(-half)}` : text;
 }
 
 function gap(number, noun) {

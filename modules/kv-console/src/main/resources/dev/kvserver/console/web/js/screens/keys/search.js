@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { count, integer, size } from '../../core/format.js';
 import { search } from '../../data/search.js';
 import { Component } from '../../ui/component.js';
-import { empty, keyText } from '../../ui/parts.js';
+import { keyText, nothingFound } from '../../ui/parts.js';
 import { EACH_ACTION, Query } from '../../ui/query.js';
 
 const MATCHES_MAX = 200;
@@ -20,7 +20,7 @@ class Search extends Component {
 	render() {
 		return this.#found.render(({ matches, next }) => {
 			if (matches.length === 0) {
-				return empty('No key matches', 'The search looks for plain text, and ignores case.');
+				return nothingFound('No key matches', 'The search is for plain text. It ignores the case of A to Z.');
 			}
 			const summary = next ? `The first ${integer(MATCHES_MAX)} keys` : count(matches.length, 'key');
 			return html`<p class="more" role="status">${summary}</p>
