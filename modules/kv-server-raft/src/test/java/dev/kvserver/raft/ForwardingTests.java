@@ -38,6 +38,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
@@ -348,6 +349,9 @@ class ForwardingTests {
 			assertThat(outcome(() -> small.txn(write))).isEqualTo(EtcdError.RESPONSE_LOST.text());
 			assertThat(this.cluster.has(0, "carried-out")).isTrue();
 			assertThatThrownBy(() -> available(() -> small.range(read))).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+			DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(read.getKey()).setPrevKv(true).build();
+			assertThat(outcome(() -> small.deleteRange(delete))).isEqualTo(EtcdError.RESPONSE_LOST.text());
+			assertThat(this.cluster.has(0, "too-large")).isFalse();
 		}
 		finally {
 			this.cluster.stop(SMALL_CLIENT);
