@@ -14,6 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -40,14 +43,13 @@ import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.SlowWatcher;
 import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd server in this JVM. {@link #open} starts the server, which can then be used
@@ -455,6 +457,16 @@ public final class KvServer implements AutoCloseable {
 	public @Nullable KvClusterStatus cluster() {
 		Autopilot autopilot = this.engine.autopilot();
 		return (autopilot != null) ? autopilot.status() : null;
+	}
+
+	/**
+	 * Returns the state of the backups. Any thread; does not block.
+	 * @return the state; {@code null} without backups, and while the server is closed,
+	 * being reopened or not a member
+	 */
+	public @Nullable KvBackupStatus backupStatus() {
+		Engine current = this.engine.get();
+		return (current != null) ? current.backupStatus() : null;
 	}
 
 	private List<String> clientUrls() {

@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import dev.kvserver.api.Clock;
-import dev.kvserver.server.options.PortAddress.Serves;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.options.PortAddress.Serves;
 
 /**
  * Options of a server, with etcd's defaults where etcd has the option. Immutable.
@@ -60,6 +62,9 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 				: cluster.growth() != null;
 		Checks.require(!member || store.dataDirectory() != null, "cluster", cluster.peerUrls(),
 				"members only together with dataDirectory");
+		KvBackup backup = store.backup();
+		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
+				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
 		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
 		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
 		Checks.notNegative(shutdownGrace, "shutdownGrace");
@@ -83,8 +88,17 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 	 * @return the options
 	 */
 	public KvServerOptions withoutRestore() {
+		return withRestore(null);
+	}
+
+	/**
+	 * Returns the same options with another snapshot to restore.
+	 * @param value the snapshot, {@code null} for none
+	 * @return the options
+	 */
+	public KvServerOptions withRestore(@Nullable RestoreOptions value) {
 		return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
-				this.advertisedUrls, this.store.withRestore(null), this.log, this.compaction, this.lease,
+				this.advertisedUrls, this.store.withRestore(value), this.log, this.compaction, this.lease,
 				this.endpoints, this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure,
 				this.requestLog, this.shutdownGrace, this.auth, this.clock);
 	}

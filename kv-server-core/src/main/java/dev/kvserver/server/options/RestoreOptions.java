@@ -2,6 +2,8 @@ package dev.kvserver.server.options;
 
 import java.nio.file.Path;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The snapshot from which the data is created at the first start.
  *
@@ -9,8 +11,10 @@ import java.nio.file.Path;
  * @param bumpRevision how much the revision is increased, so that it is above all
  * revisions that clients have seen. The earlier history is compacted then. 0 to keep the
  * revision
+ * @param backup set by the server if it has fetched the file from its backups: the name
+ * of that backup. Otherwise {@code null}
  */
-public record RestoreOptions(Path from, long bumpRevision) {
+public record RestoreOptions(Path from, long bumpRevision, @Nullable String backup) {
 
 	/**
 	 * Checks the value.
@@ -19,6 +23,15 @@ public record RestoreOptions(Path from, long bumpRevision) {
 		if (bumpRevision < 0) {
 			throw new IllegalArgumentException("bumpRevision: " + bumpRevision + " (expected: 0 or more)");
 		}
+	}
+
+	/**
+	 * Restores a file.
+	 * @param from see {@link #from()}
+	 * @param bumpRevision see {@link #bumpRevision()}
+	 */
+	public RestoreOptions(Path from, long bumpRevision) {
+		this(from, bumpRevision, null);
 	}
 
 	/**

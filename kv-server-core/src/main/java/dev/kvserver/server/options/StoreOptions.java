@@ -4,6 +4,8 @@ import java.nio.file.Path;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.backup.KvBackup;
+
 /**
  * Where the data is stored, and how much memory and space it can use.
  *
@@ -18,16 +20,17 @@ import org.jspecify.annotations.Nullable;
  * @param valueCacheBytes memory for values in the index; -1, the default, for a quarter
  * of the heap
  * @param blockCacheBytes memory of RocksDB's block cache. Default 64 MiB
+ * @param backup makes the backups; {@code null}, the default, for none
  */
 public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirectory, @Nullable RestoreOptions restore,
-		long quotaBytes, long valueCacheBytes, long blockCacheBytes) {
+		long quotaBytes, long valueCacheBytes, long blockCacheBytes, @Nullable KvBackup backup) {
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
 
 	/** Keeps the data in memory. */
 	public static final StoreOptions DEFAULTS = new StoreOptions(null, null, null, QUOTA_BYTES_DEFAULT, -1,
-			64L * 1024 * 1024);
+			64L * 1024 * 1024, null);
 
 	/**
 	 * Checks every value.
@@ -36,7 +39,7 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	public StoreOptions {
 		Checks.require(walDirectory == null || dataDirectory != null, "walDirectory", walDirectory,
 				"only together with dataDirectory");
-		Checks.require(restore == null || dataDirectory != null, "restore", restore,
+		Checks.require(restore == null || restore.backup() != null || dataDirectory != null, "restore", restore,
 				"only together with dataDirectory");
 		Checks.require(valueCacheBytes >= -1, "valueCacheBytes", valueCacheBytes, "-1 or more");
 		Checks.notNegative(blockCacheBytes, "blockCacheBytes");
@@ -49,7 +52,8 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 * @return the changed options
 	 */
 	public StoreOptions withDirectories(@Nullable Path data, @Nullable Path wal) {
-		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.valueCacheBytes, this.blockCacheBytes);
+		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.valueCacheBytes, this.blockCacheBytes,
+				this.backup);
 	}
 
 	/**
@@ -59,7 +63,7 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 */
 	public StoreOptions withRestore(@Nullable RestoreOptions value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, value, this.quotaBytes, this.valueCacheBytes,
-				this.blockCacheBytes);
+				this.blockCacheBytes, this.backup);
 	}
 
 	/**
@@ -69,19 +73,25 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 */
 	public StoreOptions withQuotaBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, value, this.valueCacheBytes,
-				this.blockCacheBytes);
+				this.blockCacheBytes, this.backup);
 	}
 
 	/** Returns a copy with another {@link #valueCacheBytes()}. */
 	public StoreOptions withValueCacheBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
-				this.blockCacheBytes);
+				this.blockCacheBytes, this.backup);
 	}
 
 	/** Returns a copy with another {@link #blockCacheBytes()}. */
 	public StoreOptions withBlockCacheBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, value);
+				this.valueCacheBytes, value, this.backup);
+	}
+
+	/** Returns a copy with another {@link #backup()}. */
+	public StoreOptions withBackup(@Nullable KvBackup value) {
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
+				this.valueCacheBytes, this.blockCacheBytes, value);
 	}
 
 }

@@ -46,6 +46,7 @@ import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
 
 /**
  * Everything of a server except its ports. An engine is built from the bottom up, and
@@ -66,6 +67,9 @@ public final class Engine implements AutoCloseable {
 	private final OpenedData data;
 
 	private final ReplicatedState state;
+
+	/** None without backups. */
+	private final @Nullable MemberBackup backup;
 
 	private final Replication replication;
 
@@ -94,7 +98,12 @@ public final class Engine implements AutoCloseable {
 			.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
 			.executor();
 		this.state = new StateLoader(options, this.data, resources).load(background);
-		this.replication = new Replication(options, opener, this.data, this.state, resources);
+		this.backup = MemberBackup.open(options, opener, this.data, this.state.store());
+		if (this.backup != null) {
+			resources.closer().add(this.backup);
+		}
+		this.replication = new Replication(options, opener, this.data, this.state, resources,
+				(this.backup != null) ? this.backup.journal() : null);
 
 		MvccStore store = this.state.store();
 		Consensus consensus = this.replication.consensus();
@@ -122,6 +131,9 @@ public final class Engine implements AutoCloseable {
 		try {
 			Engine engine = new Engine(options, opener, resources);
 			engine.replication.start(engine::published, engine.space);
+			if (engine.backup != null) {
+				engine.backup.start(engine);
+			}
 			return engine;
 		}
 		catch (StorageException ex) {
@@ -190,6 +202,13 @@ public final class Engine implements AutoCloseable {
 
 	public EngineMetrics metrics() {
 		return this.metrics;
+	}
+
+	/**
+	 * Returns the state of the backups, {@code null} if there are none. Does not block.
+	 */
+	public @Nullable KvBackupStatus backupStatus() {
+		return (this.backup != null) ? this.backup.status() : null;
 	}
 
 	public AlarmStore alarms() {

@@ -3,12 +3,15 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.internal.engine.membership.CorruptionCheck;
 import dev.kvserver.server.internal.engine.membership.LeaderDuties;
 import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.CommitListener;
 import dev.kvserver.server.internal.replication.apply.CompactionPace;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -34,7 +37,6 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
@@ -81,13 +83,16 @@ final class Replication {
 	 * applied before {@link #start}. Blocks on the disk.
 	 */
 	Replication(KvServerOptions options, DataOpener source, OpenedData data, ReplicatedState state,
-			EngineResources resources) {
+			EngineResources resources, @Nullable CommitListener journal) {
 		ClusterOptions cluster = options.cluster();
 		this.options = options;
 		this.state = state;
 		this.data = data;
 		this.resources = resources;
 		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
+		if (journal != null) {
+			this.apply.reportTo(journal);
+		}
 		this.apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
 		this.opener = new ConsensusOpener(options, data, state, this.apply, resources.memory());
 		this.consensus = resources.closer()

@@ -53,7 +53,7 @@ public final class SnapshotSave {
 				FileDisk.ownerOnly());
 		try {
 			try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
-				write(storage, member, Channels.newOutputStream(file), stopped);
+				write(storage.pin(), member, Channels.newOutputStream(file), stopped);
 				file.force(true);
 			}
 			DatabaseImport.open(part, 0).close();
@@ -65,9 +65,10 @@ public final class SnapshotSave {
 		}
 	}
 
-	private static void write(Storage storage, SnapshotMember member, OutputStream file, BooleanSupplier stopped)
+	/** Writes a pinned state with its checksum, and releases it. */
+	static void write(Storage.Pinned pin, SnapshotMember member, OutputStream file, BooleanSupplier stopped)
 			throws IOException {
-		try (SnapshotFile snapshot = SnapshotFile.open(storage, member, stopped)) {
+		try (SnapshotFile snapshot = SnapshotFile.open(pin, member, stopped)) {
 			HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), file);
 			byte[] part = snapshot.read(PART_BYTES);
 			while (part.length > 0) {

@@ -237,6 +237,7 @@ public final class Autopilot implements AutoCloseable {
 	@Override
 	public void close() {
 		this.routes.close();
+		this.placement.close();
 		this.surveyor.stop();
 		this.thread.close();
 		this.surveyor.close();

@@ -2,17 +2,24 @@ package dev.kvserver.server.internal.engine.autopilot;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
+import dev.kvserver.server.internal.engine.startup.AutomaticRestore;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.MemberData;
@@ -20,9 +27,6 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -68,6 +72,8 @@ final class Placement {
 	private volatile Standing standing = new Standing(State.EMPTY, false, null);
 
 	private volatile String problem = "";
+
+	private final BackupFetch backup = new BackupFetch();
 
 	private long retryNanos = this.beginNanos;
 
@@ -296,7 +302,10 @@ final class Placement {
 		Member listed = survey.memberAt(survey.self().getPlace());
 		if (survey.leader() == null) {
 			this.problem = obstacle(survey);
-			if (this.problem.isEmpty()) {
+			if (this.problem.isEmpty() && restoresBackup()) {
+				restoreBackup();
+			}
+			else if (this.problem.isEmpty()) {
 				open(this.server.options(), this.peers, false);
 			}
 		}
@@ -324,6 +333,13 @@ final class Placement {
 			return "This replica has no data, and forms no new cluster, since there is data on "
 					+ String.join(", ", holders);
 		}
+		for (Place voter : survey.self().getVotersList()) {
+			if (restoresBackup() && !voter.equals(survey.self().getPlace())
+					&& survey.silence(voter.getPeerUrlsList()) != null) {
+				return "This replica has no data, and restores no backup until it knows that " + voter.getName()
+						+ " has none either";
+			}
+		}
 		// Several voters wait for each other, by which time all pods have their names.
 		boolean alone = survey.self().getVotersCount() == 1;
 		for (Place spare : survey.self().getSparesList()) {
@@ -336,7 +352,33 @@ final class Placement {
 		return "";
 	}
 
+	/**
+	 * Whether this is the voter that looks for a backup. The others wait for it as for
+	 * any new cluster, and join it if it has found one.
+	 */
+	private boolean restoresBackup() {
+		return AutomaticRestore.isWanted(this.server.options())
+				&& this.server.options().name().equals(Collections.min(this.peers.initialMembers().keySet()));
+	}
+
+	private void restoreBackup() {
+		KvServerOptions options = this.server.options();
+		if (!this.backup.isDone(options)) {
+			this.problem = "No replica has data. " + this.backup.state();
+			return;
+		}
+		try (KvBackup.Fetched fetched = this.backup.take()) {
+			open(AutomaticRestore.restoring(options, fetched), this.peers, fetched != null);
+		}
+	}
+
+	/** Ends the search for a backup. Any thread. */
+	void close() {
+		this.backup.cancel();
+	}
+
 	private void join(Survey survey) {
+		this.backup.cancel();
 		Map<String, List<String>> members = new TreeMap<>();
 		survey.members().forEach((member) -> members.put(Long.toHexString(member.getID()), member.getPeerURLsList()));
 		// The option is about the data that this replica had before.

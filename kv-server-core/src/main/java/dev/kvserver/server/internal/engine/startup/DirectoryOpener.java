@@ -5,7 +5,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.failure.StorageException;
@@ -39,9 +44,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -213,7 +215,7 @@ public final class DirectoryOpener {
 								+ "database. Start once without increasing it, or stop etcd with SIGTERM first",
 						null);
 			}
-			RestoredCluster cluster = (this.consensus != null) ? cluster(restored) : null;
+			RestoredCluster cluster = (this.consensus != null) ? cluster(restored, source) : null;
 			DataDirectory directory = this.closer.add(DataDirectory.openToRestore(this.disk, path, wal,
 					(cluster != null) ? cluster.identity() : ConfiguredCluster.identity(this.options.cluster())));
 			Storage storage = this.closer.add(openStorage(directory));
@@ -229,8 +231,11 @@ public final class DirectoryOpener {
 		}
 	}
 
-	/** Returns the cluster that etcdutl has prepared, or else that of the options. */
-	private RestoredCluster cluster(DatabaseImport restored) {
+	/**
+	 * Returns the cluster that etcdutl has prepared, or else that of the options. The
+	 * member that has fetched a backup begins alone, and the autopilot adds the others.
+	 */
+	private RestoredCluster cluster(DatabaseImport restored, RestoreOptions source) {
 		if (!restored.unsaved().isEmpty()) {
 			throw new RestoreException(
 					"Cannot restore into a member of a cluster: etcd's log has writes that are missing in its "
@@ -240,8 +245,12 @@ public final class DirectoryOpener {
 		}
 		ClusterOptions configured = this.options.cluster();
 		RestoredCluster prepared = restored.cluster();
-		return (prepared != null) ? prepared
-				: new RestoredCluster(ConfiguredCluster.identity(configured), ConfiguredCluster.members(configured));
+		MemberIdentity self = ConfiguredCluster.identity(configured);
+		List<Member> members = ConfiguredCluster.members(configured)
+			.stream()
+			.filter((member) -> source.backup() == null || member.getID() == self.memberId())
+			.toList();
+		return (prepared != null) ? prepared : new RestoredCluster(self, members);
 	}
 
 	/**

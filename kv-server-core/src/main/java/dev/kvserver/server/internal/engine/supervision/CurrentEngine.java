@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.PortException;
@@ -25,6 +26,7 @@ import dev.kvserver.server.internal.engine.EngineFailure;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.Services;
+import dev.kvserver.server.internal.engine.startup.AutomaticRestore;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
@@ -117,6 +119,7 @@ public final class CurrentEngine implements AutoCloseable {
 		ConsensusProvider consensus = provider(first.cluster());
 		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
+		this.opener.configuredBy(first);
 		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
 				? new Autopilot(new PilotedServer(), consensus) : null;
 		this.forReplicas = Services.forReplicas(first, dependents::clientUrls,
@@ -156,7 +159,10 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private void start(List<ServerServiceDefinition> ofConsensus) {
 		if (this.autopilot == null) {
-			this.engine = open(options());
+			KvServerOptions first = options();
+			try (KvBackup.Fetched backup = AutomaticRestore.isDueAlone(first) ? AutomaticRestore.fetch(first) : null) {
+				this.engine = open(AutomaticRestore.restoring(first, backup));
+			}
 			this.peers.serve(this::peerMember, ofConsensus);
 			return;
 		}

@@ -73,6 +73,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** The index of the entry that is being applied. */
 	private long applyingIndex;
 
+	private @Nullable CommitListener commits;
+
 	/**
 	 * Creates the loop.
 	 * @param state the state to change, owned by the thread that runs this loop
@@ -110,6 +112,12 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	public void onCompacting(Runnable wakeUp) {
 		this.store.onCompacting(wakeUp);
+	}
+
+	/** Sets what follows all writes. Called before the replay. */
+	public void reportTo(CommitListener listener) {
+		this.commits = listener;
+		this.store.observeBatch(listener::observe);
 	}
 
 	/** Sets how fast compacted revisions are removed. Called before the first entry. */
@@ -195,6 +203,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 			return null;
 		}
 		this.applyingIndex = entry.index();
+		if (this.commits != null) {
+			this.commits.applying(entry.index());
+		}
 		long begin = Histogram.begin();
 		try {
 			Reply reply = new Reply(entry.completion(), delayedResponse(entry));
@@ -236,7 +247,13 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private void publish(long index, long term) {
 		this.auth.announce();
+		if (this.commits != null) {
+			this.commits.committing(index);
+		}
 		StoreView view = this.store.commit(index, term);
+		if (this.commits != null) {
+			this.commits.committed(view);
+		}
 		this.lessor.publish();
 		this.auth.publish();
 		this.events.published(view, this.store.takeEvents());

@@ -3,6 +3,9 @@ package dev.kvserver.server.internal.replication.apply;
 import java.util.List;
 
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AlarmResponse;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -24,7 +27,6 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed requests to the store, the leases and the other state. It uses
@@ -114,9 +116,15 @@ final class BackendApplier implements Applier {
 		return LeaseRevokeResponse.newBuilder().setHeader(header());
 	}
 
-	/** Deletes the keys of a lease in one revision. */
+	/**
+	 * Deletes the keys of a lease in one revision. They go first, so that a backup of the
+	 * revision before has the lease, too.
+	 */
 	private void revoke(long id) {
-		List<byte[]> keys = this.lessor.revoke(id, this.store.batch());
+		if (!this.lessor.exists(id)) {
+			throw EtcdError.LEASE_NOT_FOUND.exception();
+		}
+		List<byte[]> keys = this.lessor.attachedKeys(id);
 		WriteTxn txn = this.store.begin();
 		for (int i = 0; i < keys.size(); i++) {
 			txn.noteDelete();
@@ -126,6 +134,7 @@ final class BackendApplier implements Applier {
 			}
 		}
 		txn.end();
+		this.lessor.revoke(id, this.store.batch());
 	}
 
 	/** Revokes expired leases, except those that were revoked meanwhile. */

@@ -133,7 +133,7 @@ public final class BoltWriter {
 		}
 		long root = tree.end();
 		BoltLayout written = new BoltLayout(this.nextPage, root);
-		if (this.layout != null && !this.layout.equals(written)) {
+		if (this.layout != null && !this.layout.equals(BoltLayout.UNKNOWN) && !this.layout.equals(written)) {
 			throw new IllegalStateException("layout: " + written + " (expected: " + this.layout + ")");
 		}
 		return written;

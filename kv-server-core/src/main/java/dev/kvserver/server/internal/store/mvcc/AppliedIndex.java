@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -19,6 +20,18 @@ public final class AppliedIndex {
 	 */
 	public static long read(Storage storage) {
 		return number(storage, MetaKeys.CONSISTENT_INDEX);
+	}
+
+	/** Reads the index of a pinned state. Blocks on the disk. */
+	public static long read(Storage.Pinned pin) {
+		try (Storage.Scan scan = pin.scan(Bucket.META)) {
+			while (scan.next()) {
+				if (Arrays.equals(scan.key(), MetaKeys.CONSISTENT_INDEX)) {
+					return ByteBuffer.wrap(scan.value()).getLong();
+				}
+			}
+			return 0;
+		}
 	}
 
 	/**

@@ -6,6 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.function.UnaryOperator;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
@@ -16,7 +19,6 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All keys and their history. Only one thread changes it, the apply thread: it executes
@@ -62,6 +64,11 @@ public final class MvccStore implements AutoCloseable {
 
 	private final long checkpointRevision;
 
+	/** The batch as other components see it. */
+	private WriteBatch sharedBatch;
+
+	private long writtenBytes;
+
 	private List<EventBatch> events = new ArrayList<>();
 
 	private long revision;
@@ -100,6 +107,7 @@ public final class MvccStore implements AutoCloseable {
 		this.publishedValues = new Values(storage, this.cache, (main, sub) -> null);
 		this.valuesInMemory = this.publishedValues.inMemory();
 		this.batch = storage.newBatch();
+		this.sharedBatch = this.batch;
 		this.index = loaded.index().edit();
 		this.revision = loaded.revision();
 		this.compactRevision = loaded.compactions().scheduled();
@@ -312,7 +320,17 @@ public final class MvccStore implements AutoCloseable {
 	 * written together with the changes of the store. Apply thread.
 	 */
 	public WriteBatch batch() {
-		return this.batch;
+		return this.sharedBatch;
+	}
+
+	/** Wraps {@link #batch()}. Must be called before the first change. */
+	public void observeBatch(UnaryOperator<WriteBatch> observer) {
+		this.sharedBatch = observer.apply(this.batch);
+	}
+
+	/** The size of all changes of keys since the store was opened. Apply thread. */
+	public long writtenBytes() {
+		return this.writtenBytes;
 	}
 
 	/** The current revision, published or not. Apply thread. */
@@ -506,6 +524,7 @@ public final class MvccStore implements AutoCloseable {
 		this.indexChanged = true;
 		this.indexBytes += after.heapBytes();
 		this.stagedHistoryBytes += after.latestStoredBytes();
+		this.writtenBytes += after.latestStoredBytes();
 		this.liveIndexBytes += after.liveHeapBytes();
 		this.liveStoredBytes += after.liveStoredBytes();
 		if (before != null) {

@@ -54,6 +54,11 @@ public record Revision(long main, long sub) implements Comparable<Revision> {
 		return key.length == KEY_LENGTH + 1 && key[KEY_LENGTH] == TOMBSTONE;
 	}
 
+	/** Returns the key that the stored change at this revision is about. */
+	public byte[] keyOf(byte[] stored) {
+		return KeyValues.decodeKey(this.main, this.sub, stored);
+	}
+
 	@Override
 	public int compareTo(Revision other) {
 		return ORDER.compare(this, other);

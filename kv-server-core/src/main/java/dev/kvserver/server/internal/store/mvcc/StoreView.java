@@ -163,6 +163,12 @@ public final class StoreView {
 		}
 	}
 
+	/** Whether a stored change is the value of its key in this view. */
+	public boolean isCurrent(Revision at, byte[] stored) {
+		KeyIndex key = live(at.keyOf(stored));
+		return key != null && key.modRevision() == at.main() && key.sub() == at.sub();
+	}
+
 	@Nullable KeyIndex live(byte[] key) {
 		KeyIndex found = this.index.get(key);
 		return (found != null && found.isLive()) ? found : null;

@@ -50,6 +50,7 @@ final class DatabaseWalk implements AutoCloseable {
 			}
 			this.scan = scan(BUCKETS[this.bucket]);
 			this.writer.beginBucket(BUCKETS[this.bucket].bytes());
+			return true;
 		}
 		if (this.scan.next()) {
 			put(this.scan.key(), this.scan.value());
@@ -59,6 +60,11 @@ final class DatabaseWalk implements AutoCloseable {
 			this.writer.endBucket();
 		}
 		return true;
+	}
+
+	/** Whether the writer is in the bucket of the keys. */
+	boolean isAtKeys() {
+		return this.scan != null && BUCKETS[this.bucket] == DatabaseBucket.KEY;
 	}
 
 	private void put(byte[] key, byte[] value) {

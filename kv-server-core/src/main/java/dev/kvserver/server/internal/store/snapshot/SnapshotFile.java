@@ -50,7 +50,13 @@ public final class SnapshotFile implements AutoCloseable {
 	 * @throws CancellationException if the operation was canceled
 	 */
 	public static SnapshotFile open(Storage storage, SnapshotMember member, BooleanSupplier stopped) {
-		Storage.Pinned pin = storage.pin();
+		return open(storage.pin(), member, stopped);
+	}
+
+	/**
+	 * Opens the file for a state that is pinned already. Closing the file releases it.
+	 */
+	public static SnapshotFile open(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
 		boolean opened = false;
 		try {
 			SnapshotFile file = new SnapshotFile(pin, member, stopped);

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   times    when the store had which revision, for periodic compaction; may be deleted
  *   applied  when revisions were applied, to show it with the history; may be deleted
  *   progress of a member of a cluster, with a copy in db/: see {@link ProgressFiles}
+ *   backup-work/  temporary files of backups; may be deleted
  *   restore  exists while data is being restored, and if that was interrupted
  * </pre>
  *

@@ -30,8 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberData {
 
+	/** The directory for the temporary files of backups. */
+	public static final String BACKUP_WORK = "backup-work";
+
 	/** What a data directory can contain although it has no member. */
-	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp");
+	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp",
+			BACKUP_WORK);
 
 	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "applied", "snapshot",
 			"progress", "restore", "forced");

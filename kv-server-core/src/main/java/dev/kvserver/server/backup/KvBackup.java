@@ -1,0 +1,76 @@
+package dev.kvserver.server.backup;
+
+import java.nio.file.Path;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.report.KvBackupStatus;
+
+/**
+ * Makes the backups of a server. The module {@code kv-backup} has the implementation.
+ * Instances are a part of the options, so they are immutable and compare by value.
+ */
+public interface KvBackup {
+
+	/**
+	 * Whether a server without data, or a cluster in which no member has any, starts with
+	 * its newest backup.
+	 * @return {@code true} if {@link #fetch} is to be called then
+	 */
+	boolean restoresIfEmpty();
+
+	/**
+	 * Turns the newest backup into a snapshot file. Blocks, and can be interrupted.
+	 * @param owner the server that has no data
+	 * @return the file, to be closed; {@code null} only if it is certain that there is no
+	 * backup
+	 * @throws RestoreException if the backups cannot be reached or used
+	 */
+	@Nullable Fetched fetch(BackupOwner owner);
+
+	/**
+	 * Starts the backups of a member. Called again when the member was reopened. Does not
+	 * block.
+	 * @param source the data of the member
+	 * @return the running backups, which are closed after the last write of the member
+	 */
+	Running start(BackupSource source);
+
+	/** A backup in a temporary file. */
+	interface Fetched extends AutoCloseable {
+
+		/**
+		 * Returns the snapshot.
+		 * @return a file in etcd's format, whose revision is above all earlier ones
+		 */
+		Path file();
+
+		/**
+		 * Names the backup.
+		 * @return the value for {@link BackupSource#restoredFrom()}
+		 */
+		String name();
+
+		/** Deletes the file. */
+		@Override
+		void close();
+
+	}
+
+	/** The backups of a member that runs. Thread-safe. */
+	interface Running extends AutoCloseable {
+
+		/**
+		 * Returns the current state. Does not block.
+		 * @return the state
+		 */
+		KvBackupStatus status();
+
+		/** Saves the last changes and stops. Blocks for a few seconds at most. */
+		@Override
+		void close();
+
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.server.internal.engine;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.StateHash;
+import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.internal.replication.journal.BackupJournal;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.store.snapshot.StateHasher;
+import dev.kvserver.server.internal.store.storage.Storage;
+
+/**
+ * The stored state and the index at the same entry of the log.
+ *
+ * @param pin the stored state
+ * @param view the index
+ * @param member the description of this member for a snapshot
+ */
+record PinnedState(Storage.Pinned pin, StoreView view, SnapshotMember member) implements BackupSource.State {
+
+	private static final long RETRY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+	/** Pins the current state. Tries again if a batch was written between the two. */
+	static PinnedState of(Storage storage, BackupJournal journal, SnapshotMember member) {
+		while (!Thread.currentThread().isInterrupted()) {
+			Storage.Pinned pin = storage.pin();
+			StoreView view = journal.view();
+			if (AppliedIndex.read(pin) == view.appliedIndex()) {
+				return new PinnedState(pin, view, member);
+			}
+			pin.close();
+			LockSupport.parkNanos(RETRY_NANOS);
+		}
+		throw new CancellationException();
+	}
+
+	@Override
+	public StorePosition position() {
+		return new StorePosition(this.view.appliedIndex(), this.view.revision());
+	}
+
+	@Override
+	public void writeSnapshot(OutputStream target) throws IOException {
+		SnapshotSave.write(this.pin, this.member, target, Thread.currentThread()::isInterrupted);
+	}
+
+	@Override
+	public StateHash hash() {
+		return StateHasher.of(this.pin, this.view);
+	}
+
+	@Override
+	public void close() {
+		this.pin.close();
+	}
+
+}

@@ -1,0 +1,332 @@
+package dev.kvserver.server.internal.replication.journal;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.internal.replication.apply.CommitListener;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.snapshot.StoredTables;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Keeps the changes of a member until they are archived.
+ * <p>
+ * The history of the keys is in the store anyway. But leases, users and roles have none,
+ * and the log is truncated early, or does not exist. So their changes are copied into the
+ * batch that stores them. Every member does that, so a new leader and a restarted one can
+ * continue where the archive ends.
+ * <p>
+ * Nothing here waits for the archive. Above a limit, the journal gives up its changes,
+ * and the backups have to begin again with a snapshot.
+ * <p>
+ * The methods of {@link CommitListener} belong to the apply thread. Any thread can call
+ * the others.
+ */
+public final class BackupJournal implements CommitListener {
+
+	/** Of the entries, and of the copies of compacted changes. */
+	private static final long BYTES_MAX = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+	/** The space of an entry besides its value. */
+	private static final int ENTRY_BYTES = 116;
+
+	private static final int DELETIONS_PER_COMMIT = 1_000;
+
+	private final Storage storage;
+
+	private final MvccStore store;
+
+	private final long id;
+
+	private final long bytesMax;
+
+	private final Moments moments;
+
+	/** The journal has all changes after this position. */
+	private volatile StorePosition floor;
+
+	private volatile StorePosition released;
+
+	/** The index of the last entry that was published. */
+	private volatile long lastIndex;
+
+	private volatile CompactedChanges compacted;
+
+	private volatile StoreView view;
+
+	private long applyingIndex;
+
+	/** The index of the last entry, published or not. */
+	private long stagedIndex;
+
+	private int stagedNumber;
+
+	/** No entry is below this index. */
+	private long firstIndex;
+
+	private long bytes;
+
+	private BackupJournal(Storage storage, MvccStore store, byte[] header, long quotaBytes, Clock clock) {
+		StoreView view = store.view();
+		this.storage = storage;
+		this.store = store;
+		this.view = view;
+		this.id = JournalEntries.id(header);
+		this.floor = JournalEntries.floor(header);
+		this.released = this.floor;
+		this.bytesMax = (quotaBytes > 0) ? Math.min(BYTES_MAX, quotaBytes / 16) : BYTES_MAX;
+		this.moments = new Moments(clock, positionOf(view));
+		this.compacted = CompactedChanges.none(view.compactRevision());
+		try (Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
+			while (scan.next()) {
+				this.stagedIndex = JournalEntries.index(scan.key());
+				this.bytes += ENTRY_BYTES + scan.value().length;
+			}
+		}
+		this.lastIndex = this.stagedIndex;
+	}
+
+	/**
+	 * Opens the journal or begins one, before the log is replayed. Blocks on the disk.
+	 */
+	public static BackupJournal open(Storage storage, MvccStore store, long quotaBytes, Clock clock) {
+		byte[] header = storage.get(Bucket.META, JournalEntries.HEADER);
+		if (header == null) {
+			header = JournalEntries.header(new SecureRandom().nextLong() | 1, positionOf(store.view()));
+			try (WriteBatch batch = storage.newBatch()) {
+				batch.put(Bucket.META, JournalEntries.HEADER, header);
+				storage.write(batch);
+			}
+			// Otherwise the id would change after a crash.
+			storage.flush();
+		}
+		return new BackupJournal(storage, store, header, quotaBytes, clock);
+	}
+
+	/** Deletes the journal of a member without backups, since it would miss changes. */
+	public static void delete(Storage storage) {
+		if (storage.get(Bucket.META, JournalEntries.HEADER) == null) {
+			return;
+		}
+		try (WriteBatch batch = storage.newBatch();
+				Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
+			batch.delete(Bucket.META, JournalEntries.HEADER);
+			while (scan.next()) {
+				batch.delete(Bucket.META, scan.key());
+			}
+			storage.write(batch);
+		}
+	}
+
+	private static StorePosition positionOf(StoreView view) {
+		return new StorePosition(view.appliedIndex(), view.revision());
+	}
+
+	/** Returns a random number that was chosen when the journal began; not 0. */
+	public long id() {
+		return this.id;
+	}
+
+	/** Returns the newest view whose changes the journal has. */
+	public StoreView view() {
+		return this.view;
+	}
+
+	/** See {@link BackupSource#position()}. */
+	public StorePosition position() {
+		return positionOf(this.view);
+	}
+
+	/** See {@link BackupSource#backlog}. */
+	public BackupSource.@Nullable Backlog backlog(StorePosition after) {
+		StorePosition position = this.moments.position();
+		boolean changed = position.revision() > after.revision()
+				|| (position.index() > after.index() && Math.max(this.lastIndex, this.floor.index()) > after.index());
+		return changed ? this.moments.backlog(after) : null;
+	}
+
+	/** See {@link BackupSource#fingerprint}. */
+	public int fingerprint(long revision) {
+		CRC32C crc = new CRC32C();
+		try (Storage.Scan scan = CompactedChanges.scan(this.storage, revision, revision)) {
+			CompactedChanges copies = this.compacted;
+			if (revision < copies.from()) {
+				return 0;
+			}
+			// A compaction at the revision only keeps the last change for certain.
+			copies.forEach(scan, revision, revision, (change) -> {
+				crc.reset();
+				crc.update(change.key());
+				crc.update(requireNonNull(change.value()));
+			});
+		}
+		return (int) crc.getValue();
+	}
+
+	/** See {@link BackupSource#changes}. */
+	public BackupSource.@Nullable Changes changes(StorePosition after, long sizeMax) {
+		List<StoreMoment> times = this.moments.take(after, sizeMax);
+		StorePosition end = times.get(times.size() - 1).position();
+		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
+		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
+		// These two change before anything is deleted, and the scans see no later
+		// deletion.
+		CompactedChanges copies = this.compacted;
+		boolean complete = after.index() >= this.floor.index() && after.revision() >= copies.from();
+		BackupSource.Changes changes = new BackupSource.Changes() {
+
+			@Override
+			public List<StoreMoment> moments() {
+				return times;
+			}
+
+			@Override
+			public void forEach(Consumer<StoredChange> consumer) {
+				while (entries.next()) {
+					consumer.accept(JournalEntries.read(entries));
+				}
+				copies.forEach(keys, after.revision() + 1, end.revision(), consumer);
+			}
+
+			@Override
+			public void close() {
+				entries.close();
+				keys.close();
+			}
+
+		};
+		if (!complete) {
+			changes.close();
+		}
+		return complete ? changes : null;
+	}
+
+	/** See {@link BackupSource#release}. The entries are deleted with later writes. */
+	public void release(StorePosition archived) {
+		this.released = archived;
+		this.moments.release(archived);
+	}
+
+	@Override
+	public WriteBatch observe(WriteBatch batch) {
+		return new CopyingBatch(batch);
+	}
+
+	@Override
+	public void applying(long index) {
+		this.applyingIndex = index;
+	}
+
+	@Override
+	public void committing(long index) {
+		StorePosition next = this.released;
+		if (this.bytes > this.bytesMax && this.firstIndex > this.floor.index()) {
+			next = new StorePosition(index, this.store.revision());
+		}
+		if (next.index() > this.floor.index() && next.index() <= index) {
+			this.floor = next;
+			this.store.batch().put(Bucket.META, JournalEntries.HEADER, JournalEntries.header(this.id, next));
+		}
+		// The entries of this batch are not in the storage yet.
+		long obsolete = Math.min(this.floor.index(), this.view.appliedIndex());
+		if (this.firstIndex <= obsolete) {
+			this.firstIndex = (this.bytes > 0) ? deleteSome(obsolete) : obsolete + 1;
+		}
+	}
+
+	/** Returns the index at which to continue. */
+	private long deleteSome(long obsolete) {
+		try (Storage.Scan scan = JournalEntries.scan(this.storage, this.firstIndex, obsolete)) {
+			for (int count = 0; scan.next(); count++) {
+				if (count == DELETIONS_PER_COMMIT) {
+					return JournalEntries.index(scan.key());
+				}
+				this.store.batch().delete(Bucket.META, scan.key());
+				this.bytes -= ENTRY_BYTES + scan.value().length;
+			}
+		}
+		return obsolete + 1;
+	}
+
+	@Override
+	public void committed(StoreView view) {
+		CompactedChanges copies = this.compacted;
+		long archived = Math.max(this.floor.revision(), this.released.revision());
+		if (view.compactRevision() > copies.last()) {
+			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, BYTES_MAX);
+		}
+		else if (archived >= copies.last() && !copies.changes().isEmpty()) {
+			this.compacted = CompactedChanges.none(copies.last());
+		}
+		if (view.revision() > this.view.revision() || this.stagedIndex > this.lastIndex) {
+			this.moments.add(positionOf(view), this.store.writtenBytes());
+			this.lastIndex = this.stagedIndex;
+		}
+		this.view = view;
+	}
+
+	/** Adds an entry of the journal for each change that a backup contains. */
+	private final class CopyingBatch implements WriteBatch {
+
+		private final WriteBatch batch;
+
+		CopyingBatch(WriteBatch batch) {
+			this.batch = batch;
+		}
+
+		@Override
+		public void put(Bucket bucket, byte[] key, byte[] value) {
+			this.batch.put(bucket, key, value);
+			copy(bucket, key, value);
+		}
+
+		@Override
+		public void delete(Bucket bucket, byte[] key) {
+			this.batch.delete(bucket, key);
+			copy(bucket, key, null);
+		}
+
+		private void copy(Bucket bucket, byte[] key, byte @Nullable [] value) {
+			StoredChange.Table table = StoredTables.table(bucket);
+			if (table != null) {
+				BackupJournal journal = BackupJournal.this;
+				journal.stagedNumber = (journal.stagedIndex == journal.applyingIndex) ? journal.stagedNumber + 1 : 0;
+				journal.stagedIndex = journal.applyingIndex;
+				byte[] entry = JournalEntries.value(journal.store.revision(), table, key, value);
+				this.batch.put(Bucket.META, JournalEntries.key(journal.stagedIndex, journal.stagedNumber), entry);
+				journal.bytes += ENTRY_BYTES + entry.length;
+			}
+		}
+
+		@Override
+		public int count() {
+			return this.batch.count();
+		}
+
+		@Override
+		public void clear() {
+			this.batch.clear();
+		}
+
+		@Override
+		public void close() {
+			this.batch.close();
+		}
+
+	}
+
+}

@@ -1,0 +1,91 @@
+package dev.kvserver.server.internal.replication.journal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.internal.store.mvcc.Revision;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Copies of the changes of keys that a compaction removes before they are archived.
+ * Usually there are none, since compactions keep the recent history. Immutable.
+ *
+ * @param from the revision after which all changes are here or in the store
+ * @param last the revision after which the store has them all
+ * @param changes those from {@code from} to {@code last}, both inclusive, in order
+ */
+record CompactedChanges(long from, long last, List<StoredChange> changes) {
+
+	private static final int CHANGE_BYTES = 112;
+
+	/** Returns the state without copies, for a store with that compact revision. */
+	static CompactedChanges none(long compactRevision) {
+		return new CompactedChanges(compactRevision, compactRevision, List.of());
+	}
+
+	/**
+	 * Copies what a new compaction is about to remove. Blocks on the disk.
+	 * @param archived the last revision that is not needed, except for its fingerprint
+	 * @param bytesMax the limit above which all copies are given up
+	 */
+	CompactedChanges compacting(Storage storage, long compactRevision, long archived, long bytesMax) {
+		if (archived >= compactRevision || archived < this.from) {
+			return none(compactRevision);
+		}
+		List<StoredChange> copies = new ArrayList<>();
+		long size = 0;
+		for (StoredChange change : this.changes) {
+			if (change.revision() >= archived && change.revision() < this.last) {
+				copies.add(change);
+				size += bytes(change);
+			}
+		}
+		try (Storage.Scan scan = scan(storage, Math.max(archived, this.last), compactRevision)) {
+			while (size <= bytesMax && scan.next()) {
+				StoredChange change = read(scan);
+				copies.add(change);
+				size += bytes(change);
+			}
+		}
+		return (size <= bytesMax) ? new CompactedChanges(archived, compactRevision, copies) : none(compactRevision);
+	}
+
+	private static long bytes(StoredChange change) {
+		return CHANGE_BYTES + (long) requireNonNull(change.value()).length;
+	}
+
+	/** Opens the stored changes between two revisions, both inclusive. */
+	static Storage.Scan scan(Storage storage, long first, long last) {
+		return storage.scan(Bucket.KEY, Revision.encode(Math.max(0, first), 0, false),
+				Revision.encode(Math.max(first, last + 1), 0, false));
+	}
+
+	static StoredChange read(Storage.Scan scan) {
+		byte[] key = scan.key();
+		return new StoredChange(StoredChange.Table.KEY, 0, Revision.decode(key).main(), key, scan.value());
+	}
+
+	/**
+	 * Reads the changes between two revisions, both inclusive.
+	 * @param stored a scan of these revisions that was opened before this object was read
+	 */
+	void forEach(Storage.Scan stored, long first, long end, Consumer<StoredChange> consumer) {
+		for (StoredChange change : this.changes) {
+			if (change.revision() >= first && change.revision() <= end) {
+				consumer.accept(change);
+			}
+		}
+		while (stored.next()) {
+			StoredChange change = read(stored);
+			if (this.changes.isEmpty() || change.revision() > this.last) {
+				consumer.accept(change);
+			}
+		}
+	}
+
+}

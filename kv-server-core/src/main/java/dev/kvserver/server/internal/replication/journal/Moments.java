@@ -1,0 +1,123 @@
+package dev.kvserver.server.internal.replication.journal;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.StorePosition;
+
+/**
+ * When this member has made its changes since its start, and their size. A row covers a
+ * tenth of a second with changes, and says where the store was at its end. When the table
+ * is full, every other row of the older half is dropped. Thread-safe.
+ */
+final class Moments {
+
+	private static final int ROWS_MAX = 16_384;
+
+	private static final long ROW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private final Clock clock;
+
+	/** Never empty. The first row is the start, or the last one that was released. */
+	private List<Row> rows = new ArrayList<>();
+
+	/** Whether the last row may be extended. */
+	private boolean open;
+
+	private long rowNanos;
+
+	Moments(Clock clock, StorePosition start) {
+		Instant now = clock.now();
+		this.clock = clock;
+		this.rows.add(new Row(start, 0, now, 0));
+	}
+
+	/** Notes a batch with changes. {@code bytes} is the size of all since the start. */
+	synchronized void add(StorePosition position, long bytes) {
+		long nowNanos = this.clock.nanoTime();
+		if (this.open && nowNanos - this.rowNanos < ROW_NANOS) {
+			this.rows.set(this.rows.size() - 1, new Row(position, bytes, last().begin, nowNanos - this.rowNanos));
+			return;
+		}
+		if (this.rows.size() >= ROWS_MAX) {
+			thin();
+		}
+		this.rows.add(new Row(position, bytes, this.clock.now(), 0));
+		this.rowNanos = nowNanos;
+		this.open = true;
+	}
+
+	private void thin() {
+		List<Row> kept = new ArrayList<>();
+		for (int i = 0; i < this.rows.size(); i++) {
+			// The second row has the time of the oldest change that waits.
+			if (i < 2 || i % 2 == 1 || i >= ROWS_MAX / 2) {
+				kept.add(this.rows.get(i));
+			}
+		}
+		this.rows = kept;
+	}
+
+	synchronized StorePosition position() {
+		return last().position;
+	}
+
+	/** Describes the changes after a position, of which there are some. */
+	synchronized BackupSource.Backlog backlog(StorePosition after) {
+		int first = firstAfter(after);
+		return new BackupSource.Backlog(this.rows.get(first).begin, last().bytes - bytesBefore(first));
+	}
+
+	/**
+	 * Returns the moments after a position, at least one, up to a size of their changes.
+	 */
+	synchronized List<StoreMoment> take(StorePosition after, long bytesMax) {
+		int first = firstAfter(after);
+		List<StoreMoment> taken = new ArrayList<>();
+		for (int i = first; i < this.rows.size() && bytesBefore(i) - bytesBefore(first) < bytesMax; i++) {
+			Row row = this.rows.get(i);
+			taken.add(new StoreMoment(row.position, row.begin.plusNanos(row.nanos)));
+		}
+		this.open &= first + taken.size() < this.rows.size();
+		return taken;
+	}
+
+	synchronized void release(StorePosition archived) {
+		this.rows.subList(0, Math.max(0, firstAfter(archived) - 1)).clear();
+	}
+
+	/** Returns the last row if none is after the position. */
+	private int firstAfter(StorePosition position) {
+		int row = 0;
+		while (row < this.rows.size() - 1 && this.rows.get(row).position.index() <= position.index()) {
+			row++;
+		}
+		return row;
+	}
+
+	private long bytesBefore(int row) {
+		return this.rows.get(Math.max(0, row - 1)).bytes;
+	}
+
+	private Row last() {
+		return this.rows.get(this.rows.size() - 1);
+	}
+
+	/**
+	 * A period with changes.
+	 *
+	 * @param position where the store was at its end
+	 * @param bytes the size of all changes up to its end
+	 * @param begin the time of its first change
+	 * @param nanos the time from there to its last one
+	 */
+	private record Row(StorePosition position, long bytes, Instant begin, long nanos) {
+
+	}
+
+}

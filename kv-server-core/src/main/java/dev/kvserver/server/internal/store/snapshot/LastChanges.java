@@ -1,0 +1,67 @@
+package dev.kvserver.server.internal.store.snapshot;
+
+import java.nio.ByteBuffer;
+
+import com.google.common.hash.Hashing;
+
+/**
+ * The number of the last change of each key. Backups are verified beside a running
+ * server, where a map of all keys would need as much of the heap as the index. So this is
+ * an open hash table of numbers, in which 128 bits of its SHA-256 stand for a key.
+ */
+final class LastChanges {
+
+	/** Two halves of the hash, and the number of the change; 0 for a free slot. */
+	private static final int SLOT = 3;
+
+	private long[] slots = new long[SLOT * 1024];
+
+	private int size;
+
+	/** Sets the number of a key, which is above 0. */
+	void put(byte[] key, long number) {
+		if (this.size >= this.slots.length / SLOT / 4 * 3) {
+			grow();
+		}
+		ByteBuffer hash = hash(key);
+		put(hash.getLong(0), hash.getLong(Long.BYTES), number);
+	}
+
+	/** Returns the number of a key, 0 for none. */
+	long get(byte[] key) {
+		ByteBuffer hash = hash(key);
+		return this.slots[find(hash.getLong(0), hash.getLong(Long.BYTES)) + 2];
+	}
+
+	private static ByteBuffer hash(byte[] key) {
+		return ByteBuffer.wrap(Hashing.sha256().hashBytes(key).asBytes());
+	}
+
+	private void put(long high, long low, long number) {
+		int at = find(high, low);
+		this.size += (this.slots[at + 2] == 0) ? 1 : 0;
+		this.slots[at] = high;
+		this.slots[at + 1] = low;
+		this.slots[at + 2] = number;
+	}
+
+	private int find(long high, long low) {
+		int at = SLOT * Math.floorMod(low, this.slots.length / SLOT);
+		while (this.slots[at + 2] != 0 && (this.slots[at] != high || this.slots[at + 1] != low)) {
+			at = (at + SLOT) % this.slots.length;
+		}
+		return at;
+	}
+
+	private void grow() {
+		long[] old = this.slots;
+		this.slots = new long[Math.multiplyExact(SLOT, old.length / SLOT / 2 * 3)];
+		this.size = 0;
+		for (int at = 0; at < old.length; at += SLOT) {
+			if (old[at + 2] != 0) {
+				put(old[at], old[at + 1], old[at + 2]);
+			}
+		}
+	}
+
+}
