@@ -40,6 +40,7 @@
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>
 		<module>modules/kv-console</module>
+		<module>modules/kv-backup</module>
 		<module>modules/kv-etcd</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>
@@ -79,6 +80,8 @@
 		<!-- The last published version. It works with later versions of ShedLock. -->
 		<shedlock-test-support.version>6.6.1</shedlock-test-support.version>
 		<spring-javaformat.version>0.0.48</spring-javaformat.version>
+		<tink.version>1.24.0</tink.version>
+		<zstd.version>1.5.7-28</zstd.version>
 
 		<!-- Test JVMs end before the second JIT compiler saves time. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -113,6 +116,16 @@
 				<groupId>org.rocksdb</groupId>
 				<artifactId>rocksdbjni</artifactId>
 				<version>${rocksdb.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>com.github.luben</groupId>
+				<artifactId>zstd-jni</artifactId>
+				<version>${zstd.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>com.google.crypto.tink</groupId>
+				<artifactId>tink</artifactId>
+				<version>${tink.version}</version>
 			</dependency>
 			<dependency>
 				<groupId>io.etcd</groupId>

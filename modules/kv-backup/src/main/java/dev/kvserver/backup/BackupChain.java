@@ -1,0 +1,267 @@
+package dev.kvserver.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.KvSnapshotFiles;
+import dev.kvserver.server.backup.StateHash;
+import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.failure.StorageException;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A snapshot and the segments after it, in local files: all that the restore of one state
+ * needs. Used by one thread; all methods block.
+ */
+final class BackupChain {
+
+	private static final Logger logger = LoggerFactory.getLogger(BackupChain.class);
+
+	private final Repository repository;
+
+	private final Timeline timeline;
+
+	private final Workspace workspace;
+
+	private final BackupProgress progress;
+
+	private final BackupObject snapshot;
+
+	private final Path snapshotFile;
+
+	private final List<Repository.Packed> segments = new ArrayList<>();
+
+	/** The newest state that was downloaded and is not after the target. */
+	private StoreMoment reached;
+
+	/** Whether a later state was seen, so that nothing before the target is missing. */
+	private boolean passed;
+
+	private long contentBytes;
+
+	private BackupChain(Repository repository, Timeline timeline, BackupObject snapshot, Workspace workspace,
+			BackupProgress progress) {
+		this.repository = repository;
+		this.timeline = timeline;
+		this.workspace = workspace;
+		this.progress = progress;
+		this.snapshot = snapshot;
+		this.snapshotFile = workspace.newFile();
+		this.reached = snapshot.end();
+	}
+
+	/**
+	 * Downloads a state. If its newest snapshot is damaged, an older one and more
+	 * segments give the same state.
+	 */
+	static BackupChain download(Repository repository, Timeline timeline, RestorePoint point, Workspace workspace,
+			BackupProgress progress) throws IOException {
+		BackupException damage = null;
+		for (BackupObject snapshot : Lists.reverse(timeline.snapshots())) {
+			if (isAfter(snapshot.end(), point)) {
+				continue;
+			}
+			BackupChain chain = new BackupChain(repository, timeline, snapshot, workspace, progress);
+			try {
+				chain.downloadSnapshot();
+			}
+			catch (BackupException ex) {
+				damage = requireDamage(ex);
+				logger.warn("{}. Trying an older snapshot", ex.getMessage());
+				continue;
+			}
+			chain.downloadSegments(point);
+			return chain;
+		}
+		List<TimelineSummary.Range> ranges = timeline.summary().ranges();
+		throw (damage != null)
+				? BackupException.damaged(damage.getMessage() + ", and there is no other snapshot for " + point)
+				: BackupException.invalid("The timeline %s does not have %s. It has %s".formatted(timeline.name(),
+						point, ranges.isEmpty() ? "no snapshot" : Joiner.on("; ").join(ranges)));
+	}
+
+	/** Downloads one certain snapshot and all segments after it. */
+	static BackupChain download(Repository repository, Timeline timeline, BackupObject snapshot, Workspace workspace)
+			throws IOException {
+		BackupChain chain = new BackupChain(repository, timeline, snapshot, workspace, BackupProgress.NONE);
+		chain.downloadSnapshot();
+		chain.downloadSegments(RestorePoint.LATEST);
+		return chain;
+	}
+
+	private static BackupException requireDamage(BackupException failure) {
+		if (failure.kind() != BackupException.Kind.DAMAGED) {
+			throw failure;
+		}
+		return failure;
+	}
+
+	private static boolean isAfter(StoreMoment moment, RestorePoint point) {
+		return (point.time() != null) ? moment.time().isAfter(point.time())
+				: point.revision() > 0 && moment.position().revision() > point.revision();
+	}
+
+	private void downloadSnapshot() throws IOException {
+		this.progress.update("Downloading the snapshot", 0, this.timeline.sizeBytes(this.snapshot));
+		Repository.Packed packed = this.repository.download(this.snapshot, this.workspace, (bytes) -> this.progress
+			.update("Downloading the snapshot", bytes, this.timeline.sizeBytes(this.snapshot)));
+		try (InputStream in = this.repository.unpack(packed);
+				OutputStream out = this.workspace.create(this.snapshotFile)) {
+			byte[] buffer = new byte[128 << 10];
+			for (int length = read(in, buffer); length > 0; length = read(in, buffer)) {
+				out.write(buffer, 0, length);
+				this.contentBytes += length;
+				this.progress.update("Unpacking the snapshot", this.contentBytes, 0);
+			}
+		}
+		finally {
+			Files.delete(packed.file());
+		}
+	}
+
+	private int read(InputStream in, byte[] buffer) {
+		try {
+			return in.readNBytes(buffer, 0, buffer.length);
+		}
+		catch (IOException ex) {
+			throw unreadable(this.snapshot, ex);
+		}
+	}
+
+	private static BackupException unreadable(BackupObject object, IOException cause) {
+		return new BackupException(BackupException.Kind.DAMAGED,
+				"%s cannot be unpacked: %s".formatted(object.name(), cause.getMessage()), cause);
+	}
+
+	private void downloadSegments(RestorePoint point) throws IOException {
+		List<BackupObject> needed = new ArrayList<>();
+		for (BackupObject segment : this.timeline.segmentsAfter(this.snapshot)) {
+			if (needed.isEmpty() || !isAfter(needed.get(needed.size() - 1).end(), point)) {
+				needed.add(segment);
+			}
+		}
+		long totalBytes = needed.stream().mapToLong(this.timeline::sizeBytes).sum();
+		long doneBytes = 0;
+		String reason = "";
+		try {
+			for (BackupObject segment : needed) {
+				this.progress.update("Downloading the changes", doneBytes, totalBytes);
+				add(this.repository.download(segment, this.workspace, (bytes) -> {
+				}), point);
+				doneBytes += this.timeline.sizeBytes(segment);
+			}
+		}
+		catch (BackupException ex) {
+			reason = String.valueOf(requireDamage(ex).getMessage());
+		}
+		requireComplete(point, reason);
+	}
+
+	private void add(Repository.Packed segment, RestorePoint point) {
+		List<StoreMoment> moments = read(segment, (change) -> this.contentBytes += change.key().length
+				+ (long) ((change.value() != null) ? change.value().length : 0));
+		this.segments.add(segment);
+		for (StoreMoment moment : moments) {
+			if (moment.position().index() <= this.reached.position().index() || this.passed) {
+				continue;
+			}
+			this.passed = isAfter(moment, point);
+			if (!this.passed) {
+				this.reached = moment;
+			}
+			else if (point.revision() > 0) {
+				this.reached = new StoreMoment(new StorePosition(moment.position().index(), point.revision()),
+						moment.time());
+			}
+		}
+	}
+
+	private List<StoreMoment> read(Repository.Packed segment, Consumer<StoredChange> consumer) {
+		try (InputStream in = this.repository.unpack(segment)) {
+			return SegmentFormat.read(in, consumer);
+		}
+		catch (IOException ex) {
+			throw unreadable(segment.object(), ex);
+		}
+	}
+
+	private void requireComplete(RestorePoint point, String damage) {
+		StorePosition end = requireNonNull(this.timeline.end()).position();
+		StorePosition position = this.reached.position();
+		if (this.passed || position.revision() == point.revision() || this.reached.time().equals(point.time())) {
+			return;
+		}
+		if (position.index() >= end.index() && point.revision() == 0) {
+			return;
+		}
+		if (position.index() >= end.index()) {
+			throw BackupException.invalid("The timeline %s does not have %s. It ends at revision %d (%s)"
+				.formatted(this.timeline.name(), point, position.revision(), this.reached.time()));
+		}
+		String reason = damage.isEmpty() ? "The changes after revision %d are missing in the timeline %s"
+			.formatted(position.revision(), this.timeline.name()) : damage;
+		String later = this.timeline.snapshots()
+			.stream()
+			.filter((each) -> isAfter(each.end(), point))
+			.findFirst()
+			.map((each) -> ", and the nearest later snapshot has revision " + each.revision())
+			.orElse("");
+		throw BackupException.damaged("%s. The last state before that can be restored: revision %d (%s)%s"
+			.formatted(reason, position.revision(), this.reached.time(), later));
+	}
+
+	/** Returns the state that was downloaded. */
+	StoreMoment reached() {
+		return this.reached;
+	}
+
+	/**
+	 * Writes a state as a snapshot file, and checks that.
+	 * @param position the state, from that of the snapshot up to {@link #reached()}
+	 * @param newRevision the revision of the file
+	 */
+	StateHash restore(StorePosition position, long newRevision, Path target) throws IOException {
+		StorePosition start = this.snapshot.end().position();
+		long[] doneBytes = { 0 };
+		try {
+			KvSnapshotFiles.merge(this.snapshotFile, (consumer) -> {
+				for (Repository.Packed segment : this.segments) {
+					read(segment, (change) -> {
+						if (!change.isAtOrBefore(start) && change.isAtOrBefore(position)) {
+							consumer.accept(change);
+						}
+					});
+				}
+			}, newRevision, target, (bytes) -> {
+				this.workspace.worked(bytes);
+				doneBytes[0] += bytes;
+				this.progress.update("Applying the changes", doneBytes[0],
+						Math.max(doneBytes[0], 2 * this.contentBytes));
+			});
+			Files.delete(this.snapshotFile);
+			this.progress.update("Checking the result", 0, 0);
+			return KvSnapshotFiles.hash(target);
+		}
+		catch (StorageException | IllegalArgumentException ex) {
+			throw new BackupException(BackupException.Kind.DAMAGED,
+					"%s and the changes after it give no valid state: %s".formatted(this.snapshot.name(),
+							ex.getMessage()),
+					ex);
+		}
+	}
+
+}

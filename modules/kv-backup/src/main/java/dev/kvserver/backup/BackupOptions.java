@@ -1,0 +1,102 @@
+package dev.kvserver.backup;
+
+import java.time.Duration;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.KvBackup;
+
+/**
+ * How a server makes backups. Pass it to {@code StoreOptions.withBackup}. Durations are
+ * between 10 milliseconds and 100 years.
+ *
+ * @param location where the backups are
+ * @param interval the age up to which changes are not archived yet, while the location
+ * works. Default 10 seconds
+ * @param snapshotInterval the time between two snapshots, if there were changes. Default
+ * one hour
+ * @param verifyInterval the time between two verifications. Default 6 hours
+ * @param retention how far back any moment can be restored. Default 7 days
+ * @param keys the keys for encryption. Default none
+ * @param restoresIfEmpty whether a server or cluster without data starts with its newest
+ * backup. Default {@code false}
+ */
+public record BackupOptions(BackupLocation location, Duration interval, Duration snapshotInterval,
+		Duration verifyInterval, Duration retention, BackupKeys keys, boolean restoresIfEmpty) implements KvBackup {
+
+	/**
+	 * Checks every value.
+	 * @throws IllegalArgumentException naming the option and the value
+	 */
+	public BackupOptions {
+		check(interval, "interval");
+		check(snapshotInterval, "snapshotInterval");
+		check(verifyInterval, "verifyInterval");
+		check(retention, "retention");
+	}
+
+	private static void check(Duration value, String name) {
+		if (value.compareTo(Duration.ofMillis(10)) < 0 || value.toDays() > 36_500) {
+			throw new IllegalArgumentException(name + ": " + value + " (expected: from 10 ms to 100 years)");
+		}
+	}
+
+	/**
+	 * Returns the defaults.
+	 * @param location where the backups are
+	 * @return the options
+	 */
+	public static BackupOptions of(BackupLocation location) {
+		return new BackupOptions(location, Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofHours(6),
+				Duration.ofDays(7), BackupKeys.NONE, false);
+	}
+
+	/** Returns a copy with another {@link #interval()}. */
+	public BackupOptions withInterval(Duration value) {
+		return new BackupOptions(this.location, value, this.snapshotInterval, this.verifyInterval, this.retention,
+				this.keys, this.restoresIfEmpty);
+	}
+
+	/** Returns a copy with another {@link #snapshotInterval()}. */
+	public BackupOptions withSnapshotInterval(Duration value) {
+		return new BackupOptions(this.location, this.interval, value, this.verifyInterval, this.retention, this.keys,
+				this.restoresIfEmpty);
+	}
+
+	/** Returns a copy with another {@link #verifyInterval()}. */
+	public BackupOptions withVerifyInterval(Duration value) {
+		return new BackupOptions(this.location, this.interval, this.snapshotInterval, value, this.retention, this.keys,
+				this.restoresIfEmpty);
+	}
+
+	/** Returns a copy with another {@link #retention()}. */
+	public BackupOptions withRetention(Duration value) {
+		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval, value,
+				this.keys, this.restoresIfEmpty);
+	}
+
+	/** Returns a copy with another {@link #keys()}. */
+	public BackupOptions withKeys(BackupKeys value) {
+		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
+				this.retention, value, this.restoresIfEmpty);
+	}
+
+	/** Returns a copy with another {@link #restoresIfEmpty()}. */
+	public BackupOptions withRestoresIfEmpty(boolean value) {
+		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
+				this.retention, this.keys, value);
+	}
+
+	@Override
+	public @Nullable Fetched fetch(BackupOwner owner) {
+		return NewestBackup.fetch(this, owner);
+	}
+
+	@Override
+	public Running start(BackupSource source) {
+		return RunningBackups.start(this, source);
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.backup;
+
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Named objects at a location, such as a directory or a prefix in a bucket. Names are
+ * relative to the location, and consist of ASCII letters, digits and {@code -_./}. An
+ * object that was written is listed and read at once.
+ * <p>
+ * Thread-safe. All methods block, within a time limit if they use the network, and fail
+ * with a {@link BackupException}.
+ */
+public interface BackupStore extends AutoCloseable {
+
+	/**
+	 * Creates or replaces an object, durably. Readers see all of it or nothing.
+	 * @param name the name
+	 * @param content the file with the content, of any size
+	 */
+	void put(String name, Path content);
+
+	/**
+	 * Opens an object.
+	 * @param name the name
+	 * @return the content, to be closed; {@code null} if the object does not exist. If
+	 * the transfer breaks, reading fails instead of ending early
+	 */
+	@Nullable InputStream get(String name);
+
+	/**
+	 * Lists the objects in a folder and below it. Fails if the location does not exist.
+	 * @param folder empty for all objects, or a name that ends with a slash
+	 * @return the sizes in bytes by the whole names
+	 */
+	Map<String, Long> list(String folder);
+
+	/**
+	 * Deletes an object if it exists.
+	 * @param name the name
+	 */
+	void delete(String name);
+
+	/**
+	 * Prepares the location for uploads. Called by a server that makes backups, before it
+	 * lists them for the first time, and after failures.
+	 */
+	default void prepare() {
+	}
+
+	/**
+	 * Deletes what interrupted uploads have left.
+	 * @param before only uploads that began before this time
+	 */
+	void deleteUnfinished(Instant before);
+
+	@Override
+	void close();
+
+}

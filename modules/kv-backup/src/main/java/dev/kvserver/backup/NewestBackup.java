@@ -1,0 +1,122 @@
+package dev.kvserver.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.StateHash;
+import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.failure.RestoreException;
+
+/**
+ * The newest backup of a server without data, as a snapshot file.
+ *
+ * @param file the file
+ * @param name the name of the timeline
+ * @param workspace contains the file
+ */
+record NewestBackup(Path file, String name, Workspace workspace) implements KvBackup.Fetched {
+
+	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
+
+	/** How long the start of a single server waits. A cluster tries again by itself. */
+	private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** See {@link KvBackup#fetch}. */
+	static @Nullable NewestBackup fetch(BackupOptions options, BackupOwner owner) {
+		Workspace.clean(owner);
+		long begin = owner.clock().nanoTime();
+		String logged = "";
+		while (true) {
+			try (Repository repository = new Repository(options.location(), options.keys())) {
+				return fetch(repository, owner);
+			}
+			catch (BackupException ex) {
+				if (ex.kind() != BackupException.Kind.UNAVAILABLE || !owner.single()
+						|| Thread.currentThread().isInterrupted()
+						|| owner.clock().nanoTime() - begin > PATIENCE.toNanos()) {
+					throw failure(options, String.valueOf(ex.getMessage()), ex);
+				}
+				if (!logged.equals(ex.getMessage())) {
+					logged = String.valueOf(ex.getMessage());
+					logger.warn("This server has no data, and waits for its backups: {}", logged);
+				}
+			}
+			catch (IOException ex) {
+				throw failure(options, "The temporary files cannot be written: " + ex, ex);
+			}
+			LockSupport.parkNanos(PAUSE_NANOS);
+		}
+	}
+
+	private static RestoreException failure(BackupOptions options, String reason, Exception cause) {
+		return new RestoreException(
+				("The backup at %s cannot be restored, as 'kv.backup.restore' (etcd: --backup-restore) "
+						+ "asks for. %s. Nothing was changed")
+					.formatted(options.location(), reason),
+				cause);
+	}
+
+	private static @Nullable NewestBackup fetch(Repository repository, BackupOwner owner) throws IOException {
+		Catalog catalog = new Catalog(repository);
+		Timeline timeline = catalog.findFor(owner);
+		if (timeline == null) {
+			logger.info("There is no backup at {}, so the store starts empty", repository.location());
+			return null;
+		}
+		logger.warn("There is no data. Restoring the timeline {} from {}", timeline.name(), repository.location());
+		// No server uses the disk yet.
+		Workspace workspace = new Workspace(owner.workDirectory(), 0);
+		NewestBackup result = null;
+		try {
+			BackupChain chain = BackupChain.download(repository, timeline, RestorePoint.LATEST, workspace,
+					new LoggedProgress());
+			Path file = workspace.newFile();
+			long revision = catalog.safeRevision(owner.clock().now());
+			StoreMoment state = chain.reached();
+			StateHash content = chain.restore(state.position(), revision, file);
+			logger.warn(
+					"The backup has revision {} of {}: {}. Later writes are lost. The store continues at revision {}",
+					state.position().revision(), state.time(), content, revision);
+			result = new NewestBackup(file, timeline.name(), workspace);
+			return result;
+		}
+		finally {
+			if (result == null) {
+				workspace.close();
+			}
+		}
+	}
+
+	@Override
+	public void close() {
+		this.workspace.close();
+	}
+
+	/** Logs a line every five seconds. */
+	private static final class LoggedProgress implements BackupProgress {
+
+		private long loggedNanos = System.nanoTime();
+
+		@Override
+		public void update(String step, long doneBytes, long totalBytes) {
+			if (System.nanoTime() - this.loggedNanos > TimeUnit.SECONDS.toNanos(5)) {
+				this.loggedNanos = System.nanoTime();
+				logger.info("{}: {}", step,
+						(totalBytes > 0) ? 100 * doneBytes / totalBytes + " %" : (doneBytes >> 20) + " MB");
+			}
+		}
+
+	}
+
+}

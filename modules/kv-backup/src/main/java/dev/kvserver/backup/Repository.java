@@ -1,0 +1,202 @@
+package dev.kvserver.backup;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects and manifests at a location. An object is compressed with Zstandard, then
+ * encrypted, and its name has the checksum of the result. Thread-safe; all methods block.
+ */
+final class Repository implements AutoCloseable {
+
+	/** The fastest regular level, since the server shares its processors with this. */
+	private static final int COMPRESSION_LEVEL = 1;
+
+	private static final int BUFFER_BYTES = 128 << 10;
+
+	private static final int MANIFEST_BYTES_MAX = 16 << 20;
+
+	private final BackupLocation location;
+
+	private final BackupStore store;
+
+	private final BackupKeys keys;
+
+	Repository(BackupLocation location, BackupKeys keys) {
+		this.location = location;
+		this.store = location.open();
+		this.keys = keys;
+	}
+
+	BackupLocation location() {
+		return this.location;
+	}
+
+	BackupStore store() {
+		return this.store;
+	}
+
+	BackupKeys keys() {
+		return this.keys;
+	}
+
+	/** Writes an object into a file. The checksum of the description is ignored. */
+	Packed pack(BackupObject description, Workspace workspace, Content content) throws IOException {
+		Path file = workspace.newFile();
+		MessageDigest digest = digest(description);
+		try (OutputStream stored = new DigestOutputStream(workspace.create(file), digest);
+				OutputStream out = new BufferedOutputStream(new ZstdOutputStreamNoFinalizer(
+						this.keys.encrypting(stored, description.label()), COMPRESSION_LEVEL), BUFFER_BYTES)) {
+			content.writeTo(out);
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IOException(ex);
+		}
+		return new Packed(description.withChecksum(checksum(digest)), file, Files.size(file));
+	}
+
+	void upload(Packed packed) {
+		this.store.put(packed.object().name(), packed.file());
+	}
+
+	/** Copies an object into a file, and checks it. Reports the bytes so far. */
+	Packed download(BackupObject object, Workspace workspace, LongConsumer progress) throws IOException {
+		this.keys.require(object);
+		Path file = workspace.newFile();
+		MessageDigest digest = digest(object);
+		try (InputStream in = this.store.get(object.name());
+				OutputStream out = new DigestOutputStream(workspace.create(file), digest)) {
+			if (in == null) {
+				throw BackupException.damaged(object.name() + " is missing");
+			}
+			byte[] buffer = new byte[BUFFER_BYTES];
+			long doneBytes = 0;
+			for (int length = read(in, buffer); length > 0; length = read(in, buffer)) {
+				out.write(buffer, 0, length);
+				doneBytes += length;
+				progress.accept(doneBytes);
+			}
+		}
+		if (!checksum(digest).equals(object.checksum())) {
+			Files.delete(file);
+			throw BackupException.damaged(object.name() + " is damaged: it does not have the content that was written");
+		}
+		return new Packed(object, file, Files.size(file));
+	}
+
+	private int read(InputStream in, byte[] buffer) {
+		try {
+			return in.readNBytes(buffer, 0, buffer.length);
+		}
+		catch (IOException ex) {
+			throw unreadable(ex);
+		}
+	}
+
+	private BackupException unreadable(IOException cause) {
+		return new BackupException(BackupException.Kind.UNAVAILABLE,
+				"%s cannot be read: %s".formatted(this.location, cause), cause);
+	}
+
+	/** Opens the content of a downloaded object. Reading fails if it was forged. */
+	InputStream unpack(Packed packed) throws IOException {
+		InputStream file = Files.newInputStream(packed.file());
+		try {
+			return new BufferedInputStream(
+					new ZstdInputStreamNoFinalizer(
+							this.keys.decrypting(file, packed.object().keyId(), packed.object().label())),
+					BUFFER_BYTES);
+		}
+		catch (GeneralSecurityException ex) {
+			file.close();
+			throw new IOException(ex);
+		}
+	}
+
+	private static MessageDigest digest(BackupObject object) {
+		try {
+			MessageDigest digest = MessageDigest.getInstance("SHA-256");
+			digest.update(object.label().getBytes(StandardCharsets.UTF_8));
+			return digest;
+		}
+		catch (GeneralSecurityException ex) {
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	private static String checksum(MessageDigest digest) {
+		return HexFormat.of().formatHex(digest.digest(), 0, 16);
+	}
+
+	/** Returns the names of the timelines that have a manifest, in order. */
+	NavigableSet<String> timelines() {
+		return timelines(this.store.list(Manifest.FOLDER).keySet());
+	}
+
+	static NavigableSet<String> timelines(Set<String> objects) {
+		return objects.stream()
+			.filter((name) -> name.matches(Manifest.FOLDER + Manifest.NAME))
+			.map((name) -> name.substring(Manifest.FOLDER.length()))
+			.collect(Collectors.toCollection(TreeSet::new));
+	}
+
+	/** Returns {@code null} if the manifest is missing or damaged. */
+	@Nullable Manifest read(String timeline) {
+		try (InputStream in = this.store.get(Manifest.FOLDER + timeline)) {
+			return (in != null)
+					? Manifest.parse(timeline, new String(in.readNBytes(MANIFEST_BYTES_MAX), StandardCharsets.UTF_8))
+					: null;
+		}
+		catch (IOException ex) {
+			throw unreadable(ex);
+		}
+	}
+
+	void write(Manifest manifest, Workspace workspace) throws IOException {
+		this.store.put(Manifest.FOLDER + manifest.name(), Files.writeString(workspace.newFile(), manifest.toText()));
+	}
+
+	@Override
+	public void close() {
+		this.store.close();
+	}
+
+	/** Writes the content of an object. */
+	@FunctionalInterface
+	interface Content {
+
+		void writeTo(OutputStream out) throws IOException;
+
+	}
+
+	/**
+	 * An object in a local file, as it is stored.
+	 *
+	 * @param object its description
+	 * @param file the file
+	 * @param sizeBytes the size of the file
+	 */
+	record Packed(BackupObject object, Path file, long sizeBytes) {
+
+	}
+
+}

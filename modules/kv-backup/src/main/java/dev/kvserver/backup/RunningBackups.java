@@ -1,0 +1,173 @@
+package dev.kvserver.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.report.KvBackupStatus;
+
+/** The backups of a member: their two threads, when these work, and their status. */
+final class RunningBackups implements KvBackup.Running {
+
+	/**
+	 * Changes of this size are archived at once, so that a compaction cannot take them.
+	 */
+	private static final long URGENT_BYTES = 8 << 20;
+
+	private static final Duration TICK_MAX = Duration.ofMillis(250);
+
+	private static final Duration LAST_UPLOAD = Duration.ofSeconds(3);
+
+	private final BackupOptions options;
+
+	private final BackupSource source;
+
+	private final Instant started;
+
+	private final BackupLoop archiving;
+
+	private final BackupLoop keeping;
+
+	/** None until the thread has opened the location, which can take a while. */
+	private volatile @Nullable Parts parts;
+
+	/** The term in which this member has led at its last round, 0 for none. */
+	private volatile long roundTerm = -1;
+
+	private long roundNanos;
+
+	private RunningBackups(BackupOptions options, BackupSource source) {
+		Duration interval = options.interval();
+		Duration tick = Collections.min(List.of(TICK_MAX, interval.dividedBy(4)));
+		this.options = options;
+		this.source = source;
+		this.started = source.owner().clock().now();
+		this.archiving = new BackupLoop("kv-backup", "Changes are not archived. ", tick, interval.dividedBy(2),
+				this::archive);
+		this.keeping = new BackupLoop("kv-backup-keeper", "Snapshots are not made or verified. ",
+				Collections.min(List.of(Duration.ofSeconds(1), interval.dividedBy(4))),
+				Collections.min(List.of(Duration.ofMinutes(10), options.snapshotInterval())), this::keep);
+	}
+
+	static RunningBackups start(BackupOptions options, BackupSource source) {
+		RunningBackups running = new RunningBackups(options, source);
+		running.archiving.start();
+		running.keeping.start();
+		return running;
+	}
+
+	private void archive(boolean last, boolean retry) throws IOException {
+		if (this.source.history() == 0) {
+			return;
+		}
+		long term = this.source.leadingTerm();
+		boolean uploading = term != 0 || (last && this.roundTerm > 0);
+		Parts open = open();
+		BackupSource.Backlog backlog = backlog(open.archiver().current());
+		if (last ? uploading && (backlog != null || this.roundTerm < 0)
+				: retry || term != this.roundTerm || isDue(backlog)) {
+			this.roundNanos = System.nanoTime();
+			if (retry || this.roundTerm < 0) {
+				open.repository().store().prepare();
+			}
+			open.archiver().run(uploading);
+			this.roundTerm = term;
+		}
+	}
+
+	private Parts open() {
+		Parts open = this.parts;
+		if (open == null) {
+			if (this.source.restoredFrom() == null) {
+				Workspace.clean(this.source.owner());
+			}
+			Repository repository = new Repository(this.options.location(), this.options.keys());
+			Archiver archiver = new Archiver(repository, this.source);
+			open = new Parts(repository, archiver, new Keeper(this.options, repository, this.source, archiver));
+			this.parts = open;
+		}
+		return open;
+	}
+
+	/** Half of the interval is left for the upload. Idle rounds only read. */
+	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
+		long passedNanos = System.nanoTime() - this.roundNanos;
+		long intervalNanos = this.options.interval().toNanos();
+		return (backlog != null) ? passedNanos >= intervalNanos / 2 || backlog.bytes() >= URGENT_BYTES
+				: passedNanos >= intervalNanos;
+	}
+
+	private BackupSource.@Nullable Backlog backlog(@Nullable Manifest manifest) {
+		return (manifest != null) ? this.source.backlog(manifest.head().position())
+				: new BackupSource.Backlog(this.started, 0);
+	}
+
+	private void keep(boolean last, boolean retry) throws IOException {
+		Parts open = this.parts;
+		long term = this.source.leadingTerm();
+		if (open != null && !last && term != 0 && term == this.roundTerm && !open.archiver().isReplaced()) {
+			open.keeper().run();
+		}
+	}
+
+	@Override
+	public KvBackupStatus status() {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		BackupObject snapshot = (manifest != null) ? manifest.newestSnapshot() : null;
+		BackupSource.Backlog backlog = backlog(manifest);
+		// Segments cannot be restored before the first snapshot.
+		Instant since = (manifest != null && snapshot == null) ? manifest.start()
+				: (backlog != null) ? backlog.since() : null;
+		Duration unarchived = (since != null)
+				? Collections.max(List.of(Duration.ZERO, Duration.between(since, this.source.owner().clock().now())))
+				: Duration.ZERO;
+		return new KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
+				(manifest != null) ? manifest.name() : "",
+				(manifest != null && snapshot != null)
+						? Math.max(snapshot.revision(), manifest.head().position().revision()) : 0,
+				unarchived, (snapshot != null) ? snapshot.end().time() : null,
+				(open != null && manifest != null) ? open.keeper().lastVerified(manifest) : null,
+				this.archiving.failures() + this.keeping.failures(), problems(open, unarchived));
+	}
+
+	private List<String> problems(@Nullable Parts open, Duration unarchived) {
+		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.keeping.problem()));
+		problems.removeIf(String::isEmpty);
+		Duration late = Collections.max(List.of(Duration.ofSeconds(30), this.options.interval().multipliedBy(3)));
+		if (problems.isEmpty() && unarchived.compareTo(late) > 0) {
+			problems.add("Changes have not been archived for %d seconds. %s is slow, or the leader does not write there"
+				.formatted(unarchived.toSeconds(), this.options.location()));
+		}
+		String rival = (open != null) ? open.archiver().rival() : null;
+		if (rival != null) {
+			problems.add(
+					("Another cluster with the same configuration writes to %s, to the timeline %s. An automatic restore "
+							+ "cannot choose between them, so give each one a location of its own")
+						.formatted(this.options.location(), rival));
+		}
+		return problems;
+	}
+
+	@Override
+	public void close() {
+		this.keeping.close(Duration.ZERO);
+		this.archiving.close(LAST_UPLOAD);
+		Parts open = this.parts;
+		if (open != null) {
+			open.repository().close();
+		}
+	}
+
+	private record Parts(Repository repository, Archiver archiver, Keeper keeper) {
+
+	}
+
+}

@@ -1,0 +1,95 @@
+package dev.kvserver.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.StoredChange;
+
+/**
+ * The content of a segment, in protobuf's primitive encodings:
+ *
+ * <pre>
+ *   version, number of moments
+ *   for each moment: index, revision, milliseconds since 1970
+ *   for each change: table, index, revision, key, whether there is a value, value
+ *   0
+ * </pre>
+ */
+final class SegmentFormat {
+
+	private static final int VERSION = 1;
+
+	private SegmentFormat() {
+	}
+
+	static void write(BackupSource.Changes changes, OutputStream target) throws IOException {
+		CodedOutputStream out = CodedOutputStream.newInstance(target);
+		out.writeInt32NoTag(VERSION);
+		out.writeInt32NoTag(changes.moments().size());
+		for (StoreMoment moment : changes.moments()) {
+			out.writeInt64NoTag(moment.position().index());
+			out.writeInt64NoTag(moment.position().revision());
+			out.writeInt64NoTag(BackupObject.inMillis(moment).time().toEpochMilli());
+		}
+		try {
+			changes.forEach((change) -> write(change, out));
+		}
+		catch (UncheckedIOException ex) {
+			throw ex.getCause();
+		}
+		out.writeInt32NoTag(0);
+		out.flush();
+	}
+
+	private static void write(StoredChange change, CodedOutputStream out) {
+		try {
+			out.writeInt32NoTag(change.table().code());
+			out.writeInt64NoTag(change.index());
+			out.writeInt64NoTag(change.revision());
+			out.writeByteArrayNoTag(change.key());
+			out.writeBoolNoTag(change.value() != null);
+			if (change.value() != null) {
+				out.writeByteArrayNoTag(change.value());
+			}
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** Reads a whole segment, and returns its moments. */
+	static List<StoreMoment> read(InputStream source, Consumer<StoredChange> consumer) throws IOException {
+		CodedInputStream in = CodedInputStream.newInstance(source);
+		if (in.readInt32() != VERSION) {
+			throw new IOException("it was written by a later version of the server");
+		}
+		List<StoreMoment> moments = new ArrayList<>();
+		for (int count = in.readInt32(); count > 0; count--) {
+			moments.add(new StoreMoment(new StorePosition(in.readInt64(), in.readInt64()),
+					Instant.ofEpochMilli(in.readInt64())));
+		}
+		for (int code = in.readInt32(); code != 0; code = in.readInt32()) {
+			StoredChange.Table table = StoredChange.Table.of(code);
+			if (table == null) {
+				throw new IOException("it has an unknown kind of change");
+			}
+			consumer.accept(new StoredChange(table, in.readInt64(), in.readInt64(), in.readByteArray(),
+					in.readBool() ? in.readByteArray() : null));
+			in.resetSizeCounter();
+		}
+		return moments;
+	}
+
+}

@@ -1,0 +1,195 @@
+package dev.kvserver.backup;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.backup.StoreMoment;
+
+/**
+ * A timeline as it was found at the location. Immutable.
+ * <p>
+ * Two leaders can upload overlapping segments, so those of a restore are found backwards
+ * from the end that the manifest names. Here, 10-14 of a former leader is not used:
+ *
+ * <pre>
+ *   0-10, 10-14, 10-17, 17-20   gives   0-10, 10-17, 17-20
+ * </pre>
+ */
+final class Timeline {
+
+	private final String name;
+
+	private final @Nullable Manifest manifest;
+
+	private final Map<BackupObject, Long> sizes;
+
+	private final List<BackupObject> snapshots;
+
+	private final List<BackupObject> segments;
+
+	private Timeline(String name, @Nullable Manifest manifest, Map<BackupObject, Long> sizes) {
+		this.name = name;
+		this.manifest = manifest;
+		this.sizes = sizes;
+		this.snapshots = Stream
+			.concat(sizes.keySet().stream().filter(BackupObject::snapshot),
+					(manifest != null) ? manifest.snapshots().stream() : Stream.empty())
+			.distinct()
+			.sorted(BackupObject.BY_INDEX)
+			.toList();
+		this.segments = line(objects().stream().filter((each) -> !each.snapshot()).toList(), manifest);
+	}
+
+	/** Lists the objects of a timeline whose manifest is known. Blocks. */
+	static Timeline read(Repository repository, Manifest manifest) {
+		return of(manifest.name(), manifest, parse(repository.store().list(manifest.name() + "/")));
+	}
+
+	/** Reads all timelines, oldest first. Blocks. */
+	static List<Timeline> readAll(Repository repository) {
+		// A manifest must not be newer than the list, or its last objects seem to be
+		// missing.
+		Map<String, Optional<Manifest>> manifests = new TreeMap<>();
+		repository.timelines().forEach((name) -> manifests.put(name, Optional.ofNullable(repository.read(name))));
+		Map<String, Map<BackupObject, Long>> objects = parse(repository.store().list(""));
+		objects.keySet()
+			.forEach((name) -> manifests.computeIfAbsent(name, (late) -> Optional.ofNullable(repository.read(late))));
+		return manifests.entrySet()
+			.stream()
+			.map((each) -> of(each.getKey(), each.getValue().orElse(null), objects))
+			.toList();
+	}
+
+	private static Timeline of(String name, @Nullable Manifest manifest, Map<String, Map<BackupObject, Long>> objects) {
+		return new Timeline(name, manifest, objects.getOrDefault(name, Map.of()));
+	}
+
+	private static Map<String, Map<BackupObject, Long>> parse(Map<String, Long> listing) {
+		Map<String, Map<BackupObject, Long>> objects = new HashMap<>();
+		listing.forEach((name, size) -> {
+			BackupObject object = BackupObject.parse(name);
+			if (object != null) {
+				objects.computeIfAbsent(object.timeline(), (absent) -> new HashMap<>()).put(object, size);
+			}
+		});
+		return objects;
+	}
+
+	private static List<BackupObject> line(List<BackupObject> all, @Nullable Manifest manifest) {
+		NavigableMap<Long, BackupObject> byEnd = new TreeMap<>();
+		Map<Long, BackupObject> byStart = new HashMap<>();
+		for (BackupObject segment : all) {
+			if (segment.afterIndex() < segment.index()) {
+				byEnd.put(segment.index(), segment);
+				byStart.put(segment.afterIndex(), segment);
+			}
+		}
+		// A server can have ended between a segment and its manifest.
+		long end = (manifest != null) ? manifest.head().position().index() : Long.MAX_VALUE;
+		for (BackupObject next = byStart.get(end); next != null; next = byStart.get(end)) {
+			end = next.index();
+		}
+		Deque<BackupObject> line = new ArrayDeque<>();
+		for (var last = byEnd.floorEntry(end); last != null; last = byEnd.floorEntry(last.getValue().afterIndex())) {
+			line.addFirst(last.getValue());
+		}
+		return List.copyOf(line);
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	/** Returns {@code null} if it is missing or damaged. */
+	@Nullable Manifest manifest() {
+		return this.manifest;
+	}
+
+	/** Returns the objects that exist, in the order of their ends. */
+	List<BackupObject> objects() {
+		return this.sizes.keySet().stream().sorted(BackupObject.BY_INDEX).toList();
+	}
+
+	/** Returns 0 for an object that is missing. */
+	long sizeBytes(BackupObject object) {
+		return this.sizes.getOrDefault(object, 0L);
+	}
+
+	/** Returns the snapshots that exist or should exist, oldest first. */
+	List<BackupObject> snapshots() {
+		return this.snapshots;
+	}
+
+	/** Returns the segments in order. Some can be missing between them. */
+	List<BackupObject> segments() {
+		return this.segments;
+	}
+
+	/**
+	 * Returns the segments that follow a snapshot, up to the first one that is missing.
+	 */
+	List<BackupObject> segmentsAfter(BackupObject snapshot) {
+		List<BackupObject> chain = new ArrayList<>();
+		long reached = snapshot.index();
+		for (BackupObject segment : this.segments) {
+			if (segment.afterIndex() <= reached && segment.index() > reached) {
+				chain.add(segment);
+				reached = segment.index();
+			}
+		}
+		return chain;
+	}
+
+	/**
+	 * Returns the newest state that should be there, {@code null} if nothing is known.
+	 */
+	@Nullable StoreMoment end() {
+		return Stream
+			.concat(Stream.ofNullable(this.manifest).map((each) -> each.head().end()),
+					Stream.concat(this.snapshots.stream(), this.segments.stream()).map(BackupObject::end))
+			.max(Comparator.comparingLong((each) -> each.position().index()))
+			.orElse(null);
+	}
+
+	Instant lastChange() {
+		StoreMoment end = end();
+		return (this.manifest != null) ? this.manifest.lastChange()
+				: (end != null) ? end.time() : Manifest.start(this.name);
+	}
+
+	/** Describes the timeline by the names of its objects. */
+	TimelineSummary summary() {
+		List<TimelineSummary.Range> ranges = new ArrayList<>();
+		long reached = -1;
+		for (BackupObject snapshot : this.snapshots) {
+			if (this.sizes.containsKey(snapshot) && snapshot.index() > reached) {
+				List<BackupObject> chain = segmentsAfter(snapshot);
+				BackupObject last = chain.isEmpty() ? snapshot : chain.get(chain.size() - 1);
+				ranges.add(new TimelineSummary.Range(snapshot.revision(), snapshot.end().time(), last.revision(),
+						last.end().time()));
+				reached = last.index();
+			}
+		}
+		Manifest.Verified verified = (this.manifest != null) ? this.manifest.verified() : null;
+		List<BackupObject> objects = objects();
+		int snapshotCount = (int) objects.stream().filter(BackupObject::snapshot).count();
+		return new TimelineSummary(this.name, (this.manifest != null) ? this.manifest.writer().clusterId() : 0,
+				(this.manifest != null) ? this.manifest.origin().parent() : "", ranges, snapshotCount,
+				objects.size() - snapshotCount, this.sizes.values().stream().mapToLong(Long::longValue).sum(),
+				objects.stream().map(BackupObject::keyId).distinct().toList(),
+				(verified != null) ? verified.time() : null);
+	}
+
+}

@@ -1,0 +1,8 @@
+/**
+ * Backups of a server. {@link dev.kvserver.backup.BackupOptions} turns them on, and
+ * {@link dev.kvserver.backup.Backups} lists, verifies and restores them.
+ */
+@NullMarked
+package dev.kvserver.backup;
+
+import org.jspecify.annotations.NullMarked;
