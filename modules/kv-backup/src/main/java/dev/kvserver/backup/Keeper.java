@@ -50,10 +50,13 @@ final class Keeper {
 	private @Nullable StorePosition verifiedHead;
 
 	/** Why the last verification has failed; empty if it has passed. */
-	private String damage = "";
+	private volatile String damage = "";
 
 	/** Whether the damage still affects the newest snapshot or its segments. */
 	private boolean snapshotNeeded;
+
+	/** Whether the newest snapshot replaces one that is damaged or has an old key. */
+	private boolean verificationNeeded;
 
 	private boolean retentionDue = true;
 
@@ -81,11 +84,15 @@ final class Keeper {
 		if (manifest == null) {
 			return;
 		}
-		if (isSnapshotDue(manifest)) {
+		BackupObject newest = manifest.newestSnapshot();
+		boolean unusable = newest == null || this.snapshotNeeded
+				|| !newest.keyId().equals(this.repository.keys().currentId());
+		if (unusable || isSnapshotDue(manifest)) {
+			this.verificationNeeded |= unusable;
 			manifest = takeSnapshot(manifest.name());
 		}
 		Instant last = lastVerified(manifest);
-		if (last == null || !this.damage.isEmpty() || hasPassed(last, this.options.verifyInterval())) {
+		if (last == null || this.verificationNeeded || hasPassed(last, this.options.verifyInterval())) {
 			manifest = verify(manifest.name());
 		}
 		if (this.retentionDue) {
@@ -94,11 +101,16 @@ final class Keeper {
 		}
 	}
 
+	/**
+	 * Returns why the last verification has failed, or nothing. Any thread; does not
+	 * block.
+	 */
+	String damage() {
+		return this.damage;
+	}
+
 	private boolean isSnapshotDue(Manifest manifest) {
-		BackupObject newest = manifest.newestSnapshot();
-		if (newest == null || this.snapshotNeeded || !newest.keyId().equals(this.repository.keys().currentId())) {
-			return true;
-		}
+		BackupObject newest = requireNonNull(manifest.newestSnapshot());
 		return manifest.head().position().index() > newest.index() && (manifest.head().bytesUntilSnapshot() <= 0
 				|| hasPassed(newest.end().time(), this.options.snapshotInterval()));
 	}
@@ -149,15 +161,16 @@ final class Keeper {
 			if (ex.kind() != BackupException.Kind.DAMAGED) {
 				throw ex;
 			}
-			this.damage = String.valueOf(ex.getMessage());
+			this.damage = "The verification has failed, so a new snapshot follows. " + ex.getMessage();
 			this.snapshotNeeded = true;
-			throw BackupException.damaged("The verification has failed, so a new snapshot follows. " + this.damage);
+			throw BackupException.damaged(this.damage);
 		}
 		logger.info("Verified the backup of revision {}: {}", position.revision(), live);
 		boolean idle = this.damage.isEmpty() && manifest.head().position().equals(this.verifiedHead);
 		Manifest next = this.archiver.update(timeline, (each) -> (idle && isNoted(each, snapshot)) ? each
 				: each.with(new Manifest.Verified(time, snapshot.index())));
 		this.damage = "";
+		this.verificationNeeded = false;
 		this.verified = time;
 		this.verifiedHead = manifest.head().position();
 		this.retentionDue = true;

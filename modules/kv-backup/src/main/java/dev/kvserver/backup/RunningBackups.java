@@ -140,6 +140,10 @@ final class RunningBackups implements KvBackup.Running {
 
 	private List<String> problems(@Nullable Parts open, Duration unarchived) {
 		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.keeping.problem()));
+		if (open != null && this.source.leadingTerm() != 0
+				&& !this.keeping.problem().contains(open.keeper().damage())) {
+			problems.add(open.keeper().damage());
+		}
 		problems.removeIf(String::isEmpty);
 		Duration late = Collections.max(List.of(Duration.ofSeconds(30), this.options.interval().multipliedBy(3)));
 		if (problems.isEmpty() && unarchived.compareTo(late) > 0) {

@@ -1,0 +1,205 @@
+package dev.kvserver.backup;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AutopilotOptions;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvBackupStatus;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+/** Three members with the autopilot. */
+class ClusterBackupTests extends BackupFixture {
+
+	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
+			+ ThreadLocalRandom.current().nextInt(1, 255) + ".";
+
+	private final Map<Integer, KvServer> members = new ConcurrentHashMap<>();
+
+	/** Each member has its own connection to the location. */
+	private final Map<Integer, FaultyLocation> locations = new ConcurrentHashMap<>();
+
+	private volatile boolean reachable = true;
+
+	@Test
+	void underLoadAndKillsOfTheLeaderEveryRevisionEqualsTheModel() {
+		long seed = Long.getLong("kv.seed", System.nanoTime());
+		SplittableRandom random = new SplittableRandom(seed);
+		startMembers(0, 1, 2);
+		awaitStatus(this.members.get(awaitLeader()), (status) -> status.lastVerified() != null);
+		StoreModel model = new StoreModel(random.split(), () -> this.members.values().iterator().next());
+		AtomicBoolean stopped = new AtomicBoolean();
+		CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+			while (!stopped.get()) {
+				model.write();
+			}
+		});
+		for (int kills = 0; kills < Integer.getInteger("kv.kills", 4); kills++) {
+			int leader = awaitLeader();
+			long revision = model.revision() + 100;
+			// Each leader has archived a part of its changes, and not the rest.
+			awaitStatus(this.members.get(leader), (status) -> status.archivedRevision() > revision || load.isDone());
+			requireNonNull(this.locations.get(leader)).failAll();
+			long more = model.revision() + random.nextInt(50);
+			await("more writes").until(() -> model.revision() > more || load.isDone());
+			kill(leader);
+			awaitLeader();
+			startMembers(leader);
+			this.offset = this.offset.plusMinutes(40);
+		}
+		stopped.set(true);
+		load.join();
+		KvServer leader = this.members.get(awaitLeader());
+		awaitArchived(leader);
+		assertThat(backups().list()).as("timelines with seed %d", seed).hasSize(1);
+		random.longs(100, 1, model.revision() + 1)
+			.forEach((revision) -> assertThat(restored(RestorePoint.at(revision)))
+				.as("revision %d with seed %d", revision, seed)
+				.isEqualTo(model.at(revision)));
+		assertThat(backups().verify(null).revision()).isEqualTo(model.revision());
+		assertThat(verifyAfter(leader, Duration.ofHours(6)).problems()).isEmpty();
+		this.members.values()
+			.forEach((member) -> awaitStatus(member, (status) -> status.archivedRevision() == model.revision()));
+	}
+
+	@Test
+	void threeErasedMembersReturnWhenAllAreThereAndTheLocationResponds() throws IOException {
+		KvServer leader = startWithKey();
+		grant(leader, 7);
+		StoreContent.addUser(leader, "alice");
+		awaitArchived(leader);
+		StoreContent content = StoreContent.of(leader);
+		long clusterId = leader.status().clusterId();
+		lose(0, 1, 2);
+		this.reachable = false;
+		startMembers(0, 1);
+		awaitWarning("restores no backup until it knows that member-2 has none");
+		assertThat(this.locations.get(0).listings).hasValue(0);
+		startMembers(2);
+		awaitWarning("The bucket does not respond");
+		this.locations.values().forEach(FaultyLocation::recover);
+		KvServer restored = this.members.get(awaitVoters());
+		this.members.values().forEach((member) -> assertThat(StoreContent.of(member)).isEqualTo(content));
+		assertThat(restored.status().clusterId()).isEqualTo(clusterId);
+		assertThat(archive(restored, "b", "1")).isGreaterThan(1_000_000_000);
+		List<TimelineSummary> timelines = backups().list();
+		assertThat(timelines).extracting(TimelineSummary::parent).containsExactly("", timelines.get(0).name());
+		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a", "b");
+	}
+
+	@Test
+	void aMemberWithDataAlwaysWins() throws IOException {
+		startWithKey();
+		kill(2);
+		lose(0, 1);
+		startMembers(0, 1);
+		awaitWarning("member-2 has none");
+		startMembers(2);
+		awaitWarning("there is data on member-2");
+		assertThat(this.locations.get(0).listings).hasValue(0);
+	}
+
+	@Test
+	void anAutomaticRestoreNeedsTheAutopilot() {
+		PeerOptions peers = PeerOptions.builder(voters()).build();
+		assertThatIllegalArgumentException()
+			.isThrownBy(() -> server("member-0", this.options.withRestoresIfEmpty(true)).name("member-0")
+				.cluster(cluster(0, peers))
+				.build())
+			.withMessageContaining("with the autopilot");
+	}
+
+	private KvServer startWithKey() {
+		this.options = this.options.withRestoresIfEmpty(true);
+		startMembers(0, 1, 2);
+		KvServer leader = this.members.get(awaitVoters());
+		archive(leader, "a", "1");
+		return leader;
+	}
+
+	private void startMembers(int... numbers) {
+		for (int number : numbers) {
+			FaultyLocation own = new FaultyLocation(bucket());
+			if (!this.reachable) {
+				own.failAll();
+			}
+			this.locations.put(number, own);
+			BackupOptions backup = BackupOptions.of(own)
+				.withInterval(Duration.ofMillis(100))
+				.withRestoresIfEmpty(this.options.restoresIfEmpty());
+			PeerOptions peers = PeerOptions.builder(voters()).autopilot(new AutopilotOptions(Map.of(), null)).build();
+			String name = "member-" + number;
+			this.members.put(number, start(server(name, backup).name(name).cluster(cluster(number, peers))));
+		}
+	}
+
+	private Map<String, List<String>> voters() {
+		return IntStream.range(0, 3).boxed().collect(Collectors.toMap((number) -> "member-" + number, this::urls));
+	}
+
+	private List<String> urls(int number) {
+		return List.of("http://" + this.network + (number + 1) + ":2380");
+	}
+
+	private ClusterOptions cluster(int number, PeerOptions peers) {
+		InetSocketAddress address = new InetSocketAddress(this.network + (number + 1), 2380);
+		return new ClusterOptions(urls(number), "test", PortOptions.builder().addresses(List.of(address)).build(),
+				peers);
+	}
+
+	/** The member can neither hand over nor upload its last changes. */
+	private void kill(int number) {
+		this.locations.get(number).failAll();
+		KvServer member = requireNonNull(this.members.remove(number));
+		member.controls().isolate(true);
+		member.close();
+	}
+
+	private void lose(int... numbers) throws IOException {
+		IntStream.of(numbers).parallel().forEach(this::kill);
+		for (int number : numbers) {
+			erase("member-" + number);
+		}
+	}
+
+	private int awaitLeader() {
+		return await("a leader").until(() -> this.members.keySet().stream().filter((number) -> {
+			KvBackupStatus status = this.members.get(number).backupStatus();
+			return status != null && status.uploading();
+		}).findAny(), Optional::isPresent).orElseThrow();
+	}
+
+	private int awaitVoters() {
+		await("three voters").until(() -> this.members.values()
+			.stream()
+			.map((member) -> requireNonNull(member.cluster()))
+			.allMatch((status) -> status.complete() && status.members().size() == 3));
+		return awaitLeader();
+	}
+
+	private void awaitWarning(String text) {
+		await(text).until(() -> requireNonNull(this.members.get(0).cluster()).warnings().toString(),
+				(warnings) -> warnings.contains(text));
+	}
+
+}

@@ -1,0 +1,95 @@
+package dev.kvserver.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.server.KvServer;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RetentionTests extends BackupFixture {
+
+	/** Writes a key every six hours. Returns the revisions by their times. */
+	private NavigableMap<Instant, Long> run(KvServer server, int days) {
+		NavigableMap<Instant, Long> revisions = new TreeMap<>();
+		for (int i = 0; i < 4 * days; i++) {
+			long revision = archive(server, "a", "value");
+			revisions.put(Instant.now().plus(this.offset), revision);
+			verifyAfter(server, Duration.ofHours(6));
+		}
+		return revisions;
+	}
+
+	@Test
+	void everyMomentWithinTheRetentionRemainsAndOlderOnesAreDeleted() {
+		this.options = this.options.withRetention(Duration.ofDays(3));
+		this.offset = Duration.ofDays(-6);
+		KvServer server = startVerified(null);
+		NavigableMap<Instant, Long> revisions = run(server, 6);
+		await("the deletion").until(() -> objects().get(0).revision() > 6);
+		server.close();
+		revisions.tailMap(Instant.now().minus(Duration.ofDays(3)).minusSeconds(60))
+			.forEach((time,
+					revision) -> assertThat(backups().restore(RestorePoint.at(revision), newFile(), true).revision())
+						.isEqualTo(revision));
+		assertThat(backups().list().get(0).snapshots()).isBetween(6, 9);
+		assertThat(backups().verify(null).revision()).isEqualTo(25);
+	}
+
+	@Test
+	void theVerifiedChainRemainsWhileNoOtherIsVerified() {
+		this.options = this.options.withRetention(Duration.ofHours(1));
+		KvServer server = startVerified(null);
+		this.location.before = (operation, name) -> {
+			if (operation.equals("get") && name.contains("/snapshots/")) {
+				throw FaultyLocation.outage();
+			}
+		};
+		for (int i = 0; i < 3; i++) {
+			long revision = archive(server, "a", "value");
+			this.offset = this.offset.plusDays(2);
+			await("a snapshot")
+				.until(() -> objects().stream().anyMatch((each) -> each.snapshot() && each.revision() == revision));
+		}
+		assertThat(restored(RestorePoint.at(1)).keys()).isEmpty();
+		this.location.recover();
+		await("the deletion").until(() -> objects().get(0).revision() > 1);
+	}
+
+	@Test
+	void aLocationThatForbidsDeletionIsNoFailure() {
+		this.options = this.options.withRetention(Duration.ofHours(1));
+		this.location.fail("delete");
+		KvServer server = startVerified(null);
+		run(server, 1);
+		assertThat(status(server).failures()).isZero();
+		assertThat(backups().verify(null).revision()).isEqualTo(5);
+		assertThat(objects().get(0).revision()).isEqualTo(1);
+	}
+
+	@Test
+	void ancestorsAreDeletedButNoUnrelatedTimeline() {
+		this.options = this.options.withRetention(Duration.ofDays(1));
+		List<String> names = new ArrayList<>();
+		for (boolean restoring : List.of(false, false, true)) {
+			this.options = this.options.withRestoresIfEmpty(restoring);
+			try (KvServer server = startVerified(null)) {
+				archive(server, "a", "value");
+				names.add(status(server).timeline());
+			}
+		}
+		KvServer server = startVerified(null);
+		assertThat(backups().list()).hasSize(4);
+		verifyAfter(server, Duration.ofDays(2));
+		await("the deletion").until(() -> backups().list().stream().map(TimelineSummary::name).toList(),
+				List.of(names.get(0), status(server).timeline())::equals);
+	}
+
+}
