@@ -132,9 +132,9 @@ final class Archiver {
 				this.source.stop(new MembershipException(
 						"another server has restored the backup of this one at %s, and continues it as the timeline %s"
 							.formatted(this.repository.location(), other.name()),
-						"Only one of them may run. To use the data of the other one, start this server without data. To "
-								+ "keep the data of this one, stop the other, and change 'kv.backup.location' (etcd: "
-								+ "--backup-location)"));
+						"Only one of them may run. To use the data of the other one, start this server without data. "
+								+ "To keep the data of this one, stop the other, and change 'kv.backup.location' "
+								+ "(etcd: --backup-location)"));
 			}
 		}
 		return this.replaced;
@@ -211,8 +211,8 @@ final class Archiver {
 		}
 		else {
 			logger.warn(
-					"Backups continue at revision {} in the new timeline {}, since {}. The revisions between the end of "
-							+ "{} and the next snapshot cannot be restored",
+					"Backups continue at revision {} in the new timeline {}, since {}. The revisions between the "
+							+ "end of {} and the next snapshot cannot be restored",
 					position.revision(), next.name(), reason, parent);
 		}
 	}

@@ -152,10 +152,9 @@ final class RunningBackups implements KvBackup.Running {
 		}
 		String rival = (open != null) ? open.archiver().rival() : null;
 		if (rival != null) {
-			problems.add(
-					("Another cluster with the same configuration writes to %s, to the timeline %s. An automatic restore "
-							+ "cannot choose between them, so give each one a location of its own")
-						.formatted(this.options.location(), rival));
+			problems.add(("Another cluster with the same configuration writes to %s, to the timeline %s. An automatic "
+					+ "restore cannot choose between them, so give each one a location of its own")
+				.formatted(this.options.location(), rival));
 		}
 		return problems;
 	}

@@ -170,7 +170,7 @@ class ArchiveTests extends BackupFixture {
 		this.location.afterPut = (name) -> failSometimes();
 		Set<Instant> verified = ConcurrentHashMap.newKeySet();
 		IntStream.range(0, 4).mapToObj((writer) -> CompletableFuture.runAsync(() -> {
-			for (long id = writer + 1; verified.size() < 6; id += 4) {
+			for (long id = writer + 1L; verified.size() < 6; id += 4) {
 				long revision = put(server, "key" + id % 50, "value" + id);
 				grant(server, id);
 				server.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build()).join();

@@ -46,7 +46,7 @@ class ClusterBackupTests extends BackupFixture {
 		long seed = Long.getLong("kv.seed", System.nanoTime());
 		SplittableRandom random = new SplittableRandom(seed);
 		startMembers(0, 1, 2);
-		awaitStatus(this.members.get(awaitLeader()), (status) -> status.lastVerified() != null);
+		awaitStatus(member(awaitLeader()), (status) -> status.lastVerified() != null);
 		StoreModel model = new StoreModel(random.split(), () -> this.members.values().iterator().next());
 		AtomicBoolean stopped = new AtomicBoolean();
 		CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
@@ -58,8 +58,8 @@ class ClusterBackupTests extends BackupFixture {
 			int leader = awaitLeader();
 			long revision = model.revision() + 100;
 			// Each leader has archived a part of its changes, and not the rest.
-			awaitStatus(this.members.get(leader), (status) -> status.archivedRevision() > revision || load.isDone());
-			requireNonNull(this.locations.get(leader)).failAll();
+			awaitStatus(member(leader), (status) -> status.archivedRevision() > revision || load.isDone());
+			location(leader).failAll();
 			long more = model.revision() + random.nextInt(50);
 			await("more writes").until(() -> model.revision() > more || load.isDone());
 			kill(leader);
@@ -69,7 +69,7 @@ class ClusterBackupTests extends BackupFixture {
 		}
 		stopped.set(true);
 		load.join();
-		KvServer leader = this.members.get(awaitLeader());
+		KvServer leader = member(awaitLeader());
 		awaitArchived(leader);
 		assertThat(backups().list()).as("timelines with seed %d", seed).hasSize(1);
 		random.longs(100, 1, model.revision() + 1)
@@ -94,11 +94,11 @@ class ClusterBackupTests extends BackupFixture {
 		this.reachable = false;
 		startMembers(0, 1);
 		awaitWarning("restores no backup until it knows that member-2 has none");
-		assertThat(this.locations.get(0).listings).hasValue(0);
+		assertThat(location(0).listings).hasValue(0);
 		startMembers(2);
 		awaitWarning("The bucket does not respond");
 		this.locations.values().forEach(FaultyLocation::recover);
-		KvServer restored = this.members.get(awaitVoters());
+		KvServer restored = member(awaitVoters());
 		this.members.values().forEach((member) -> assertThat(StoreContent.of(member)).isEqualTo(content));
 		assertThat(restored.status().clusterId()).isEqualTo(clusterId);
 		assertThat(archive(restored, "b", "1")).isGreaterThan(1_000_000_000);
@@ -116,7 +116,7 @@ class ClusterBackupTests extends BackupFixture {
 		awaitWarning("member-2 has none");
 		startMembers(2);
 		awaitWarning("there is data on member-2");
-		assertThat(this.locations.get(0).listings).hasValue(0);
+		assertThat(location(0).listings).hasValue(0);
 	}
 
 	@Test
@@ -129,10 +129,18 @@ class ClusterBackupTests extends BackupFixture {
 			.withMessageContaining("with the autopilot");
 	}
 
+	private KvServer member(int number) {
+		return requireNonNull(this.members.get(number));
+	}
+
+	private FaultyLocation location(int number) {
+		return requireNonNull(this.locations.get(number));
+	}
+
 	private KvServer startWithKey() {
 		this.options = this.options.withRestoresIfEmpty(true);
 		startMembers(0, 1, 2);
-		KvServer leader = this.members.get(awaitVoters());
+		KvServer leader = member(awaitVoters());
 		archive(leader, "a", "1");
 		return leader;
 	}
@@ -169,7 +177,7 @@ class ClusterBackupTests extends BackupFixture {
 
 	/** The member can neither hand over nor upload its last changes. */
 	private void kill(int number) {
-		this.locations.get(number).failAll();
+		location(number).failAll();
 		KvServer member = requireNonNull(this.members.remove(number));
 		member.controls().isolate(true);
 		member.close();
@@ -184,7 +192,7 @@ class ClusterBackupTests extends BackupFixture {
 
 	private int awaitLeader() {
 		return await("a leader").until(() -> this.members.keySet().stream().filter((number) -> {
-			KvBackupStatus status = this.members.get(number).backupStatus();
+			KvBackupStatus status = member(number).backupStatus();
 			return status != null && status.uploading();
 		}).findAny(), Optional::isPresent).orElseThrow();
 	}
@@ -198,7 +206,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	private void awaitWarning(String text) {
-		await(text).until(() -> requireNonNull(this.members.get(0).cluster()).warnings().toString(),
+		await(text).until(() -> requireNonNull(member(0).cluster()).warnings().toString(),
 				(warnings) -> warnings.contains(text));
 	}
 

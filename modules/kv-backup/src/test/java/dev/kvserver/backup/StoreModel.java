@@ -27,6 +27,7 @@ import static java.util.Objects.requireNonNull;
  * Writes at random, and knows what the store contains at each revision. Each write has no
  * effect if it is repeated, so it can be sent until it succeeds. Used by one thread.
  */
+@SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
 final class StoreModel {
 
 	private final SplittableRandom random;
