@@ -41,6 +41,7 @@
 		<module>modules/kv-server-raft</module>
 		<module>modules/kv-console</module>
 		<module>modules/kv-backup</module>
+		<module>modules/kv-backup-s3</module>
 		<module>modules/kv-etcd</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>
@@ -64,6 +65,7 @@
 		<surefire.failOnFlakeCount>4</surefire.failOnFlakeCount>
 
 		<archunit.version>1.4.1</archunit.version>
+		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
