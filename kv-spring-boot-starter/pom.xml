@@ -13,6 +13,15 @@
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup-s3</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-client</artifactId>
 		</dependency>
 		<dependency>

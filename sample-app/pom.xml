@@ -19,6 +19,11 @@
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup-s3</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-raft</artifactId>
 		</dependency>
 		<dependency>

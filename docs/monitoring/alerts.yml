@@ -208,3 +208,33 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
           description: Without them, it cannot accept connections or open the files of its store.
+
+  # The limits assume the defaults of kv.backup.interval and kv.backup.verify-interval. See ../backup.md#monitoring.
+  - name: kv-server-backups
+    rules:
+      - alert: KvBackupBehind
+        expr: max by (job) (kv_backup_unarchived_seconds) > 60
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Changes of {{ $labels.job }} have not been archived for {{ $value | humanizeDuration }}.
+          description: A restore would lose them, or a member cannot read the location. /actuator/kv has the reason.
+
+      - alert: KvBackupUnverified
+        expr: min by (job) (kv_backup_verified_age_seconds) > 12 * 3600
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: No backup of {{ $labels.job }} was verified in the last 12 hours.
+          description: A restore may fail. /actuator/kv of the leader has the reason.
+
+      - alert: KvBackupFailing
+        expr: kv_backup_problems > 0 or increase(kv_backup_failures_total[15m]) > 0
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backups of {{ $labels.instance }} have a lasting problem, or fail repeatedly.
+          description: /actuator/kv, the console and the log have the reason.

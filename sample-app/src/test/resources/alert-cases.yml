@@ -349,3 +349,52 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="KvFewFileDescriptors", job="bad"}', value: 1 }
+
+  - name: changes are not archived, not during a short outage
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_unarchived_seconds{job="bad", instance="a"}', values: '0+60x30' }
+      - { series: 'kv_backup_unarchived_seconds{job="bad", instance="b"}', values: '0x30' }
+      - { series: 'kv_backup_unarchived_seconds{job="good", instance="a"}', values: '15x30' }
+      - { series: 'kv_backup_unarchived_seconds{job="short", instance="a"}', values: '0x17 60+60x3' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KvBackupBehind", job="bad"}', value: 1 }
+
+  - name: the last verification is old, not if only a follower thinks so
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_verified_age_seconds{job="bad", instance="a"}', values: '44000+60x50' }
+      - { series: 'kv_backup_verified_age_seconds{job="idle", instance="a"}', values: '18000+60x50' }
+      - { series: 'kv_backup_verified_age_seconds{job="idle", instance="b"}', values: '80000+60x50' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="KvBackupUnverified", job="bad"}', value: 1 }
+
+  - name: no backup was ever verified, not in a new cluster
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_verified_age_seconds{job="bad", instance="a"}', values: '1800000000+60x50' }
+      - { series: 'kv_backup_verified_age_seconds{job="new", instance="a"}', values: '_x30 1800000000+60x20' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="KvBackupUnverified", job="bad"}', value: 1 }
+
+  - name: backups have a problem or keep failing, not after one failure
+    interval: 1m
+    input_series:
+      - { series: 'kv_backup_problems{job="bad", instance="a"}', values: '1x40' }
+      - { series: 'kv_backup_failures_total{job="bad", instance="b"}', values: '0+1x40' }
+      - { series: 'kv_backup_problems{job="once", instance="a"}', values: '0x19 1 0x20' }
+      - { series: 'kv_backup_failures_total{job="once", instance="a"}', values: '0x19 1x20' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="KvBackupFailing", job="bad"}', value: 2 }

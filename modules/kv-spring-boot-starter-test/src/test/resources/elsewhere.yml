@@ -1,4 +1,7 @@
 kv:
+  backup:
+    location: file:target/backups-of-the-application
+    restore: if-empty
   server:
     mode: external
   cluster:

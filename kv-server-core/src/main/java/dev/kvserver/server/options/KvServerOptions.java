@@ -97,10 +97,23 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 	 * @return the options
 	 */
 	public KvServerOptions withRestore(@Nullable RestoreOptions value) {
+		return with(this.store.withRestore(value));
+	}
+
+	/**
+	 * Returns the same options with other backups.
+	 * @param value makes the backups, {@code null} for none
+	 * @return the options
+	 */
+	public KvServerOptions withBackup(@Nullable KvBackup value) {
+		return with(this.store.withBackup(value));
+	}
+
+	private KvServerOptions with(StoreOptions value) {
 		return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
-				this.advertisedUrls, this.store.withRestore(value), this.log, this.compaction, this.lease,
-				this.endpoints, this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure,
-				this.requestLog, this.shutdownGrace, this.auth, this.clock);
+				this.advertisedUrls, value, this.log, this.compaction, this.lease, this.endpoints, this.services,
+				this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace,
+				this.auth, this.clock);
 	}
 
 	/**

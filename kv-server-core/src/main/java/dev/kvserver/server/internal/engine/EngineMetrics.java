@@ -1,5 +1,11 @@
 package dev.kvserver.server.internal.engine;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.ToDoubleFunction;
+
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.internal.replication.apply.ClusterVersion;
@@ -18,6 +24,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.MetricType;
 import dev.kvserver.server.report.WatchStats;
 
@@ -78,6 +85,9 @@ public final class EngineMetrics {
 		proposals();
 		store(options.store().quotaBytes());
 		watches();
+		if (options.store().backup() != null) {
+			backups();
+		}
 	}
 
 	private void identity(String version) {
@@ -204,6 +214,40 @@ public final class EngineMetrics {
 
 	private WatchStats stats() {
 		return this.engine.watches().stats();
+	}
+
+	private void backups() {
+		backup("kvserver_backup_unarchived_seconds", MetricType.GAUGE,
+				"Age of the oldest change that is in no backup, 0 if there is none.",
+				(status) -> seconds(status.unarchived()));
+		backup("kvserver_backup_verified_age_seconds", MetricType.GAUGE,
+				"Time since a backup was last verified, or since 1970 if none was.",
+				(status) -> ageSeconds(status.lastVerified()));
+		backup("kvserver_backup_snapshot_age_seconds", MetricType.GAUGE,
+				"Time since the last snapshot for backups, or since 1970 without one.",
+				(status) -> ageSeconds(status.lastSnapshot()));
+		backup("kvserver_backup_problems", MetricType.GAUGE, "Current problems of the backups.",
+				(status) -> status.problems().size());
+		backup("kvserver_backup_failures_total", MetricType.COUNTER,
+				"Failed attempts to read, write or verify backups.", (status) -> (double) status.failures());
+	}
+
+	private void backup(String name, MetricType type, String help, ToDoubleFunction<KvBackupStatus> value) {
+		this.registry.add(name, type, help, (sink) -> {
+			KvBackupStatus status = this.engine.backupStatus();
+			if (status != null) {
+				sink.add(value.applyAsDouble(status));
+			}
+		});
+	}
+
+	/** "Never" must exceed each limit of an alert, and some registries drop infinity. */
+	private double ageSeconds(@Nullable Instant time) {
+		return seconds(Duration.between((time != null) ? time : Instant.EPOCH, this.engine.clock().now()));
+	}
+
+	private static double seconds(Duration duration) {
+		return Math.max(0, duration.toMillis()) / 1000.0;
 	}
 
 	public MetricRegistry registry() {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import org.apache.commons.logging.Log;
@@ -37,6 +38,9 @@ public final class EarlyServer implements AutoCloseable {
 
 	private final KvServerOptions options;
 
+	/** The backups of the properties that were known at the import. */
+	private final @Nullable KvBackup backup;
+
 	private final KvStore store;
 
 	/** What the directories contained before a snapshot was restored. */
@@ -57,7 +61,8 @@ public final class EarlyServer implements AutoCloseable {
 	/** Null after it was taken over or closed. Guarded by this. */
 	private @Nullable KvServer server;
 
-	private EarlyServer(KvServerOptions options, boolean fresh, Duration startTimeout) {
+	private EarlyServer(KvServerOptions options, @Nullable KvBackup backup, boolean fresh, Duration startTimeout) {
+		this.backup = backup;
 		this.options = options;
 		this.foreign = (options.store().restore() != null) ? files() : Set.of();
 		KvServer opened = KvServer.open(options);
@@ -71,8 +76,8 @@ public final class EarlyServer implements AutoCloseable {
 	 * Opens the server, which does not listen yet.
 	 * @param binder binds the properties
 	 * @param bundles the SSL bundles
-	 * @return the server, or {@code null} without a data directory and a cluster, since
-	 * there is no data then
+	 * @return the server, or {@code null} without a data directory, a cluster and a
+	 * backup to restore, since there is no data then
 	 */
 	public static @Nullable EarlyServer open(Binder binder, SslBundles bundles) {
 		// With a misspelled property, the data directory could be created for a single
@@ -88,17 +93,24 @@ public final class EarlyServer implements AutoCloseable {
 		KvServerOptions options = PropertiesOptions
 			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
 			.build();
+		KvBackup backup = PropertiesBackup
+			.addTo(options, binder.bindOrCreate("kv.backup", KvBackupProperties.class), null)
+			.store()
+			.backup();
+		KvBackup deferred = (backup != null) ? new DeferredBackup(backup) : null;
+		boolean restores = options.store().restore() != null || (deferred != null && deferred.restoresIfEmpty());
 		Path data = options.store().dataDirectory();
 		boolean alone = options.cluster().peers() == null;
-		if (data == null && alone) {
+		if (data == null && alone && !restores) {
 			return null;
 		}
 		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, options.store().walDirectory()) : null;
 		boolean fresh = directory == null || !(directory.isOfSingleServer() || directory.isOfCluster());
 		// There is nothing to import, and the final options may have a snapshot or a
 		// cluster for the directory. So it is left alone.
-		boolean empty = alone && fresh && options.store().restore() == null;
-		return new EarlyServer(empty ? KvServerOptions.builder().build() : options, fresh, cluster.getStartTimeout());
+		boolean empty = alone && fresh && !restores;
+		return new EarlyServer(empty ? KvServerOptions.builder().build() : options.withBackup(deferred), backup, fresh,
+				cluster.getStartTimeout());
 	}
 
 	/**
@@ -107,6 +119,17 @@ public final class EarlyServer implements AutoCloseable {
 	 */
 	public KvStore store() {
 		return this.store;
+	}
+
+	/**
+	 * Whether the data comes from a backup and is only in memory. The server of the
+	 * context can then have lower revisions, such as one that the developer tools have
+	 * kept.
+	 * @return {@code true} if the revisions may not apply to another server
+	 */
+	public boolean restoresIntoMemory() {
+		return this.options.store().backup() != null && this.options.store().dataDirectory() == null
+				&& this.options.cluster().peers() == null;
 	}
 
 	/**
@@ -157,12 +180,16 @@ public final class EarlyServer implements AutoCloseable {
 	}
 
 	/** Returns the server, or {@code null} if its options differ or it was closed. */
-	private synchronized @Nullable KvServer takeOver(KvServerOptions options) {
+	private synchronized @Nullable KvServer takeOver(KvServerOptions next) {
+		requireSameBackups(next);
+		KvServerOptions options = (this.options.store().backup() instanceof DeferredBackup deferred)
+				? next.withBackup(deferred) : next;
 		KvServer open = this.server;
 		if (open == null || !open.options().equals(options)) {
 			return null;
 		}
 		open.replaceOptions(options);
+		confirmBackups();
 		this.server = null;
 		if (!this.fresh && open.cluster() != null && options.store().restore() != null) {
 			logger.warn("The snapshot is not restored, since this member has data. Remove "
@@ -174,6 +201,12 @@ public final class EarlyServer implements AutoCloseable {
 
 	/** Closes the server, and returns the options for the next one with its data. */
 	synchronized KvServerOptions closeFor(KvServerOptions next) {
+		requireSameBackups(next);
+		Path data = this.options.store().dataDirectory();
+		if (this.fresh && data != null && data.equals(next.store().dataDirectory())) {
+			// Only this server can record in the location which backup it has restored.
+			confirmBackups();
+		}
 		close();
 		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
 				&& next.store().restore() != null) {
@@ -182,6 +215,22 @@ public final class EarlyServer implements AutoCloseable {
 			this.restored = false;
 		}
 		return this.restored ? next.withoutRestore() : next;
+	}
+
+	/** Otherwise, a lost cluster could form without its backup, or with a wrong one. */
+	private void requireSameBackups(KvServerOptions next) {
+		if (!Objects.equals(this.backup, next.store().backup())) {
+			throw new SecurityPropertyException(
+					"The settings of the backups have changed after the KV server was opened to import configuration.",
+					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
+							+ "The files of profiles and customizers come too late.");
+		}
+	}
+
+	private void confirmBackups() {
+		if (this.options.store().backup() instanceof DeferredBackup deferred) {
+			deferred.confirm();
+		}
 	}
 
 	private Set<File> files() {

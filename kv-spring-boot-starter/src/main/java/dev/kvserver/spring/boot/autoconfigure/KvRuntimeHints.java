@@ -27,7 +27,7 @@ import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
 /**
  * Runtime hints for native images: the JSON gateway accesses messages by reflection,
- * RocksDB extracts its native library, and the console serves resources.
+ * RocksDB and Zstandard extract their native libraries, and the console serves resources.
  */
 final class KvRuntimeHints implements RuntimeHintsRegistrar {
 
@@ -41,6 +41,8 @@ final class KvRuntimeHints implements RuntimeHintsRegistrar {
 		hints.resources().registerPattern("librocksdbjni*").registerPattern("*pb/*.proto");
 		hints.resources().registerPattern("dev/kvserver/console/web/**");
 		hints.reflection().registerTypeIfPresent(classLoader, ConsoleSetup.CONSOLE_CLASS);
+		hints.reflection().registerTypeIfPresent(classLoader, PropertiesBackup.BACKUP_CLASS);
+		hints.resources().registerPattern("*/*/libzstd-jni*");
 		Set<Class<?>> seen = new HashSet<>();
 		for (ServiceDescriptor service : SERVICES) {
 			for (MethodDescriptor<?, ?> method : service.getMethods()) {

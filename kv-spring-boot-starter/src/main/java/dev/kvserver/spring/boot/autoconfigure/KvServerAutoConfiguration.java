@@ -22,7 +22,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the embedded server and its
@@ -30,7 +29,7 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
-@EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class })
+@EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(KvRuntimeHints.class)
 public final class KvServerAutoConfiguration {
 
@@ -42,15 +41,16 @@ public final class KvServerAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster, Clock clock,
-			Environment environment, ObjectProvider<SslBundles> bundles, ObjectProvider<KvKeepalivePolicy> keepalive,
-			ObjectProvider<KvServerOptionsCustomizer> customizers) {
-		String name = environment.getProperty("spring.application.name", "");
+	KvServerOptions kvServerOptions(KvServerProperties properties, KvClusterProperties cluster,
+			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
+			ObjectProvider<KvKeepalivePolicy> keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
+		String name = context.getEnvironment().getProperty("spring.application.name", "");
 		KvServerOptions.Builder builder = PropertiesOptions.builder(properties, cluster,
 				name.isEmpty() ? "default" : name, bundles.getIfAvailable(), keepalive.getIfAvailable());
 		builder.clock(clock);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
-		return builder.build();
+		// Last, so that a customizer that replaces the options of the store keeps them.
+		return PropertiesBackup.addTo(builder.build(), backup, context.getClassLoader());
 	}
 
 	@Bean

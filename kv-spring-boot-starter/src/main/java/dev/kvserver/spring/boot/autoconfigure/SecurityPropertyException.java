@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 /**
- * Thrown if users are declared wrongly, or the port for other members would not be
- * protected. Unlike Spring Boot's exception for invalid properties, it does not cause
- * their values to be logged.
+ * Thrown if users or backups are configured wrongly, or the port for other members would
+ * not be protected. Unlike Spring Boot's exception for invalid properties, it does not
+ * cause their values to be logged.
  */
 final class SecurityPropertyException extends RuntimeException {
 

@@ -27,6 +27,9 @@ final class ImportPolicy {
 	private static final Names IMPORTS = Names.of("kv.config", "spring.config", "spring.profiles",
 			"spring.application.json");
 
+	/** These decide who gets a copy of all data, so they cannot be allowed either. */
+	private static final Names BACKUPS = Names.of("kv.backup");
+
 	/** What Spring, its logging and gRPC libraries, the JVM and this server read. */
 	private static final Names RESERVED = Names.of("spring", "server", "management", "logging", "debug", "trace",
 			"info", "error.path", "local", "random", "org.springframework", "encrypt", "eureka", "vcap", "cachedrandom",
@@ -93,6 +96,9 @@ final class ImportPolicy {
 		}
 		if (IMPORTS.contains(uniform)) {
 			return "the store cannot decide what is imported";
+		}
+		if (BACKUPS.contains(uniform)) {
+			return "the store cannot configure its backups";
 		}
 		int allowedBy = this.allowed.longestMatch(uniform);
 		if (this.denied.contains(uniform) && this.denied.longestMatch(uniform) >= allowedBy) {

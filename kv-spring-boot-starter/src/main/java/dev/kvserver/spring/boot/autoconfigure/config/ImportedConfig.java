@@ -472,6 +472,10 @@ final class ImportedConfig implements AutoCloseable {
 		KvStore store = source.endpoints().isEmpty() ? embedded.get() : null;
 		if (store != null) {
 			source.use(store);
+			EarlyServer server = source.server();
+			if (server != null && server.restoresIntoMemory() && !server.store().equals(store)) {
+				this.revision = 0;
+			}
 		}
 		if (bundles != null) {
 			source.follow(bundles);

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvServerHealth;
@@ -27,23 +28,25 @@ import org.jspecify.annotations.Nullable;
  * @param leases number of leases
  * @param watches streams and watchers
  * @param space used space, and a forecast
+ * @param backup state of the backups, {@code null} if this replica makes none
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
  * @param refusedConfiguration configuration in the store that this instance does not use
  * @param interceptors names of the interceptors of the client port, in their order
  */
 public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow> members, List<Alarm> alarms,
-		int leases, Watches watches, Space space, @Nullable CoordinationReport coordination,
-		List<KvConfigRefusal> refusedConfiguration, List<String> interceptors) {
+		int leases, Watches watches, Space space, @Nullable KvBackupStatus backup,
+		@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
+		List<String> interceptors) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			List<SlowWatcher> slowest, Space space, Application application) {
+			List<SlowWatcher> slowest, Space space, @Nullable KvBackupStatus backup, Application application) {
 		return new KvReport(Status.of(status, health), Cluster.of(cluster),
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				application.coordination(), application.refusals(), application.interceptors());
+				backup, application.coordination(), application.refusals(), application.interceptors());
 	}
 
 	/** Returns the report of a replica that has no data, or cannot read it. */
@@ -56,8 +59,8 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
 		return new KvReport(status, Cluster.of(cluster),
 				members.stream().map((member) -> MemberRow.of(member, leaderId)).toList(), List.of(), 0,
-				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), application.coordination(),
-				application.refusals(), application.interceptors());
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), null,
+				application.coordination(), application.refusals(), application.interceptors());
 	}
 
 	private static @Nullable String hex(long id) {

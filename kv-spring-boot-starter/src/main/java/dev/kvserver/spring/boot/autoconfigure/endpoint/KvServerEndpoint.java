@@ -61,7 +61,8 @@ public final class KvServerEndpoint {
 		Application application = new Application(this.coordination.get(), this.refusals.get(),
 				this.interceptors.get());
 		return (status != null)
-				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()), application)
+				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
+						this.server.backupStatus(), application)
 				: KvReport.withoutData(this.server.options(), health, cluster, application);
 	}
 

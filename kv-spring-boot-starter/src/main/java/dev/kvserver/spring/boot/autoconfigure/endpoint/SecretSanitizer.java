@@ -15,22 +15,27 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Masks the secrets of the cluster and the passwords of users in the endpoints
- * {@code env} and {@code configprops}, even if they show values. Other values that
- * contain a secret are masked too, such as the command line, or a variable that the
+ * Masks the secrets of the cluster and its backups, and the passwords of users in the
+ * endpoints {@code env} and {@code configprops}, even if they show values. Other values
+ * that contain a secret are masked too, such as the command line, or a variable that the
  * property refers to.
  */
 final class SecretSanitizer implements SanitizingFunction {
 
-	/** Everything of a user except its roles, and so also a misspelled password. */
+	/**
+	 * Everything of a user except its roles, and so also a misspelled password. Names
+	 * have only their letters here.
+	 */
 	private static final Pattern KEYS = Pattern
-		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)");
+		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)"
+				+ "|kvbackup(encryptionkeys|s(access|secret)key)");
 
 	private final List<String> secrets;
 
 	SecretSanitizer(Environment environment) {
 		Binder binder = Binder.get(environment);
-		Stream<String> named = Stream.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password")
+		Stream<String> named = Stream
+			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
 		Stream<String> ofUsers = binder
 			.bind("kv.server.auth.users", Bindable.mapOf(String.class, AuthProperties.User.class))
@@ -39,7 +44,14 @@ final class SecretSanitizer implements SanitizingFunction {
 			.stream()
 			.flatMap((user) -> Stream.of(Objects.toString(user.getPassword(), ""),
 					Objects.toString(user.getPasswordHash(), "")));
-		this.secrets = Stream.concat(named, ofUsers).map(String::strip).filter((secret) -> !secret.isEmpty()).toList();
+		Stream<String> ofBackups = binder.bind("kv.backup.encryption-keys", Bindable.listOf(String.class))
+			.orElseGet(List::of)
+			.stream()
+			.filter((key) -> !key.strip().equals("none"));
+		this.secrets = Stream.concat(named, Stream.concat(ofUsers, ofBackups))
+			.map(String::strip)
+			.filter((secret) -> !secret.isEmpty())
+			.toList();
 	}
 
 	@Override

@@ -174,6 +174,22 @@ enum KvMeter {
 	WATCH_SENDS_PROGRESS(TIMER, "kv.watch.sends.progress", null,
 			"etcd_debugging_server_watch_send_loop_progress_duration_seconds", "Sending of progress notifications."),
 
+	// Only with backups.
+
+	BACKUP_UNARCHIVED(GAUGE, "kv.backup.unarchived", "seconds", "kvserver_backup_unarchived_seconds",
+			"Age of the oldest change that is in no backup, 0 if there is none."),
+
+	BACKUP_VERIFIED(GAUGE, "kv.backup.verified.age", "seconds", "kvserver_backup_verified_age_seconds",
+			"Time since a backup was last verified, or since 1970 if none was."),
+
+	BACKUP_SNAPSHOT(GAUGE, "kv.backup.snapshot.age", "seconds", "kvserver_backup_snapshot_age_seconds",
+			"Time since the last snapshot for backups, or since 1970 without one."),
+
+	BACKUP_PROBLEMS(GAUGE, "kv.backup.problems", null, "kvserver_backup_problems", "Current problems of the backups."),
+
+	BACKUP_FAILURES(COUNTER, "kv.backup.failures", null, "kvserver_backup_failures_total",
+			"Failed attempts to read, write or verify backups."),
+
 	// The client port.
 	CALLS_STARTED(COUNTER, "kv.grpc.calls.started", null, "grpc_server_started_total",
 			"Started gRPC calls, including those of the JSON gateway."),

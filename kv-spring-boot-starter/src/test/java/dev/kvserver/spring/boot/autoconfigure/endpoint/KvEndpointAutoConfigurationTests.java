@@ -70,6 +70,8 @@ class KvEndpointAutoConfigurationTests {
 					"kv.server.auth.users.root.password=${other}", "kv.server.auth.users[a.b].password-hash=" + hash,
 					"kv.server.auth.users[a.b].roles=root", "kv.client.username=a.b",
 					"kv.client.password=of-the-client")
+			.withPropertyValues("key=of-backups", "kv.backup.encryption-keys=${key},none", "aws=of-the-bucket",
+					"kv.backup.s3.secret-key=${aws}", "kv.backup.s3.access-key=of-the-account")
 			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
 					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
 			.run((context) -> {
@@ -93,7 +95,8 @@ class KvEndpointAutoConfigurationTests {
 
 				assertThat(shown.toString())
 					.contains("token=blue", "previousSecret=******", "command=******", "roles=[root]")
-					.doesNotContain(secret, previous, password, hash, "of-the-client");
+					.doesNotContain(secret, previous, password, hash, "of-the-client", "of-backups", "of-the-bucket",
+							"of-the-account");
 			});
 	}
 

@@ -57,6 +57,8 @@ class MetersPageTests {
 		Arrays.stream(KvMeter.values()).map(KvMeter::family).forEach(listed::add);
 		// A single server has no autopilot.
 		listed.remove(KvMeter.FAILURES_TOLERATED.family());
+		// Nor does this one make backups.
+		listed.removeIf((family) -> family.startsWith("kvserver_backup_"));
 		this.contextRunner
 			.run((context) -> assertThat(context.getBean(KvServer.class).metrics()).extracting(MetricFamily::name)
 				.as("add a new metric to KvMeter")

@@ -25,13 +25,15 @@ import static java.util.Map.entry;
  * configuration files for tests without {@link AutoConfigureTestKv @AutoConfigureTestKv},
  * since contexts of other tests or the application itself may be using them. Properties
  * of the test and system properties take precedence. So do environment variables, except
- * for the directories and the cluster: in a pod, they are those of the application.
+ * for the directories, the backups and the cluster: in a pod, they are those of the
+ * application.
  */
 final class SafeDefaults implements ContextCustomizerFactory {
 
-	/** The data is in memory. */
+	/** The data is in memory, and has no backups. */
 	private static final Map<String, Object> STORE = Map.of("kv.server.store.type", "auto", "kv.server.store.data-dir",
-			"", "kv.server.store.wal-dir", "", "kv.server.store.restore-from", "");
+			"", "kv.server.store.wal-dir", "", "kv.server.store.restore-from", "", "kv.backup.location", "",
+			"kv.backup.restore", "never");
 
 	/** The server listens on a free port of the loopback interface. */
 	private static final Map<String, Object> SERVER = Map.of("kv.server.listen.addresses", "127.0.0.1:0",

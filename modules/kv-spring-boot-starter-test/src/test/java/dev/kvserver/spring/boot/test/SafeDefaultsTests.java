@@ -28,6 +28,7 @@ class SafeDefaultsTests {
 	private static void assertSeparateAndEmpty(KvServer server) {
 		KvStore store = server.store();
 		assertThat(server.options().store().dataDirectory()).isNull();
+		assertThat(server.backupStatus()).isNull();
 		assertThat(server.port()).isNotEqualTo(23790);
 		assertThat(store.get("key", TIMEOUT)).isNull();
 		store.put("key", ByteString.copyFromUtf8("value"), TIMEOUT);
@@ -78,13 +79,15 @@ class SafeDefaultsTests {
 	}
 
 	@Nested
-	@SpringBootTest(classes = Application.class, properties = { "spring.config.name=fixed",
-			"kv.server.store.data-dir=target/of-the-test", "kv.server.listen.addresses=127.0.0.2:0" })
+	@SpringBootTest(classes = Application.class,
+			properties = { "spring.config.name=fixed", "kv.server.store.data-dir=target/of-the-test",
+					"kv.backup.location=file:target/backups-of-the-test", "kv.server.listen.addresses=127.0.0.2:0" })
 	class Otherwise {
 
 		@Test
 		void propertiesOfTheTestApply(@Autowired KvServer server) {
 			assertThat(server.options().store().dataDirectory()).isEqualTo(Path.of("target/of-the-test"));
+			assertThat(server.backupStatus()).isNotNull();
 			assertThat(server.addresses().get(0).getHostString()).isEqualTo("127.0.0.2");
 		}
 
