@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +22,13 @@ import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.test.KvTestCluster;
 import dev.kvserver.testing.Waiting;
 
@@ -96,6 +100,27 @@ class OperationTests {
 			tab.press(tab.row(next), "Make leader");
 			tab.agree("Make leader");
 			expect(tab.row(next).locator(".badge")).hasText("leader");
+		}
+	}
+
+	@Test
+	void onlyRootSeesTheBackupsAndTheirProblems(@TempDir Path directory) throws IOException {
+		Path obstacle = Files.createFile(directory.resolve("vault"));
+		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + obstacle))
+			.withInterval(Duration.ofMillis(100));
+		try (ConsoleServer kv = new ConsoleServer(
+				ConsoleServer.withUsers().store(StoreOptions.DEFAULTS.withBackup(backup)), false);
+				Tab root = new Tab(kv.url());
+				Tab editor = new Tab(kv.url())) {
+			expect(root.logIn("root").find(".notice")).containsText("Changes are not archived");
+			expect(root.find("dt:text('Last verified') + dd")).hasText("never");
+			expect(editor.logIn("editor").main()).containsText("Keys you may read");
+			expect(editor.main()).not().containsText("vault");
+
+			Files.delete(obstacle);
+			expect(root.show("maintenance").find("dt:text('Last verified') + dd")).containsText("s ago");
+			expect(root.find(".facts")).containsText("file:" + obstacle);
+			expect(root.find(".notice")).hasCount(0);
 		}
 	}
 

@@ -13,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.inspectpb.Activity;
+import dev.kvserver.proto.inspectpb.BackupState;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
 import dev.kvserver.proto.inspectpb.LoadRequest;
@@ -34,6 +35,7 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
@@ -102,6 +104,9 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		describeKeys(caller, response);
 		if (caller.root()) {
 			response.setResources(resources(status)).setActivity(activity(status));
+			Optional.ofNullable(this.engine.backupStatus())
+				.map(MemberInspection::backup)
+				.ifPresent(response::setBackup);
 		}
 		return response.build();
 	}
@@ -175,6 +180,17 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		Optional.ofNullable(traffic.latency(false)).ifPresent(activity::setReads);
 		Optional.ofNullable(traffic.latency(true)).ifPresent(activity::setWrites);
 		return activity.build();
+	}
+
+	private static BackupState backup(KvBackupStatus status) {
+		return BackupState.newBuilder()
+			.setLocation(status.location())
+			.setArchivedRevision(status.archivedRevision())
+			.setUnarchivedMillis(status.unarchived().toMillis())
+			.setSnapshotMillis((status.lastSnapshot() != null) ? status.lastSnapshot().toEpochMilli() : 0)
+			.setVerifiedMillis((status.lastVerified() != null) ? status.lastVerified().toEpochMilli() : 0)
+			.addAllProblems(status.problems())
+			.build();
 	}
 
 	/** Waits for the watch thread. */

@@ -4,6 +4,7 @@ import { printableName } from '../core/bytes.js';
 import { count, hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
 import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import { backupCard, backupProblems } from '../ui/backup.js';
 import { Screen } from '../ui/component.js';
 import { ACTIONS, badge, card, empty, heading, notice, table } from '../ui/parts.js';
 import * as dialogs from './maintenance/dialogs.js';
@@ -22,7 +23,9 @@ class Maintenance extends Screen {
 		const members = table(['Name', 'Role', 'Peers', 'Id', ACTIONS], membersByName(overview).map(memberRow));
 		return html`${title}
 			${session.readOnly ? readOnlyNotice() : nothing}
+			${backupProblems(overview)}
 			<div class="columns three">${tasks(overview)}</div>
+			${backupCard(overview)}
 			${card('Alarms', alarms)}
 			${card('Members', members)}`;
 	}

@@ -4,6 +4,7 @@ import { count, hex, integer, latency, period, short, size } from '../core/forma
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
 import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
 import { badge, bar, card, heading, notice, numeric, table } from '../ui/parts.js';
@@ -31,6 +32,7 @@ class Overview extends Screen {
 				+ `data ${overview.durable ? 'on disk' : 'in memory'}`)}
 			${(overview.alarms ?? []).map(alarm)}
 			${overview.warnings ? warnings(overview) : nothing}
+			${backupProblems(overview)}
 			<div class="tiles">${tiles(overview)}</div>
 			${overview.activity ? html`<div class="columns">
 				${card('Operations per second', html`<kv-chart .series=${RATES} .format=${short}></kv-chart>`)}
@@ -39,7 +41,8 @@ class Overview extends Screen {
 			<div class=${overview.resources ? 'columns uneven' : ''}>
 				${card('Members', table(MEMBER_COLUMNS, membersByName(overview).map(memberRow)))}
 				${overview.resources ? card('Space', space(overview.resources)) : nothing}
-			</div>`;
+			</div>
+			${overview.backup ? backupCard(overview) : nothing}`;
 	}
 }
 

@@ -1,0 +1,25 @@
+/* The state of the backups, which an overview only has for the role root. */
+import { html, nothing } from 'lit';
+import { duration, integer } from '../core/format.js';
+import { card, facts, notice } from './parts.js';
+
+export function backupProblems({ backup }) {
+	const lines = backup?.problems?.map((text) => html`<p>${text}</p>`);
+	return lines ? notice('warn', html`<div><strong>The backups need attention.</strong>${lines}</div>`) : nothing;
+}
+
+export function backupCard({ backup, now_millis: now }) {
+	if (!backup) {
+		return card('Backups', html`<p class="more">This member makes no backups. <code>kv.backup.location</code> or
+			<code>--backup-location</code> turns them on.</p>`);
+	}
+	const ago = (millis) => (millis ? `${duration((now - millis) / 1000)} ago` : 'never');
+	const unarchivedSeconds = Math.ceil((backup.unarchived_millis ?? 0) / 1000);
+	return card('Backups', facts({
+		'Archived revision': backup.archived_revision ? integer(backup.archived_revision) : 'none',
+		'Not archived': unarchivedSeconds ? `the last ${duration(unarchivedSeconds)}` : 'nothing',
+		'Last verified': ago(backup.verified_millis),
+		'Last snapshot': ago(backup.snapshot_millis),
+		'Location': html`<span class="key">${backup.location}</span>`,
+	}));
+}
