@@ -44,6 +44,11 @@
 				<artifactId>animal-sniffer-annotations</artifactId>
 				<scope>provided</scope>
 			</dependency>
+			<dependency>
+				<groupId>software.amazon.awssdk</groupId>
+				<artifactId>annotations</artifactId>
+				<scope>provided</scope>
+			</dependency>
 			<!-- Empty. -->
 			<dependency>
 				<groupId>com.google.guava</groupId>
@@ -64,6 +69,11 @@
 			<dependency>
 				<groupId>io.netty</groupId>
 				<artifactId>netty-codec-socks</artifactId>
+				<scope>provided</scope>
+			</dependency>
+			<dependency>
+				<groupId>software.amazon.awssdk</groupId>
+				<artifactId>http-auth-aws-eventstream</artifactId>
 				<scope>provided</scope>
 			</dependency>
 		</dependencies>
@@ -98,6 +108,16 @@
 		<dependency>
 			<groupId>org.yaml</groupId>
 			<artifactId>snakeyaml</artifactId>
+		</dependency>
+		<!-- Last on the class path, so that other classes are not searched in their jars. -->
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup-s3</artifactId>
+			<scope>runtime</scope>
 		</dependency>
 		<dependency>
 			<groupId>com.tngtech.archunit</groupId>

@@ -4,6 +4,9 @@ package dev.kvserver.backup;
 @FunctionalInterface
 public interface BackupProgress {
 
+	/** The only step that changes a running store, and that a failure does not undo. */
+	String WRITING_KEYS = "Writing the keys";
+
 	/** Ignores the progress. */
 	BackupProgress NONE = (step, done, total) -> {
 	};

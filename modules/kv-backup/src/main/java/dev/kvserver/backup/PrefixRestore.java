@@ -129,7 +129,7 @@ final class PrefixRestore {
 	private void send(int bytes, CompletableFuture<?> write) {
 		this.pending.add(write);
 		this.doneBytes += bytes;
-		this.progress.update("Writing the keys", this.doneBytes, 0);
+		this.progress.update(BackupProgress.WRITING_KEYS, this.doneBytes, 0);
 		awaitUntil(WRITES_PENDING_MAX);
 	}
 

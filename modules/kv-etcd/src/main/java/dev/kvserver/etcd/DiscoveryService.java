@@ -1,8 +1,6 @@
 package dev.kvserver.etcd;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +17,6 @@ import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.tls.PemFiles;
-import io.grpc.ChannelCredentials;
-import io.grpc.TlsChannelCredentials;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,9 +120,9 @@ final class DiscoveryService {
 		GrpcKvStoreBuilder builder = GrpcKvStore.builder(endpoints)
 			.connectTimeout(values.duration(EtcdFlag.DISCOVERY_DIAL_TIMEOUT))
 			.requestTimeout(values.duration(EtcdFlag.DISCOVERY_REQUEST_TIMEOUT));
-		ChannelCredentials credentials = credentials(values);
-		if (credentials != null && endpoints.stream().noneMatch((endpoint) -> endpoint.startsWith("http://"))) {
-			builder.credentials(credentials);
+		ClientTlsFiles tls = tls(values);
+		if (tls != null && endpoints.stream().noneMatch((endpoint) -> endpoint.startsWith("http://"))) {
+			tls.applyTo(builder);
 		}
 		String user = values.text(EtcdFlag.DISCOVERY_USER);
 		if (!user.isEmpty()) {
@@ -139,7 +133,7 @@ final class DiscoveryService {
 	}
 
 	/** As in etcd, files enable TLS without the flag for it. */
-	private static @Nullable ChannelCredentials credentials(FlagValues values) throws IOException {
+	private static @Nullable ClientTlsFiles tls(FlagValues values) {
 		String certificate = values.text(EtcdFlag.DISCOVERY_CERT);
 		String authorities = values.text(EtcdFlag.DISCOVERY_CACERT);
 		boolean anyServer = values.bool(EtcdFlag.DISCOVERY_INSECURE_SKIP_TLS_VERIFY);
@@ -147,18 +141,7 @@ final class DiscoveryService {
 				&& values.bool(EtcdFlag.DISCOVERY_INSECURE_TRANSPORT)) {
 			return null;
 		}
-		TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
-		if (!certificate.isEmpty()) {
-			PemFiles files = new PemFiles(Path.of(certificate), Path.of(values.text(EtcdFlag.DISCOVERY_KEY)), null);
-			tls.keyManager(files.load().keys().getKeyManagers());
-		}
-		if (anyServer) {
-			tls.trustManager(InsecureTrustManagerFactory.INSTANCE.getTrustManagers());
-		}
-		else if (!authorities.isEmpty()) {
-			tls.trustManager(new File(authorities));
-		}
-		return tls.build();
+		return new ClientTlsFiles(authorities, certificate, values.text(EtcdFlag.DISCOVERY_KEY), anyServer);
 	}
 
 }

@@ -31,9 +31,9 @@ final class EtcdCommand {
 	/** The system property with the name by which the command was called. */
 	static final String COMMAND_NAME = "kv.etcd.called-as";
 
-	private static final int FAILED = 1;
+	static final int FAILED = 1;
 
-	private static final int MISUSED = 2;
+	static final int MISUSED = 2;
 
 	private final List<String> arguments;
 
@@ -66,6 +66,10 @@ final class EtcdCommand {
 		if (!this.arguments.isEmpty() && List.of("gateway", "grpc-proxy").contains(this.arguments.get(0))) {
 			print(this.err, "etcd " + this.arguments.get(0) + " is not part of this server\n");
 			return FAILED;
+		}
+		if (this.arguments.indexOf("backup") == 0) {
+			return BackupCommand.run(this.arguments.subList(1, this.arguments.size()), this.environment, this.out,
+					this.err);
 		}
 		CommandArguments line;
 		try {

@@ -56,6 +56,7 @@ final class FlagChecks {
 		checks.features();
 		checks.tls();
 		AutopilotFlags.check(values);
+		BackupFlags.options(values);
 	}
 
 	private void urls() throws FlagException {

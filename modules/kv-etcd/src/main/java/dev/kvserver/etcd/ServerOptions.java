@@ -110,6 +110,7 @@ final class ServerOptions {
 				.cluster(cluster(restore))
 				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
 					.withRestore(restore)
+					.withBackup(BackupFlags.options(this.values))
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
 				.endpoints(endpoints())
 				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
@@ -133,10 +134,17 @@ final class ServerOptions {
 	}
 
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
+		PeerOptions peers = peers(restore);
+		boolean restores = BackupFlags.restoresIfEmpty(this.values);
+		if (peers != null && peers.autopilot() == null && restores) {
+			throw new FlagException("--backup-restore=if-empty requires --autopilot for a member of a cluster, since "
+					+ "another member may have data; add --autopilot, or remove --backup-restore");
+		}
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers(restore))
+				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers)
 			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
-			.withGrowth(ClusterFlags.growth(this.values));
+			// For the same reason, such a single server must remain one.
+			.withGrowth((restores && peers == null) ? null : ClusterFlags.growth(this.values));
 	}
 
 	/** Imported data has no other members, unless etcdutl has restored it for them. */

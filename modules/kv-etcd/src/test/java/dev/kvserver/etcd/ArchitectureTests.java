@@ -30,11 +30,11 @@ class ArchitectureTests {
 			.resideInAnyPackage("org.springframework..", "org.rocksdb..")
 			.check(CLASSES);
 		noClasses().that()
-			.doNotHaveSimpleName("DiscoveryService")
+			.doNotHaveSimpleName("ClientTlsFiles")
 			.should()
 			.dependOnClassesThat()
 			.resideInAPackage("io.grpc..")
-			.because("its classes are only loaded if there is a discovery service")
+			.because("its classes are only loaded if the command is a client")
 			.check(CLASSES);
 		noClasses().should().dependOnClassesThat(resideInAPackage("dev.kvserver.server.internal..")).check(CLASSES);
 	}

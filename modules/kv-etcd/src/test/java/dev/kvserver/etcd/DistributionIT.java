@@ -1,14 +1,17 @@
 package dev.kvserver.etcd;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -30,31 +33,46 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class DistributionIT {
 
-	private static final ClassLoader LOADER = DistributionIT.class.getClassLoader();
-
 	/** The name of a class, as it is written in a class file. */
-	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org)/[\\w/$]+");
+	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org|software)/[\\w/$]+");
 
 	/** The packages of annotations, and of the types of their values. */
 	private static final Pattern ANNOTATION = Pattern.compile("\\.(annotations?|animal_sniffer)\\.");
 
+	/** Thousands of generated classes, which take long and lead to no further jar. */
+	private static final Pattern AWS_MESSAGE = Pattern.compile("awssdk\\.services\\.\\w+\\.(model|transform)\\.");
+
+	/** The AWS SDK loads it by reflection, for the service account of a pod. */
+	private static final String WEB_IDENTITY = "software.amazon.awssdk.services.sts.internal."
+			+ "StsWebIdentityCredentialsProviderFactory";
+
 	@Test
 	void noJarIsUnusedAndNoneIsMissing() throws IOException {
-		try (Stream<Path> files = Files.list(Path.of("target/etcd/lib"))) {
+		try (Stream<Path> files = Files.list(Path.of("target/etcd/lib")); URLClassLoader classPath = classPath()) {
 			assertThat(files.map((file) -> file.getFileName().toString()))
 				.filteredOn((name) -> name.endsWith(".jar") && !name.equals("kv-etcd.jar"))
-				.containsExactlyInAnyOrderElementsOf(usedJars());
+				.containsExactlyInAnyOrderElementsOf(usedJars(classPath));
 		}
 	}
 
-	private static Set<String> usedJars() throws IOException {
+	/** The usual loader would also search each module of the JDK, which is slow. */
+	private static URLClassLoader classPath() throws IOException {
+		List<URL> urls = new ArrayList<>();
+		for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+			urls.add(Path.of(entry).toUri().toURL());
+		}
+		return new URLClassLoader(urls.toArray(URL[]::new));
+	}
+
+	private static Set<String> usedJars(URLClassLoader classPath) throws IOException {
 		Set<String> jars = new TreeSet<>();
 		Set<String> seen = new HashSet<>();
-		Deque<String> names = new ArrayDeque<>(List.of(Main.class.getName(), Training.class.getName()));
+		Deque<String> names = new ArrayDeque<>(List.of(Main.class.getName(), Training.class.getName(), WEB_IDENTITY));
 		while (!names.isEmpty()) {
 			String name = names.pop().replace('/', '.');
-			URL file = seen.add(name) ? LOADER.getResource(name.replace('.', '/') + ".class") : null;
-			if (file == null || file.getProtocol().equals("jrt") || ANNOTATION.matcher(name).find()) {
+			URL file = (seen.add(name) && !AWS_MESSAGE.matcher(name).find())
+					? classPath.findResource(name.replace('.', '/') + ".class") : null;
+			if (file == null || ANNOTATION.matcher(name).find()) {
 				continue;
 			}
 			URLConnection connection = file.openConnection();
@@ -62,7 +80,7 @@ class DistributionIT {
 				jars.add(Path.of(jar.getJarFile().getName()).getFileName().toString());
 			}
 			CLASS_NAME.matcher(read(connection)).results().forEach((match) -> names.push(match.group()));
-			for (URL providers : Collections.list(LOADER.getResources("META-INF/services/" + name))) {
+			for (URL providers : Collections.list(classPath.findResources("META-INF/services/" + name))) {
 				read(providers.openConnection()).lines().map(String::strip).forEach(names::push);
 			}
 		}

@@ -192,6 +192,23 @@ public enum EtcdFlag {
 	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
 			"How much to increase the revision of that snapshot. Unless it is 0, the history is compacted."),
 
+	BACKUP_LOCATION(OWN, TEXT, "",
+			"Where to keep continuous backups: file:/directory, or s3://bucket/prefix[?endpoint=URL&region=NAME]."),
+
+	BACKUP_INTERVAL(OWN, DURATION, "10s", "Longest time until a change is in the backups, while their location works."),
+
+	BACKUP_SNAPSHOT_INTERVAL(OWN, DURATION, "1h", "Interval between snapshots in the backups, if there were changes."),
+
+	BACKUP_VERIFY_INTERVAL(OWN, DURATION, "6h", "Interval between comparisons of a restored backup with the data."),
+
+	BACKUP_RETENTION(OWN, DURATION, "168h", "How far back any moment can be restored."),
+
+	BACKUP_KEY_FILE(OWN, TEXT, "",
+			"File with keys for backups from 'openssl rand -base64 32', one per line. The first one encrypts."),
+
+	BACKUP_RESTORE(OWN, TEXT, "never",
+			"When to start with the newest backup: never, or if-empty. In a cluster, if-empty requires --autopilot."),
+
 	PEER_SECRET_FILE(OWN, TEXT, "", "File with a secret of all members, for mutual TLS without certificates."),
 
 	PEER_PREVIOUS_SECRET_FILE(OWN, TEXT, "", "File with the former secret, which is accepted while it is replaced."),
@@ -314,7 +331,7 @@ public enum EtcdFlag {
 	 * values are only detected when they are used
 	 */
 	public Object read(String text) throws FlagException {
-		Object value = this.kind.read(text);
+		Object value = parse(text);
 		switch (this) {
 			case INITIAL_CLUSTER_STATE -> requireOneOf(Set.of("new", "existing"), text);
 			case DISCOVERY_FALLBACK -> requireOneOf(Set.of("exit", "proxy"), text);
@@ -329,6 +346,17 @@ public enum EtcdFlag {
 			}
 		}
 		return value;
+	}
+
+	private Object parse(String text) throws FlagException {
+		try {
+			return this.kind.read(text);
+		}
+		catch (FlagException ex) {
+			// Go has no unit for days, and its message does not say so.
+			throw (this.group == OWN && this.kind == DURATION)
+					? new FlagException("expected a duration in ms, s, m or h, such as " + this.defaultText) : ex;
+		}
 	}
 
 	private static void requireOneOf(Set<String> allowed, String text) throws FlagException {

@@ -1,0 +1,165 @@
+package dev.kvserver.etcd;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvException;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.Backups;
+import dev.kvserver.backup.RestorePoint;
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
+import dev.kvserver.etcd.log.LogOutputs;
+import dev.kvserver.server.flags.FlagException;
+
+/**
+ * A call of {@code etcd backup}. The result goes to the standard output, the progress and
+ * errors to the standard error.
+ */
+final class BackupCommand {
+
+	private final BackupArguments arguments;
+
+	private final CommandProgress progress;
+
+	private BackupCommand(BackupArguments arguments, CommandProgress progress) {
+		this.arguments = arguments;
+		this.progress = progress;
+	}
+
+	/** Takes the arguments after {@code backup}, and returns the exit code. */
+	static int run(List<String> arguments, Map<String, String> environment, OutputStream output, OutputStream errors) {
+		PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+		PrintStream err = new PrintStream(errors, true, StandardCharsets.UTF_8);
+		if (arguments.contains("--help") || arguments.contains("-h") || arguments.indexOf("help") == 0) {
+			out.print(BackupArguments.HELP);
+			return 0;
+		}
+		CommandProgress progress = CommandProgress.start(err);
+		try {
+			logOnlyWarnings();
+			out.print(new BackupCommand(new BackupArguments(arguments, environment), progress).result());
+			return 0;
+		}
+		catch (UsageException ex) {
+			err.println("Error: " + ex.getMessage() + "\nSee 'etcd backup --help'.");
+			return EtcdCommand.MISUSED;
+		}
+		catch (FlagException | RuntimeException ex) {
+			err.println("Error: "
+					+ (progress.isCancelled() ? "interrupted" : Objects.toString(ex.getMessage(), ex.toString())));
+			if (progress.hasWrittenKeys()) {
+				err.println("Some keys may have been restored. Run the command again to restore the others.");
+			}
+			return EtcdCommand.FAILED;
+		}
+		catch (ExceptionInInitializerError | UnsatisfiedLinkError ex) {
+			err.println("Error: " + ex + "\nA native library is unpacked into " + System.getProperty("java.io.tmpdir")
+					+ ". Set another directory with JAVA_OPTS=-Djava.io.tmpdir=DIR.");
+			return EtcdCommand.FAILED;
+		}
+		finally {
+			progress.end();
+		}
+	}
+
+	private static void logOnlyWarnings() throws FlagException {
+		FlagValues log = new FlagValues();
+		log.set(EtcdFlag.LOG_LEVEL, "warn");
+		log.set(EtcdFlag.LOG_FORMAT, "console");
+		LogOutputs.configure(log);
+	}
+
+	private String result() throws UsageException, FlagException {
+		RestorePoint point = this.arguments.point();
+		String text = this.arguments.ofServer(EtcdFlag.BACKUP_LOCATION);
+		if (text.isEmpty()) {
+			throw new UsageException("set --backup-location or ETCD_BACKUP_LOCATION to the location of the backups");
+		}
+		BackupLocation location = BackupFlags.location(text);
+		String keyFile = this.arguments.command().equals("list") ? ""
+				: this.arguments.ofServer(EtcdFlag.BACKUP_KEY_FILE);
+		try (Backups backups = new Backups(location, BackupFlags.keys(keyFile), this.progress)) {
+			this.progress.update("Reading " + location, 0, 0);
+			return switch (this.arguments.command()) {
+				case "list" -> BackupOutput.list(backups.list());
+				case "verify" -> BackupOutput.verified(backups.verify(point.timeline()));
+				default -> restore(backups, point);
+			};
+		}
+	}
+
+	private String restore(Backups backups, RestorePoint point) throws UsageException, FlagException {
+		if (this.arguments.has("output")) {
+			Path file = Path.of(this.arguments.text("output")).toAbsolutePath();
+			return BackupOutput.file(backups.restore(point, file, this.arguments.has("keep-revision")), file);
+		}
+		if (this.arguments.has("data-dir")) {
+			EtcdDirectories target = new EtcdDirectories(Path.of(this.arguments.text("data-dir")).toAbsolutePath(),
+					null);
+			return BackupOutput.directory(new DirectoryRestore(target, this.progress).restore(backups, point), target);
+		}
+		String prefix = this.arguments.text("prefix");
+		boolean dryRun = this.arguments.has("dry-run");
+		try (GrpcKvStore store = connect()) {
+			return BackupOutput.prefix(backups.restore(point, ByteString.copyFromUtf8(prefix), store, dryRun), prefix,
+					dryRun);
+		}
+		catch (KvException ex) {
+			throw new FlagException("a call to " + this.arguments.ofClient("endpoints") + " failed: "
+					+ reason(String.valueOf(ex.getMessage())));
+		}
+	}
+
+	/** After a timeout, gRPC's message has the stack trace of the failed connection. */
+	static String reason(String message) {
+		return message.replaceFirst("(?s).*?cause=[\\w.$]+: ([^\\n]*).*",
+				"no connection ($1). Check --endpoints and the flags for TLS");
+	}
+
+	private GrpcKvStore connect() throws UsageException, FlagException {
+		String endpoints = this.arguments.ofClient("endpoints");
+		if (endpoints.isEmpty()) {
+			throw new UsageException("--prefix requires --endpoints");
+		}
+		GrpcKvStoreBuilder builder = GrpcKvStore.builder(List.of(endpoints.split(",", -1)));
+		logIn(builder);
+		String authorities = this.arguments.ofClient("cacert");
+		String certificate = this.arguments.ofClient("cert");
+		String key = this.arguments.ofClient("key");
+		if (certificate.isEmpty() != key.isEmpty()) {
+			throw new UsageException("--cert and --key must be set together");
+		}
+		if (!authorities.isEmpty() || !certificate.isEmpty()) {
+			try {
+				new ClientTlsFiles(authorities, certificate, key, false).applyTo(builder);
+			}
+			catch (IOException | RuntimeException ex) {
+				throw new FlagException("--cacert, --cert or --key cannot be used: " + ex.getMessage());
+			}
+		}
+		return builder.build();
+	}
+
+	private void logIn(GrpcKvStoreBuilder builder) throws UsageException {
+		String user = this.arguments.ofClient("user");
+		if (!user.isEmpty()) {
+			String[] parts = user.split(":", 2);
+			String password = (parts.length > 1) ? parts[1] : this.arguments.ofClient("password");
+			if (password.isEmpty()) {
+				throw new UsageException("--user needs a password: use NAME:PASSWORD, or set ETCDCTL_PASSWORD");
+			}
+			builder.user(parts[0], password);
+		}
+	}
+
+}
