@@ -13,6 +13,22 @@ replicas: 3
 # After the majority was lost: the name of the pod that continues.
 forceNewCluster: ""
 
+# Continuous backups. Their other flags, such as --backup-retention=720h, go into extraArgs.
+backup:
+  # s3://bucket/prefix, with ?endpoint=URL&region=NAME if needed. With a volume, file:/var/lib/backups.
+  location: ""
+  # With if-empty, the cluster starts with its newest backup if no pod has data.
+  restore: never
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. All of its entries become variables.
+  credentials: ""
+  # A Secret whose entry "keys" has the keys for encryption, one per line. Keep a copy outside of Kubernetes.
+  keys: ""
+  # Instead of S3: one volume to which all pods can write, such as {persistentVolumeClaim: {claimName: backups}}.
+  volume: {}
+
+# An existing service account for the pods, such as one with a role for the bucket instead of backup.credentials.
+serviceAccountName: ""
+
 # A snapshot, which is restored if no pod has data.
 restore:
   # Its path in the volume.
@@ -50,7 +66,8 @@ antiAffinity: preferred
 nodeSelector: {}
 tolerations: []
 
-# It cannot be changed after the installation. Leave room for a copy of the data that is set aside.
+# It cannot be changed after the installation. Leave room for a copy of the data that is set aside. Backups need
+# temporary files of up to three times the size of the database.
 storage:
   size: 10Gi
   className: ""

@@ -33,6 +33,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if ne (empty .Values.restore.file) (empty .Values.restore.volume) }}
 {{- fail "restore.file and restore.volume must be set together" }}
 {{- end }}
+{{- with .Values.backup }}
+{{- if and (not .location) (or .credentials .keys .volume (ne .restore "never")) }}
+{{- fail "the other values of backup require backup.location" }}
+{{- end }}
+{{- if and .location (not (regexMatch (ternary "^s3://" "^file:/var/lib/backups(/|$)" (empty .volume)) .location)) }}
+{{- fail "backup.location must be s3://bucket/prefix, or file:/var/lib/backups together with backup.volume" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.peers.certificates (or .Values.peers.secret .Values.peers.previousSecret) }}
 {{- fail "peers.certificates cannot be combined with peers.secret or peers.previousSecret" }}
 {{- end }}

@@ -29,6 +29,9 @@ spec:
       labels:
         {{- include "kv-etcd.labels" . | nindent 8 }}
     spec:
+      {{- with .Values.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       # A Service named etcd would add variables that look like flags.
       enableServiceLinks: false
@@ -106,6 +109,9 @@ spec:
         - {{ printf "--restore-from=/var/lib/restore/%s" . | quote }}
         - --restore-bump-revision={{ int64 $.Values.restore.bumpRevision }}
         {{- end }}
+        {{- if .Values.backup.location }}
+        - --backup-restore={{ .Values.backup.restore }}
+        {{- end }}
         {{- range .Values.extraArgs }}
         - {{ quote . }}
         {{- end }}
@@ -117,6 +123,20 @@ spec:
         {{- with .Values.javaOptions }}
         - name: JAVA_OPTS
           value: {{ quote . }}
+        {{- end }}
+        {{- with .Values.backup.location }}
+        # Variables, so that "etcd backup" needs no flags in a pod.
+        - name: ETCD_BACKUP_LOCATION
+          value: {{ quote . }}
+        {{- end }}
+        {{- if .Values.backup.keys }}
+        - name: ETCD_BACKUP_KEY_FILE
+          value: /etc/etcd/backup/keys
+        {{- end }}
+        {{- with .Values.backup.credentials }}
+        envFrom:
+        - secretRef:
+            name: {{ quote . }}
         {{- end }}
         ports:
         - name: clients
@@ -160,6 +180,12 @@ spec:
         {{- if .Values.restore.file }}
         - {name: restore, mountPath: /var/lib/restore, readOnly: true}
         {{- end }}
+        {{- if .Values.backup.keys }}
+        - {name: backup-keys, mountPath: /etc/etcd/backup, readOnly: true}
+        {{- end }}
+        {{- if .Values.backup.volume }}
+        - {name: backups, mountPath: /var/lib/backups}
+        {{- end }}
       volumes:
       - name: temporary
         emptyDir: {}
@@ -178,6 +204,15 @@ spec:
       {{- end }}
       {{- with .Values.restore.volume }}
       - name: restore
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.backup.keys }}
+      - name: backup-keys
+        secret:
+          secretName: {{ quote . }}
+      {{- end }}
+      {{- with .Values.backup.volume }}
+      - name: backups
         {{- toYaml . | nindent 8 }}
       {{- end }}
   volumeClaimTemplates:
