@@ -65,6 +65,10 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		KvBackup backup = store.backup();
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
+		if (backup != null && backup.restoresIfEmpty() && peers == null) {
+			// It must stay alone: without its data, it would not know of other members.
+			cluster = cluster.withGrowth(null);
+		}
 		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
 		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
 		Checks.notNegative(shutdownGrace, "shutdownGrace");

@@ -3,7 +3,6 @@ package dev.kvserver.backup;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileVisitOption;
@@ -28,6 +27,9 @@ import static java.util.Objects.requireNonNull;
 final class DirectoryStore implements BackupStore {
 
 	private static final String UNFINISHED = ".part";
+
+	/** A larger sync would delay those of the log, if it is on the same disk. */
+	private static final int SYNC_BYTES = 8 << 20;
 
 	private final Path root;
 
@@ -54,8 +56,12 @@ final class DirectoryStore implements BackupStore {
 			createFolder(requireNonNull(target.getParent()));
 			Path part = Files.createTempFile(target.getParent(), ".", UNFINISHED);
 			try {
-				try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
-					Files.copy(content, Channels.newOutputStream(file));
+				try (FileChannel source = FileChannel.open(content);
+						FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
+					for (long done = 0; done < source.size();) {
+						done += source.transferTo(done, SYNC_BYTES, file);
+						file.force(false);
+					}
 					file.force(true);
 				}
 				Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Repository implements AutoCloseable {
 
-	/** The fastest regular level, since the server shares its processors with this. */
-	private static final int COMPRESSION_LEVEL = 1;
+	/** Only removes repetitions, since the server shares its processors with this. */
+	private static final int COMPRESSION_LEVEL = -1;
 
 	private static final int BUFFER_BYTES = 128 << 10;
 

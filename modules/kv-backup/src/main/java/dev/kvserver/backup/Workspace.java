@@ -92,7 +92,7 @@ final class Workspace implements AutoCloseable {
 
 	/** Deletes what an earlier process has left. */
 	static void clean(BackupOwner owner) {
-		if (owner.workDirectory() != null) {
+		if (owner.workDirectory() != null && Files.exists(owner.workDirectory())) {
 			delete(owner.workDirectory());
 		}
 	}

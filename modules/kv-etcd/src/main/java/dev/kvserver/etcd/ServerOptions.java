@@ -143,8 +143,7 @@ final class ServerOptions {
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
 				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers)
 			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
-			// For the same reason, such a single server must remain one.
-			.withGrowth((restores && peers == null) ? null : ClusterFlags.growth(this.values));
+			.withGrowth(ClusterFlags.growth(this.values));
 	}
 
 	/** Imported data has no other members, unless etcdutl has restored it for them. */

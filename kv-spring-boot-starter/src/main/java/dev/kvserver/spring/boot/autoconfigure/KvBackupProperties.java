@@ -45,7 +45,7 @@ public class KvBackupProperties implements KvPropertyGroup {
 	/**
 	 * How far back any moment can be restored. The newest verified backup is always kept.
 	 */
-	@DurationUnit(ChronoUnit.SECONDS)
+	@DurationUnit(ChronoUnit.DAYS)
 	private Duration retention = Duration.ofDays(7);
 
 	/**

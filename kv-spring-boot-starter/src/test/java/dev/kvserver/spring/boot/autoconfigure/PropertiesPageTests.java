@@ -30,7 +30,7 @@ class PropertiesPageTests {
 			variable is logged as a warning.
 
 			Write durations and sizes with their unit: `10s`, `5m`, `64KB`. Without one, a duration is in seconds,
-			or in milliseconds where its default value is, and a size is in bytes.
+			or in milliseconds or days where its default value is, and a size is in bytes.
 			""";
 
 	@Test

@@ -18,6 +18,9 @@ import org.rocksdb.Snapshot;
  */
 final class RocksScan implements Storage.Scan {
 
+	/** A pinned state is read as a whole, which would take a call for each block. */
+	private static final int READ_AHEAD_BYTES = 256 << 10;
+
 	private final RocksStorage storage;
 
 	private final byte[] from;
@@ -33,6 +36,8 @@ final class RocksScan implements Storage.Scan {
 
 	private boolean started;
 
+	private boolean valid;
+
 	private boolean closed;
 
 	/** Must be called while the store is held open. */
@@ -45,7 +50,7 @@ final class RocksScan implements Storage.Scan {
 		this.end = (storedEnd != null) ? new Slice(storedEnd) : null;
 		this.options = new ReadOptions().setFillCache(false);
 		if (snapshot != null) {
-			this.options.setSnapshot(snapshot);
+			this.options.setSnapshot(snapshot).setReadaheadSize(READ_AHEAD_BYTES);
 		}
 		if (this.end != null) {
 			this.options.setIterateUpperBound(this.end);
@@ -62,10 +67,11 @@ final class RocksScan implements Storage.Scan {
 				this.started = true;
 				this.iterator.seek(this.from);
 			}
-			else if (this.iterator.isValid()) {
+			else if (this.valid) {
 				this.iterator.next();
 			}
-			if (this.iterator.isValid()) {
+			this.valid = this.iterator.isValid();
+			if (this.valid) {
 				return true;
 			}
 			this.iterator.status();
@@ -106,7 +112,7 @@ final class RocksScan implements Storage.Scan {
 
 	private void requireEntry() {
 		requireOpen();
-		if (!this.started || !this.iterator.isValid()) {
+		if (!this.valid) {
 			throw new NoSuchElementException();
 		}
 	}
