@@ -7,6 +7,7 @@ import ssl
 import subprocess
 import sys
 import tempfile
+import time
 import urllib.request
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -59,6 +60,26 @@ def output(command):
     if done.returncode:
         sys.exit(f'{command}: {done.stdout}{done.stderr}')
     return done.stdout
+
+
+@contextmanager
+def timed(row):
+    """Prints the duration of a block as the row of a table."""
+    begin = time.monotonic()
+    yield
+    print(f'| {row} | {time.monotonic() - begin:.1f} s |', flush=True)
+
+
+def load_command(member, operation, **flags):
+    return [GO / 'bin' / 'load', *(f'-{name}={value}' for name, value in flags.items()), operation, member.address]
+
+
+def load(member, operation, **flags):
+    """Returns the figures of the program load, and the processor time of the server: in all, and for each call."""
+    before = cpu_seconds(member.process)
+    figures = json.loads(output(load_command(member, operation, **flags)))
+    seconds = cpu_seconds(member.process) - before
+    return {**figures, 'cpu': seconds, 'micros': 1e6 * seconds / figures['count']}
 
 
 def post(address, path, body, timeout=30, certificate=None):

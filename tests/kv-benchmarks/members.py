@@ -23,6 +23,7 @@ class Member:
         self.cluster, self.name, self.state = cluster, f'm{number}', state
         self.address, self.listening = f'127.0.0.1:{free_port()}', f'127.0.0.1:{free_port()}'
         self.peer = self.listening  # where the others reach it
+        self.data = f'{cluster.directory}/{self.name}'
         self.process = None
 
     def start(self, processors=ALL_PROCESSORS):
@@ -30,18 +31,24 @@ class Member:
             os.sched_setaffinity(0, processors)
             PRCTL(PR_SET_PTRACER, ANY_PROCESS)  # allows strace without root
 
-        with open(f'{self.cluster.directory}/{self.name}.log', 'ab') as log:
+        with open(f'{self.data}.log', 'ab') as log:
             self.process = subprocess.Popen(
-                [self.cluster.program, f'--name={self.name}', f'--data-dir={self.cluster.directory}/{self.name}',
+                [self.cluster.program, f'--name={self.name}', f'--data-dir={self.data}',
                  f'--listen-client-urls=http://{self.address}', f'--advertise-client-urls=http://{self.address}',
                  f'--listen-peer-urls=http://{self.listening}', f'--initial-advertise-peer-urls=http://{self.peer}',
                  '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members),
-                 f'--initial-cluster-state={self.state}', '--quota-backend-bytes=8589934592', '--log-level=warn'],
+                 f'--initial-cluster-state={self.state}', '--quota-backend-bytes=8589934592', '--log-level=warn',
+                 *self.cluster.flags],
                 stdout=log, stderr=log, preexec_fn=prepare)
 
     def stop(self, with_signal=signal.SIGTERM):
         self.process.send_signal(with_signal)
         self.process.wait()
+
+    def erase(self):
+        self.stop(signal.SIGKILL)
+        shutil.rmtree(self.data)
+        os.sync()
 
     def status(self):
         return post(self.address, '/v3/maintenance/status', {}, 5)
@@ -51,7 +58,8 @@ class Member:
 
     def await_read(self):
         """Waits for a linearizable read, so until the member has all writes that were acknowledged before."""
-        for _ in range(3000):
+        deadline = time.monotonic() + 1800
+        while self.process.poll() is None and time.monotonic() < deadline:
             try:
                 return post(self.address, '/v3/kv/range', {'key': ENTRY['key']}, 10)
             except OSError:
@@ -61,7 +69,7 @@ class Member:
 
 class Cluster:
     def __init__(self, name, program, size=3):
-        self.name, self.program = name, str(program)
+        self.name, self.program, self.flags = name, str(program), []
         self.directory = tempfile.mkdtemp(prefix='cluster-', dir=TARGET)
         self.members = [Member(self, number, 'new') for number in range(size)]
 

@@ -15,7 +15,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- Tests that need installed programs or an idle machine are not part of the normal build. -->
 		<conformance.groups/>
-		<conformance.excluded-groups>real-etcd,check-perf</conformance.excluded-groups>
+		<conformance.excluded-groups>real-etcd,check-perf,s3</conformance.excluded-groups>
 	</properties>
 
 	<dependencies>
@@ -30,6 +30,11 @@
 		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-backup-s3</artifactId>
+			<scope>test</scope>
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -1,0 +1,247 @@
+package dev.kvserver.conformance.clients;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.backup.BackupException;
+import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupProgress;
+import dev.kvserver.backup.BackupStore;
+import dev.kvserver.backup.Backups;
+import dev.kvserver.backup.s3.S3Location;
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.KvCache;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.conformance.process.CommandLine;
+import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.conformance.process.S3Process;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Backups in real S3 servers, by processes of the command. */
+@Tag("s3")
+@ParameterizedClass
+@ValueSource(strings = { "minio", "weed" })
+@SuppressWarnings("NullAway.Init")
+class S3BackupTests {
+
+	private static final String READY = "ready to serve client requests";
+
+	private static S3Process s3;
+
+	private final List<CommandProcess> members = new ArrayList<>();
+
+	@Parameter
+	String program;
+
+	@TempDir
+	Path directory;
+
+	@BeforeParameterizedClassInvocation
+	static void startS3(String program) {
+		s3 = new S3Process(program);
+		s3.start();
+	}
+
+	@AfterParameterizedClassInvocation(injectArguments = false)
+	static void stopS3() {
+		s3.close();
+	}
+
+	@AfterEach
+	void stopMembers() {
+		this.members.forEach(CommandProcess::close);
+	}
+
+	@Test
+	void objectsOfAnySizeAndNumberStayWithinTheirPrefix() throws IOException {
+		byte[] large = new byte[11 << 20];
+		new SplittableRandom(1).nextBytes(large);
+		Path small = Files.writeString(this.directory.resolve("small"), "1");
+		try (BackupStore store = open("backups/a", S3Process.SECRET_KEY);
+				BackupStore other = open("backups/ab", S3Process.SECRET_KEY)) {
+			assertThat(store.list("")).isEmpty();
+			other.put("large", small);
+			store.put("large", small);
+			store.put("large", Files.write(this.directory.resolve("large"), large));
+			assertThat(store.list("")).isEqualTo(Map.of("large", (long) large.length));
+			try (InputStream in = requireNonNull(store.get("large"))) {
+				assertThat(in.readAllBytes()).isEqualTo(large);
+			}
+			IntStream.range(0, 1_001).parallel().forEach((number) -> store.put("many/" + number, small));
+			assertThat(store.list("many/")).hasSize(1_001);
+			store.delete("large");
+			store.delete("large");
+			assertThat(store.get("large")).isNull();
+			assertThat(other.list("")).containsOnlyKeys("large");
+		}
+	}
+
+	@Test
+	void onlyOldUploadsOfBackupsAreAborted() {
+		assertThat(s3.request("PUT", "uploads").exit()).isZero();
+		s3.request("POST", "uploads/1Z-0a/snapshots/own?uploads=");
+		s3.request("POST", "uploads/foreign?uploads=");
+		try (BackupStore store = open("uploads", S3Process.SECRET_KEY)) {
+			store.deleteUnfinished(Instant.now().minusSeconds(3600));
+			assertThat(s3.request("GET", "uploads?uploads=").output()).contains("/own", "foreign");
+			store.deleteUnfinished(Instant.now().plusSeconds(3600));
+			String left = s3.request("GET", "uploads?uploads=").output();
+			assertThat(left).contains("foreign");
+			// SeaweedFS does not say when an upload has begun.
+			assertThat(left.contains("/own")).isEqualTo(this.program.equals("weed"));
+		}
+	}
+
+	@Test
+	void aMissingBucketOrAWrongSecretIsNotAnEmptyBucket() {
+		try (BackupStore missing = open("missing/a", S3Process.SECRET_KEY);
+				BackupStore denied = open("backups/a", "hunter2")) {
+			assertThatExceptionOfType(BackupException.class).isThrownBy(() -> missing.list(""))
+				.withMessageContaining("create the bucket");
+			assertThatExceptionOfType(BackupException.class).isThrownBy(() -> denied.list(""))
+				.withMessageContaining("AWS_ACCESS_KEY_ID")
+				.withMessageNotContaining("hunter2");
+		}
+	}
+
+	@Test
+	void threeErasedMembersReturnAndTheirWatchersEndWithTheRightContent() throws IOException {
+		Path key = Files.writeString(this.directory.resolve("key"), "A".repeat(43) + "=\n");
+		List<String> flags = List.of("--backup-location=" + s3.location("backups/cluster"), "--backup-key-file=" + key);
+		List<String> endpoints = startCluster(flags);
+		try (GrpcKvStore store = GrpcKvStore.builder(endpoints).requestTimeout(Duration.ofMinutes(1)).build();
+				KvClient client = KvClient.builder(store).build();
+				KvCache cache = KvCache.open(client, "k/");
+				CommandLine.Running watcher = CommandLine
+					.start(concat(List.of("etcd/bin/mirror"), endpoints.toArray(String[]::new)))) {
+			long first = client.put("k/a", "1");
+			awaitArchived(client.put("k/b", "1"));
+			s3.suspend();
+			client.put("k/lost", "1");
+			client.delete("k/b");
+			long lost = client.put("k/a", "lost");
+			awaitContent(cache, watcher, "k/a:lost k/lost:1");
+			this.members.forEach(CommandProcess::lose);
+			this.members.forEach(CommandProcess::start);
+			s3.resume();
+			this.members.forEach((member) -> member.awaitLog(READY));
+			awaitContent(cache, watcher, "k/a:1 k/b:1");
+			assertThat(client.put("k/c", "1")).isGreaterThan(lost);
+			awaitContent(cache, watcher, "k/a:1 k/b:1 k/c:1");
+
+			List<String> restore = concat(List.of("backup", "restore", "--revision=" + first),
+					flags.toArray(String[]::new));
+			run(CommandProcess.command(concat(restore, "--prefix=k/", "--endpoints=" + endpoints.get(0))));
+			awaitContent(cache, watcher, "k/a:1");
+			Path file = this.directory.resolve("restored.db");
+			run(CommandProcess.command(concat(restore, "--output=" + file)));
+			restoreWithEtcdutl(file);
+		}
+		finally {
+			s3.resume();
+		}
+	}
+
+	@Test
+	void etcdutlRestoresAnUnpackedSnapshot() throws IOException {
+		CommandProcess server = new CommandProcess(CommandProcess.randomNetwork() + 1,
+				List.of("--backup-location=" + s3.location("backups/single")));
+		this.members.add(server);
+		server.start();
+		server.awaitLog("Verified the backup");
+		try (BackupStore store = open("backups/single", S3Process.SECRET_KEY);
+				InputStream in = requireNonNull(store.get(store.list("")
+					.keySet()
+					.stream()
+					.filter((name) -> name.endsWith(".db.zst"))
+					.findAny()
+					.orElseThrow()))) {
+			Files.copy(in, this.directory.resolve("snapshot.db.zst"));
+		}
+		run(List.of("zstd", "--decompress", this.directory.resolve("snapshot.db.zst").toString()));
+		restoreWithEtcdutl(this.directory.resolve("snapshot.db"));
+	}
+
+	private List<String> startCluster(List<String> flags) {
+		String network = CommandProcess.randomNetwork();
+		List<String> hosts = List.of(network + 1, network + 2, network + 3);
+		String cluster = hosts.stream()
+			.map((host) -> host + "=http://" + host + ":2380")
+			.collect(Collectors.joining(","));
+		hosts.forEach((host) -> this.members.add(new CommandProcess(host, concat(flags, "--autopilot",
+				"--initial-cluster=" + cluster, "--backup-restore=if-empty", "--backup-interval=1s"))));
+		this.members.forEach(CommandProcess::start);
+		this.members.forEach((member) -> member.awaitLog(READY));
+		awaitArchived(1);
+		return this.members.stream().map(CommandProcess::name).toList();
+	}
+
+	private static void awaitArchived(long revision) {
+		try (Backups backups = new Backups(location("backups/cluster", S3Process.SECRET_KEY), BackupKeys.NONE,
+				BackupProgress.NONE)) {
+			await("revision " + revision).until(backups::list,
+					(timelines) -> timelines.stream()
+						.filter((each) -> each.verified() != null)
+						.flatMap((each) -> each.ranges().stream())
+						.anyMatch((range) -> range.lastRevision() >= revision));
+		}
+	}
+
+	private static void awaitContent(KvCache cache, CommandLine.Running watcher, String content) {
+		await("the cache").until(() -> cache.getAll()
+			.stream()
+			.map((entry) -> entry.keyText() + ":" + entry.text())
+			.collect(Collectors.joining(" ")), content::equals);
+		watcher.readUntil("map[" + content + "]");
+	}
+
+	private void restoreWithEtcdutl(Path file) {
+		run(List.of("etcd/bin/etcdutl", "snapshot", "status", file.toString()));
+		run(List.of("etcd/bin/etcdutl", "snapshot", "restore", file.toString(),
+				"--data-dir=" + this.directory.resolve("etcd")));
+	}
+
+	private static void run(List<String> command) {
+		CommandLine.Result result = CommandLine.run(command, "");
+		assertThat(result.exit()).as("%s", result).isZero();
+	}
+
+	private static List<String> concat(List<String> first, String... more) {
+		return Stream.concat(first.stream(), Stream.of(more)).toList();
+	}
+
+	private static BackupStore open(String path, String secret) {
+		return location(path, secret).open();
+	}
+
+	private static BackupLocation location(String path, String secret) {
+		return ((S3Location) BackupLocation.of(s3.location(path))).withCredentials(S3Process.ACCESS_KEY, secret);
+	}
+
+}

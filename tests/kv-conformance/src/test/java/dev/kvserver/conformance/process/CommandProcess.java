@@ -1,0 +1,71 @@
+package dev.kvserver.conformance.process;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+
+import static dev.kvserver.testing.Waiting.await;
+
+/** The command of the distribution, with the credentials for an {@link S3Process}. */
+public final class CommandProcess extends RestartableProcess {
+
+	private final String host;
+
+	private final List<String> flags;
+
+	/**
+	 * Creates a server without starting it.
+	 * @param host its name and its address, on which it has etcd's usual ports
+	 * @param flags further flags
+	 */
+	public CommandProcess(String host, List<String> flags) {
+		super("command-");
+		this.host = host;
+		this.flags = flags;
+		servesOn(2379);
+	}
+
+	/** Returns the beginning of loopback addresses that no other test uses. */
+	public static String randomNetwork() {
+		return "127." + ThreadLocalRandom.current().nextInt(1, 255) + "." + ThreadLocalRandom.current().nextInt(1, 255)
+				+ ".";
+	}
+
+	/** Returns the command line for these arguments. */
+	public static List<String> command(List<String> arguments) {
+		List<String> command = new ArrayList<>(List.of("env", "JAVA_OPTS=-XX:TieredStopAtLevel=1"));
+		command.addAll(S3Process.CREDENTIALS);
+		command.add(Path.of("../../modules/kv-etcd/target/etcd/bin/etcd").toAbsolutePath().toString());
+		command.addAll(arguments);
+		return command;
+	}
+
+	@Override
+	public String name() {
+		return this.host + ":" + port();
+	}
+
+	/** Does not wait until the server is ready, since that can need other members. */
+	@Override
+	public void start() {
+		List<String> command = command(this.flags);
+		command.addAll(List.of("--name=" + this.host, "--data-dir=data", "--listen-client-urls=http://" + name(),
+				"--advertise-client-urls=http://" + name(), "--listen-peer-urls=http://" + this.host + ":2380"));
+		run(command, Pattern.compile("^"), Duration.ofMinutes(2));
+	}
+
+	/** Blocks until the log has this text. */
+	public void awaitLog(String text) {
+		await(text).until(() -> String.join("\n", output()), (log) -> log.contains(text));
+	}
+
+	/** Kills the server, and deletes its data. */
+	public void lose() {
+		kill();
+		TemporaryDirectory.delete(directory().resolve("data"));
+	}
+
+}
