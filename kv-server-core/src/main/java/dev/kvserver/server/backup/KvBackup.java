@@ -67,7 +67,7 @@ public interface KvBackup {
 		 */
 		KvBackupStatus status();
 
-		/** Saves the last changes and stops. Blocks for a few seconds at most. */
+		/** Saves the last changes and stops. Blocks for 15 seconds at most. */
 		@Override
 		void close();
 

@@ -2,6 +2,8 @@ package dev.kvserver.backup;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -10,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
+import com.google.common.collect.Comparators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +97,11 @@ final class Archiver {
 				begin("no timeline ends in the history of this data");
 			}
 			else if (!own.equals(this.known.get(own.name()))
-					|| !own.writer().equals(Manifest.Writer.of(this.source.owner(), own.writer().sequence()))) {
+					|| own.lastUse().isBefore(Manifest.start(this.known.lastKey()))
+					|| !own.writer()
+						.equals(Manifest.Writer.of(this.source.owner(), own.writer().sequence(),
+								own.writer().time()))) {
+				// This also shows that a newer timeline has not taken over.
 				write(own);
 			}
 			upload();
@@ -126,8 +133,8 @@ final class Archiver {
 	private boolean stopIfReplaced() {
 		for (Manifest other : this.known.values()) {
 			Manifest parent = this.known.get(other.origin().parent());
-			if (!this.replaced && this.source.owner().single() && other.writer().single() && other.origin().restored()
-					&& parent != null && parent.origin().history() == this.source.history()) {
+			if (!this.replaced && this.source.owner().single() && parent != null && other.replaces(parent)
+					&& parent.origin().history() == this.source.history()) {
 				this.replaced = true;
 				this.source.stop(new MembershipException(
 						"another server has restored the backup of this one at %s, and continues it as the timeline %s"
@@ -169,11 +176,10 @@ final class Archiver {
 
 	private @Nullable String findRival() {
 		Manifest mine = this.current;
-		Instant recently = this.source.owner().clock().now().minus(Catalog.ABANDONED);
 		return this.known.values()
 			.stream()
 			.filter((other) -> mine != null && other.writer().clusterId() == mine.writer().clusterId()
-					&& other.competesWith(mine) && other.lastChange().isAfter(recently))
+					&& other.isRivalOf(mine))
 			.map(Manifest::name)
 			.findFirst()
 			.orElse(null);
@@ -199,14 +205,21 @@ final class Archiver {
 		// ahead.
 		Instant start = this.known.values()
 			.stream()
-			.map((each) -> each.lastChange().plusMillis(1))
-			.reduce(now.time(), (a, b) -> a.isAfter(b) ? a : b);
+			.map((each) -> each.lastUse().plusMillis(1))
+			.reduce(now.time(), Comparators::max);
 		Manifest next = new Manifest(Manifest.newName(start),
-				new Manifest.Origin(history, (restored != null) ? restored : parent, restored != null),
-				Manifest.Writer.of(this.source.owner(), 0),
+				new Manifest.Origin(history,
+						(restored != null) ? restored : parent.isEmpty() ? restoredByHand(position) : parent,
+						restored != null, position.revision()),
+				Manifest.Writer.of(this.source.owner(), 0, start),
 				new Manifest.Head(now, this.source.fingerprint(position.revision()), 0), List.of(), null);
+		Manifest lost = this.current;
 		write(next);
-		if (parent.isEmpty()) {
+		if (parent.isEmpty() && lost != null) {
+			logger.error("The timeline {} has vanished from {}, or is damaged. Backups begin again as {}", lost.name(),
+					this.repository.location(), next.name());
+		}
+		else if (parent.isEmpty()) {
 			logger.info("Backups go to the new timeline {} at {}", next.name(), this.repository.location());
 		}
 		else {
@@ -215,6 +228,21 @@ final class Archiver {
 							+ "end of {} and the next snapshot cannot be restored",
 					position.revision(), next.name(), reason, parent);
 		}
+	}
+
+	/**
+	 * Returns the timeline whose place a restored file takes, or nothing. Such a file is
+	 * known by its revision.
+	 */
+	private String restoredByHand(StorePosition position) {
+		boolean shared = this.known.values().stream().map((each) -> each.writer().clusterId()).distinct().count() > 1;
+		return this.known.values()
+			.stream()
+			.filter((each) -> !shared || each.writer().clusterId() == this.source.owner().clusterId())
+			.max(Comparator.comparing(Manifest::lastUse))
+			.filter((last) -> position.revision() - last.head().position().revision() >= Catalog.BUMP_MIN)
+			.map(Manifest::name)
+			.orElse("");
 	}
 
 	private void upload() throws IOException {
@@ -269,7 +297,11 @@ final class Archiver {
 	}
 
 	private void write(Manifest manifest) throws IOException {
-		Manifest next = manifest.with(Manifest.Writer.of(this.source.owner(), manifest.writer().sequence() + 1));
+		Instant time = this.known.keySet()
+			.stream()
+			.map((name) -> Manifest.start(name).plusMillis(1))
+			.reduce(this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS), Comparators::max);
+		Manifest next = manifest.with(Manifest.Writer.of(this.source.owner(), manifest.writer().sequence() + 1, time));
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			this.repository.write(next, workspace);
 		}

@@ -47,7 +47,7 @@ public interface BackupStore extends AutoCloseable {
 
 	/**
 	 * Prepares the location for uploads. Called by a server that makes backups, before it
-	 * lists them for the first time, and after failures.
+	 * lists them for the first time.
 	 */
 	default void prepare() {
 	}

@@ -118,6 +118,21 @@ final class Keeper {
 	private Manifest takeSnapshot(String timeline) throws IOException {
 		// Nothing is packed for a location that does not work.
 		this.archiver.update(timeline, UnaryOperator.identity());
+		Repository.Packed snapshot = uploadSnapshot(timeline);
+		Manifest next = this.archiver.update(timeline,
+				(manifest) -> manifest
+					.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())
+					.with(new Manifest.Head(manifest.head().end(), manifest.head().fingerprint(),
+							Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes()))));
+		logger.info("Saved a snapshot of revision {} with {} bytes to {}", snapshot.object().revision(),
+				snapshot.sizeBytes(), this.repository.location());
+		this.snapshotNeeded = false;
+		this.retentionDue = true;
+		return next;
+	}
+
+	/** A restore finds the snapshot even if no manifest names it. Any thread. */
+	Repository.Packed uploadSnapshot(String timeline) throws IOException {
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			Repository.Packed snapshot;
 			try (BackupSource.State state = this.source.pin()) {
@@ -126,16 +141,7 @@ final class Keeper {
 						this.repository.keys().currentId(), ""), workspace, state::writeSnapshot);
 			}
 			this.repository.upload(snapshot);
-			Manifest next = this.archiver.update(timeline,
-					(manifest) -> manifest
-						.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())
-						.with(new Manifest.Head(manifest.head().end(), manifest.head().fingerprint(),
-								Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes()))));
-			logger.info("Saved a snapshot of revision {} with {} bytes to {}", snapshot.object().revision(),
-					snapshot.sizeBytes(), this.repository.location());
-			this.snapshotNeeded = false;
-			this.retentionDue = true;
-			return next;
+			return snapshot;
 		}
 	}
 
@@ -166,9 +172,11 @@ final class Keeper {
 			throw BackupException.damaged(this.damage);
 		}
 		logger.info("Verified the backup of revision {}: {}", position.revision(), live);
+		Manifest.Verified last = manifest.verified();
+		long repairIndex = !this.damage.isEmpty() ? snapshot.index() : (last != null) ? last.repairIndex() : 0;
 		boolean idle = this.damage.isEmpty() && manifest.head().position().equals(this.verifiedHead);
 		Manifest next = this.archiver.update(timeline, (each) -> (idle && isNoted(each, snapshot)) ? each
-				: each.with(new Manifest.Verified(time, snapshot.index())));
+				: each.with(new Manifest.Verified(time, snapshot.index(), repairIndex)));
 		this.damage = "";
 		this.verificationNeeded = false;
 		this.verified = time;

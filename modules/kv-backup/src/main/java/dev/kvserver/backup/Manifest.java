@@ -2,6 +2,7 @@ package dev.kvserver.backup;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,6 +43,9 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	static final String NAME = "\\d{8}T\\d{6}\\.\\d{3}Z-[0-9a-f]{8}";
 
+	/** A timeline that was not used for so much longer than another one was given up. */
+	private static final Duration ABANDONED = Duration.ofDays(1);
+
 	private static final String FORMAT = "format=1\n";
 
 	private static final String CHECKSUM = "checksum=";
@@ -63,9 +67,9 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		return start(this.name);
 	}
 
-	/** Returns the time of the last change, or else that of the start. */
-	Instant lastChange() {
-		return Collections.max(List.of(start(), this.head.end().time()));
+	/** Returns when a server is last known to have run with this data. */
+	Instant lastUse() {
+		return Collections.max(List.of(start(), this.writer.time));
 	}
 
 	@Nullable BackupObject newestSnapshot() {
@@ -73,13 +77,33 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	/**
-	 * Whether another server or cluster has written this timeline while that one was in
-	 * use.
+	 * Whether a restore cannot tell if this timeline or another one has the right data:
+	 * both were in use at the same time, or the later one lacks what the earlier one has.
 	 */
 	boolean competesWith(Manifest other) {
-		return this.origin.history != other.origin.history && lastChange().isAfter(other.start())
-				&& other.lastChange().isAfter(start()) && !this.name.equals(other.origin.parent)
-				&& !other.name.equals(this.origin.parent);
+		if (this.name.compareTo(other.name) > 0) {
+			return other.competesWith(this);
+		}
+		return this.origin.history != other.origin.history && !other.replaces(this)
+				&& (lastUse().isAfter(other.start()) || other.origin.revision < this.head.position().revision());
+	}
+
+	/** Whether this timeline competes with another one, and was not given up for it. */
+	boolean isRivalOf(Manifest other) {
+		return competesWith(other) && lastUse().plus(ABANDONED).isAfter(other.lastUse());
+	}
+
+	/**
+	 * Whether this is the timeline of a single server that makes that of another stop.
+	 */
+	boolean replaces(Manifest other) {
+		return this.origin.restored && this.origin.parent.equals(other.name) && this.writer.single
+				&& other.writer.single;
+	}
+
+	/** Whether no key was ever written. */
+	boolean isBlank() {
+		return this.head.position().revision() <= 1;
 	}
 
 	Manifest with(Writer next) {
@@ -104,10 +128,12 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		line.accept("history", this.origin.history);
 		line.accept("parent", this.origin.parent);
 		line.accept("restored", this.origin.restored);
+		line.accept("first-revision", this.origin.revision);
 		line.accept("cluster", Long.toHexString(this.writer.clusterId));
 		line.accept("token-hash", this.writer.tokenHash);
 		line.accept("single", this.writer.single);
 		line.accept("sequence", this.writer.sequence);
+		line.accept("written", this.writer.time);
 		line.accept("index", this.head.position().index());
 		line.accept("revision", this.head.position().revision());
 		line.accept("time", this.head.end.time());
@@ -116,6 +142,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		if (this.verified != null) {
 			line.accept("verified", this.verified.time);
 			line.accept("verified-snapshot-index", this.verified.snapshotIndex);
+			line.accept("repair-index", this.verified.repairIndex);
 		}
 		for (int i = 0; i < this.snapshots.size(); i++) {
 			line.accept("snapshot." + i, this.snapshots.get(i).name());
@@ -149,12 +176,16 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 				Instant.parse(value.apply("time")));
 		return new Manifest(name,
 				new Origin(number.applyAsLong("history"), value.apply("parent"),
-						Boolean.parseBoolean(value.apply("restored"))),
+						Boolean.parseBoolean(value.apply("restored")), number.applyAsLong("first-revision")),
 				new Writer(Long.parseUnsignedLong(value.apply("cluster"), 16), value.apply("token-hash"),
-						Boolean.parseBoolean(value.apply("single")), number.applyAsLong("sequence")),
+						Boolean.parseBoolean(value.apply("single")), number.applyAsLong("sequence"),
+						Instant.parse(value.apply("written"))),
 				new Head(end, (int) number.applyAsLong("fingerprint"), number.applyAsLong("bytes-until-snapshot")),
-				snapshots, lines.containsKey("verified") ? new Verified(Instant.parse(value.apply("verified")),
-						number.applyAsLong("verified-snapshot-index")) : null);
+				snapshots,
+				lines.containsKey("verified")
+						? new Verified(Instant.parse(value.apply("verified")),
+								number.applyAsLong("verified-snapshot-index"), number.applyAsLong("repair-index"))
+						: null);
 	}
 
 	/**
@@ -162,9 +193,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 *
 	 * @param history see {@link BackupSource#history()}
 	 * @param parent the timeline whose data this one continues; empty for none
-	 * @param restored whether the data was restored from the parent
+	 * @param restored whether the server has restored the parent by itself
+	 * @param revision the revision at which it has begun
 	 */
-	record Origin(long history, String parent, boolean restored) {
+	record Origin(long history, String parent, boolean restored, long revision) {
 
 	}
 
@@ -176,12 +208,14 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * @param single whether it is a single server
 	 * @param sequence the number of writes, by which a late one of a former leader is
 	 * known
+	 * @param time the time of the write, but after the start of all timelines that the
+	 * writer has seen
 	 */
-	record Writer(long clusterId, String tokenHash, boolean single, long sequence) {
+	record Writer(long clusterId, String tokenHash, boolean single, long sequence, Instant time) {
 
-		static Writer of(BackupOwner owner, long sequence) {
+		static Writer of(BackupOwner owner, long sequence, Instant time) {
 			String hash = Hashing.sha256().hashString(owner.token(), StandardCharsets.UTF_8).toString();
-			return new Writer(owner.clusterId(), hash.substring(0, 16), owner.single(), sequence);
+			return new Writer(owner.clusterId(), hash.substring(0, 16), owner.single(), sequence, time);
 		}
 
 	}
@@ -207,8 +241,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 *
 	 * @param time when the live data was read for it
 	 * @param snapshotIndex the index of the snapshot that was restored
+	 * @param repairIndex the index of the last snapshot that was taken because of damage,
+	 * 0 for none
 	 */
-	record Verified(Instant time, long snapshotIndex) {
+	record Verified(Instant time, long snapshotIndex, long repairIndex) {
 
 	}
 

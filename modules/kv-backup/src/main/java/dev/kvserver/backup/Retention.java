@@ -70,6 +70,8 @@ final class Retention {
 
 	private List<BackupObject> kept(Manifest manifest) {
 		long verified = requireNonNull(manifest.verified()).snapshotIndex();
+		// The segments up to there do not lead to every moment.
+		long repaired = requireNonNull(manifest.verified()).repairIndex();
 		List<BackupObject> all = manifest.snapshots();
 		List<BackupObject> kept = new ArrayList<>();
 		for (int i = 0; i < all.size(); i++) {
@@ -78,7 +80,7 @@ final class Retention {
 			if (snapshot.index() <= verified && !time.isAfter(this.limit)) {
 				kept.clear();
 			}
-			if (kept.isEmpty() || snapshot.index() == verified || i == all.size() - 1
+			if (kept.isEmpty() || snapshot.index() == verified || snapshot.index() <= repaired || i == all.size() - 1
 					|| time.isAfter(this.now.minus(DAY))
 					|| !kept.get(kept.size() - 1).end().time().plus(DAY).isAfter(time)) {
 				kept.add(snapshot);
@@ -119,9 +121,9 @@ final class Retention {
 			return null;
 		}
 		boolean same = parent.origin().history() == child.origin().history()
-				|| parent.writer().clusterId() == child.writer().clusterId()
-				|| (parent.writer().single() && child.writer().single());
-		return (same && parent.lastChange().isBefore(child.start().plus(Duration.ofMinutes(1)))) ? parent : null;
+				|| parent.writer().clusterId() == child.writer().clusterId() || child.replaces(parent);
+		return (same && !parent.competesWith(child)
+				&& parent.lastUse().isBefore(child.start().plus(Duration.ofMinutes(1)))) ? parent : null;
 	}
 
 }

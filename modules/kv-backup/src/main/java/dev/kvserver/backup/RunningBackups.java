@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
@@ -15,6 +17,8 @@ import dev.kvserver.server.report.KvBackupStatus;
 
 /** The backups of a member: their two threads, when these work, and their status. */
 final class RunningBackups implements KvBackup.Running {
+
+	private static final Logger logger = LoggerFactory.getLogger(RunningBackups.class);
 
 	/**
 	 * Changes of this size are archived at once, so that a compaction cannot take them.
@@ -42,6 +46,9 @@ final class RunningBackups implements KvBackup.Running {
 	private volatile long roundTerm = -1;
 
 	private long roundNanos;
+
+	/** Whether the last round has left nothing to upload. */
+	private volatile boolean finished;
 
 	private RunningBackups(BackupOptions options, BackupSource source) {
 		Duration interval = options.interval();
@@ -74,12 +81,19 @@ final class RunningBackups implements KvBackup.Running {
 		if (last ? uploading && (backlog != null || this.roundTerm < 0)
 				: retry || term != this.roundTerm || isDue(backlog)) {
 			this.roundNanos = System.nanoTime();
-			if (retry || this.roundTerm < 0) {
+			// A directory that vanishes later has probably been unmounted.
+			if (this.roundTerm < 0) {
 				open.repository().store().prepare();
 			}
 			open.archiver().run(uploading);
 			this.roundTerm = term;
 		}
+		Manifest manifest = open.archiver().current();
+		if (last && uploading && manifest != null && manifest.newestSnapshot() == null
+				&& !open.archiver().isReplaced()) {
+			open.keeper().uploadSnapshot(manifest.name());
+		}
+		this.finished = last;
 	}
 
 	private Parts open() {
@@ -152,8 +166,9 @@ final class RunningBackups implements KvBackup.Running {
 		}
 		String rival = (open != null) ? open.archiver().rival() : null;
 		if (rival != null) {
-			problems.add(("Another cluster with the same configuration writes to %s, to the timeline %s. An automatic "
-					+ "restore cannot choose between them, so give each one a location of its own")
+			problems.add(("Another cluster with the same configuration has written to %s, or this one has lost "
+					+ "data: it does not continue the timeline %s. An automatic restore cannot choose between them. "
+					+ "Restore or delete that timeline, or give each cluster a location of its own")
 				.formatted(this.options.location(), rival));
 		}
 		return problems;
@@ -162,7 +177,15 @@ final class RunningBackups implements KvBackup.Running {
 	@Override
 	public void close() {
 		this.keeping.close(Duration.ZERO);
-		this.archiving.close(LAST_UPLOAD);
+		// No other member uploads what a single server leaves.
+		this.archiving.close(this.source.owner().single()
+				? LAST_UPLOAD.plus(Collections.min(List.of(this.options.interval(), Duration.ofSeconds(10))))
+				: LAST_UPLOAD);
+		KvBackupStatus status = status();
+		if (!this.finished && this.source.owner().single() && !status.unarchived().isZero()) {
+			logger.error("The server stops at revision {}, but its backup at {} ends at revision {}. Keep its data",
+					this.source.position().revision(), status.location(), status.archivedRevision());
+		}
 		Parts open = this.parts;
 		if (open != null) {
 			open.repository().close();

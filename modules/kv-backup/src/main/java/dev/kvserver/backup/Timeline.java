@@ -163,9 +163,9 @@ final class Timeline {
 			.orElse(null);
 	}
 
-	Instant lastChange() {
+	Instant lastUse() {
 		StoreMoment end = end();
-		return (this.manifest != null) ? this.manifest.lastChange()
+		return (this.manifest != null) ? this.manifest.lastUse()
 				: (end != null) ? end.time() : Manifest.start(this.name);
 	}
 

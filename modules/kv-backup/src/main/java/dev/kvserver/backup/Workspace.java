@@ -79,7 +79,7 @@ final class Workspace implements AutoCloseable {
 			this.uncheckedBytes = 0;
 			if (this.reserveBytes > 0 && this.directory.toFile().getUsableSpace() < this.reserveBytes) {
 				throw BackupException.invalid(("The temporary files in %s would leave less than %d MB of the disk. "
-						+ "Backups need free space of up to three times the size of the database")
+						+ "Backups need up to three times the size of the database, and 1 GB more")
 					.formatted(this.directory.getParent(), this.reserveBytes >> 20));
 			}
 		}

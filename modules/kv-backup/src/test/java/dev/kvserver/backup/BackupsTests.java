@@ -56,6 +56,7 @@ class BackupsTests extends BackupFixture {
 		KvServer server = startVerified("data");
 		long revision = archive(server, "a", "1");
 		long last = archive(server, "a", "2");
+		server.close();
 		Path file = newFile();
 		RestoredState state = backups().restore(RestorePoint.at(revision), file, false);
 		KvServer restored = start(server("restored", this.options).restore(RestoreOptions.of(file)));

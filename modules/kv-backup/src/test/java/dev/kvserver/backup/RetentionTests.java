@@ -1,5 +1,7 @@
 package dev.kvserver.backup;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,6 +66,17 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
+	void aSnapshotAfterAHoleIsNotThinnedOut() throws IOException {
+		this.options = this.options.withVerifyInterval(Duration.ofMinutes(10));
+		KvServer server = startVerified(null);
+		long revision = archive(server, "a", "value");
+		Files.delete(file(objects().get(1)));
+		verifyAfter(server, Duration.ofMinutes(10));
+		run(server, 2);
+		assertThat(restored(RestorePoint.at(revision)).keys()).containsOnlyKeys("a");
+	}
+
+	@Test
 	void aLocationThatForbidsDeletionIsNoFailure() {
 		this.options = this.options.withRetention(Duration.ofHours(1));
 		this.location.fail("delete");
@@ -84,6 +97,8 @@ class RetentionTests extends BackupFixture {
 				archive(server, "a", "value");
 				names.add(status(server).timeline());
 			}
+			// The first timeline is given up.
+			this.offset = Duration.ofDays(2);
 		}
 		KvServer server = startVerified(null);
 		assertThat(backups().list()).hasSize(4);

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.store.snapshot;
 
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 
 import com.google.common.hash.Hashing;
 
@@ -11,6 +12,9 @@ import com.google.common.hash.Hashing;
  */
 final class LastChanges {
 
+	/** Such keys are dropped, since a queue can have had any number of them. */
+	static final long DELETED = -1;
+
 	/** Two halves of the hash, and the number of the change; 0 for a free slot. */
 	private static final int SLOT = 3;
 
@@ -18,10 +22,10 @@ final class LastChanges {
 
 	private int size;
 
-	/** Sets the number of a key, which is above 0. */
+	/** Sets the number of a key, which is above 0 or {@link #DELETED}. */
 	void put(byte[] key, long number) {
 		if (this.size >= this.slots.length / SLOT / 4 * 3) {
-			grow();
+			rebuild();
 		}
 		ByteBuffer hash = hash(key);
 		put(hash.getLong(0), hash.getLong(Long.BYTES), number);
@@ -53,12 +57,13 @@ final class LastChanges {
 		return at;
 	}
 
-	private void grow() {
+	private void rebuild() {
 		long[] old = this.slots;
-		this.slots = new long[Math.multiplyExact(SLOT, old.length / SLOT / 2 * 3)];
+		long live = IntStream.range(0, old.length / SLOT).filter((slot) -> old[SLOT * slot + 2] > 0).count();
+		this.slots = new long[Math.toIntExact(SLOT * (1024 + 2 * live))];
 		this.size = 0;
 		for (int at = 0; at < old.length; at += SLOT) {
-			if (old[at + 2] != 0) {
+			if (old[at + 2] > 0) {
 				put(old[at], old[at + 1], old[at + 2]);
 			}
 		}

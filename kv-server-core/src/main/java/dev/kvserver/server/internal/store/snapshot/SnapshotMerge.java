@@ -114,7 +114,9 @@ public final class SnapshotMerge {
 
 	private void note(StoredChange.Table table, byte[] key, byte @Nullable [] value, Storage others) {
 		if (table == StoredChange.Table.KEY) {
-			this.last.put(keyOf(key, requireNonNull(value)), ++this.number);
+			this.number++;
+			this.last.put(keyOf(key, requireNonNull(value)),
+					Revision.isTombstone(key) ? LastChanges.DELETED : this.number);
 			this.progress.accept(key.length + (long) value.length);
 		}
 		else {
