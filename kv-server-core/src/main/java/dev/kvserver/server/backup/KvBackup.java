@@ -52,6 +52,12 @@ public interface KvBackup {
 		 */
 		String name();
 
+		/**
+		 * Describes the state for users.
+		 * @return its revision and time
+		 */
+		String state();
+
 		/** Deletes the file. */
 		@Override
 		void close();

@@ -178,8 +178,8 @@ final class Archiver {
 		Manifest mine = this.current;
 		return this.known.values()
 			.stream()
-			.filter((other) -> mine != null && other.writer().clusterId() == mine.writer().clusterId()
-					&& other.isRivalOf(mine))
+			.filter((other) -> mine != null && (other.writer().clusterId() == mine.writer().clusterId()
+					|| other.origin().parent().equals(mine.name())) && other.isRivalOf(mine))
 			.map(Manifest::name)
 			.findFirst()
 			.orElse(null);

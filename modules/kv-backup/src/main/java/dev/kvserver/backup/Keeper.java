@@ -124,8 +124,9 @@ final class Keeper {
 					.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())
 					.with(new Manifest.Head(manifest.head().end(), manifest.head().fingerprint(),
 							Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes()))));
-		logger.info("Saved a snapshot of revision {} with {} bytes to {}", snapshot.object().revision(),
-				snapshot.sizeBytes(), this.repository.location());
+		logger.info("Saved a snapshot of revision {} with {} bytes to {}, encryption key: {}",
+				snapshot.object().revision(), snapshot.sizeBytes(), this.repository.location(),
+				snapshot.object().keyId());
 		this.snapshotNeeded = false;
 		this.retentionDue = true;
 		return next;

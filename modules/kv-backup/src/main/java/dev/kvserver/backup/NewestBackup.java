@@ -21,9 +21,10 @@ import dev.kvserver.server.failure.RestoreException;
  *
  * @param file the file
  * @param name the name of the timeline
+ * @param state its revision and time
  * @param workspace contains the file
  */
-record NewestBackup(Path file, String name, Workspace workspace) implements KvBackup.Fetched {
+record NewestBackup(Path file, String name, String state, Workspace workspace) implements KvBackup.Fetched {
 
 	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
 
@@ -88,7 +89,8 @@ record NewestBackup(Path file, String name, Workspace workspace) implements KvBa
 			logger.warn(
 					"The backup has revision {} of {}: {}. Later writes are lost. The store continues at revision {}",
 					state.position().revision(), state.time(), content, revision);
-			result = new NewestBackup(file, timeline.name(), workspace);
+			result = new NewestBackup(file, timeline.name(),
+					"revision %d of %s".formatted(state.position().revision(), state.time()), workspace);
 			return result;
 		}
 		finally {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name its name, which begins with the time of its start
  * @param clusterId the id that the configuration of its cluster gives; 0 if unknown
- * @param parent the timeline whose data it continues; empty for none
+ * @param parent the timeline whose place it has taken; empty for none
  * @param ranges what can be restored, oldest first: one range unless objects are missing,
  * and none before the first snapshot
  * @param snapshots the number of snapshots

@@ -64,6 +64,14 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	@Test
+	void aDrillAtAnotherAddressIsReported() {
+		KvServer live = start(at("a", server(null, this.options)));
+		archive(live, "k", "old");
+		restoredByHand(RestorePoint.LATEST).close();
+		awaitRival(live);
+	}
+
+	@Test
 	void aTimeInAGapIsRefused() {
 		write(startVerified("data"), "old");
 		write(start(server("data", null)), "new");
@@ -90,9 +98,13 @@ class TimelineChoiceTests extends BackupFixture {
 	}
 
 	private KvServer restoring(String host) {
-		ClusterOptions usual = KvServerOptions.builder().build().cluster();
-		return start(server(null, this.options.withRestoresIfEmpty(true))
-			.cluster(new ClusterOptions(List.of("http://" + host + ":2380"), usual.token(), usual.port(), null)));
+		return start(at(host, server(null, this.options.withRestoresIfEmpty(true))));
+	}
+
+	private static KvServerOptions.Builder at(String host, KvServerOptions.Builder server) {
+		ClusterOptions usual = server.build().cluster();
+		return server
+			.cluster(new ClusterOptions(List.of("http://" + host + ":2380"), usual.token(), usual.port(), null));
 	}
 
 	private KvServer restoredByHand(RestorePoint point) {

@@ -31,7 +31,7 @@ final class BackupOutput {
 			text.append(row("Restorable", "nothing, since it has no snapshot"));
 		}
 		if (!timeline.parent().isEmpty()) {
-			text.append(row("Continues", timeline.parent()));
+			text.append(row("Follows", timeline.parent()));
 		}
 		return text + row("Verified", Objects.toString(timeline.verified(), "never"))
 				+ row("Cluster", (timeline.clusterId() != 0) ? Long.toHexString(timeline.clusterId()) : "unknown")

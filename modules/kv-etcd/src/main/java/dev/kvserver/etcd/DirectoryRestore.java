@@ -39,6 +39,10 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 			missing.add(each);
 		}
 		try {
+			// A start whose automatic restore was refused leaves these, both empty.
+			Stream.of(this.target.member().resolve("backup-work"), this.target.member())
+				.filter((each) -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
+				.forEach((each) -> each.toFile().delete());
 			requireEmpty(directory);
 			Path work = Files.createTempDirectory(missing.isEmpty() ? directory : Files.createDirectories(directory),
 					"unfinished-restore");

@@ -39,6 +39,8 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 
 	private volatile @Nullable Running running;
 
+	private volatile String restored = "";
+
 	DeferredBackup(KvBackup backup) {
 		this.backup = backup;
 	}
@@ -50,7 +52,9 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 
 	@Override
 	public @Nullable Fetched fetch(BackupOwner owner) {
-		return this.backup.fetch(owner);
+		Fetched fetched = this.backup.fetch(owner);
+		this.restored = (fetched != null) ? fetched.state() : "";
+		return fetched;
 	}
 
 	@Override
@@ -69,7 +73,7 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 			if (this.waiting.restoredFrom() != null) {
 				// Spring Boot has discarded what the restore has logged.
 				logger.warn("There was no data, so the timeline " + this.waiting.restoredFrom()
-						+ " was restored from the backups. Later writes are lost");
+						+ " was restored from the backups, up to " + this.restored + ". Later writes are lost");
 			}
 			this.running = this.backup.start(this.waiting);
 			this.waiting = null;
