@@ -2,13 +2,13 @@ package dev.kvserver.server.internal.replication.log;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Logs and commits proposals on a server without other members. It takes all waiting
@@ -20,12 +20,6 @@ import org.jspecify.annotations.Nullable;
  * proposals fail with {@code STOPPED}, and {@link #doWork()} throws the failure.
  */
 public final class LogLoop implements Agent, Proposer {
-
-	/**
-	 * The time in which a client that sends one request after the other sends the next
-	 * one.
-	 */
-	private static final long SPIN_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
 	private final Log log;
 
@@ -123,11 +117,6 @@ public final class LogLoop implements Agent, Proposer {
 		this.committedIndex = batch.get(batch.size() - 1).index();
 		handOver(batch);
 		return batch.size();
-	}
-
-	@Override
-	public long spinNanos() {
-		return SPIN_NANOS;
 	}
 
 	private List<LogEntry> takeBatch(Proposal first) {

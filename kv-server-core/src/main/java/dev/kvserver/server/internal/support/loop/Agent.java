@@ -23,16 +23,6 @@ public interface Agent {
 	}
 
 	/**
-	 * Returns how long the thread polls for more work before it sleeps, provided that it
-	 * had to wait no longer the last time. Polling avoids the latency of waking up a
-	 * thread.
-	 * @return nanoseconds; the default is 0
-	 */
-	default long spinNanos() {
-		return 0;
-	}
-
-	/**
 	 * Called on the thread when the loop has ended. If this fails, it is called once more
 	 * by {@link LoopThread#close()}.
 	 */

@@ -28,9 +28,6 @@ public final class LoopThread implements AutoCloseable {
 	/** Whether {@link Agent#onClose()} was called and has failed. */
 	private volatile boolean endFailed;
 
-	/** How long there was nothing to do the last time. Only used by the thread itself. */
-	private long waitedNanos;
-
 	/** The number of completed turns. Only written by the thread itself. */
 	private volatile long turns;
 
@@ -101,7 +98,7 @@ public final class LoopThread implements AutoCloseable {
 		try {
 			while (!this.closed) {
 				if (turn() == 0) {
-					await();
+					sleep();
 				}
 			}
 		}
@@ -119,26 +116,6 @@ public final class LoopThread implements AutoCloseable {
 		int done = this.agent.doWork();
 		this.turns++;
 		return done;
-	}
-
-	/** Polls for a while if configured, and then sleeps. */
-	@SuppressWarnings("ThreadPriorityCheck") // a hint; nothing depends on it
-	private void await() throws Exception {
-		long begin = System.nanoTime();
-		long spin = this.agent.spinNanos();
-		boolean found = false;
-		if (this.waitedNanos < spin) {
-			// Threads that need the processor run first.
-			do {
-				Thread.yield();
-				found = turn() != 0;
-			}
-			while (!found && System.nanoTime() - begin < spin);
-		}
-		if (!found) {
-			sleep();
-		}
-		this.waitedNanos = System.nanoTime() - begin;
 	}
 
 	/**

@@ -81,11 +81,6 @@ public final class Progress {
 			}
 
 			@Override
-			public long spinNanos() {
-				return agent.spinNanos();
-			}
-
-			@Override
 			public void onClose() {
 				agent.onClose();
 			}

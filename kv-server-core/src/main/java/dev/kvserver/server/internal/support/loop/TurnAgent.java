@@ -31,11 +31,6 @@ public final class TurnAgent implements Agent {
 	}
 
 	@Override
-	public long spinNanos() {
-		return Math.max(this.first.spinNanos(), this.second.spinNanos());
-	}
-
-	@Override
 	public void onClose() {
 		this.first.onClose();
 		this.second.onClose();
