@@ -17,7 +17,10 @@ public final class Workers implements AutoCloseable {
 
 	static final int JOBS_WAITING_MAX = 16;
 
-	private static final int READERS = 2;
+	private static final int THREADS = 2;
+
+	/** Most of them wait for the disk if the data is larger than the memory. */
+	private static final int READERS = 8;
 
 	/** Waiting reads use less than a tenth of the heap. */
 	private static final int READERS_WAITING_MAX = (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() >> 14);
@@ -28,13 +31,13 @@ public final class Workers implements AutoCloseable {
 
 	private final WorkerPool readers = new WorkerPool("kv-reader", READERS, READERS_WAITING_MAX).slowingCallers();
 
-	private final WorkerPool gateway = new WorkerPool("kv-gateway", READERS, GatewayJobs.WAITING_MAX);
+	private final WorkerPool gateway = new WorkerPool("kv-gateway", THREADS, GatewayJobs.WAITING_MAX);
 
 	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
 
 	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
 
-	private final WorkerPool inspection = new WorkerPool("kv-inspect", READERS, INSPECTIONS_WAITING_MAX);
+	private final WorkerPool inspection = new WorkerPool("kv-inspect", THREADS, INSPECTIONS_WAITING_MAX);
 
 	private final WorkerPool overviews = new WorkerPool("kv-overview", 1, INSPECTIONS_WAITING_MAX);
 

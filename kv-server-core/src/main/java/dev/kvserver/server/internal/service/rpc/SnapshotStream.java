@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStream {
 
+	/** With one blob at a time, reading and sending would wait for each other. */
+	static final int READY_BYTES = 512 << 10;
+
 	private static final int BLOB_BYTES = 32 * 1024;
 
 	private static final Status STALLED = Status.ABORTED

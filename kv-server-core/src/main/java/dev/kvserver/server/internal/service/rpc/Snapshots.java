@@ -65,6 +65,7 @@ public final class Snapshots {
 			return;
 		}
 		SnapshotStream stream = new SnapshotStream(this, observer);
+		observer.setOnReadyThreshold(SnapshotStream.READY_BYTES);
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		stream.start();

@@ -35,9 +35,11 @@ final class BoltNode {
 		return new BoltNode(BoltFormat.FLAG_BRANCH, 0);
 	}
 
-	/** Whether the node has space for another element within one page. */
+	/** Whether another element fits into the last page, or too much of that is empty. */
 	boolean fits(byte[] key, byte[] value) {
-		return this.sizeBytes + BoltFormat.ELEMENT_BYTES + key.length + value.length <= BoltFormat.PAGE_BYTES;
+		long free = (long) pages() * BoltFormat.PAGE_BYTES - this.sizeBytes;
+		return BoltFormat.ELEMENT_BYTES + key.length + (long) value.length <= free
+				|| (this.pageFlag == BoltFormat.FLAG_LEAF && free > this.sizeBytes / 16);
 	}
 
 	void add(byte[] key, byte[] value) {

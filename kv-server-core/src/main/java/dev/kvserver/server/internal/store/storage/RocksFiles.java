@@ -7,6 +7,7 @@ import java.util.List;
 
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -95,11 +96,16 @@ final class RocksFiles implements AutoCloseable {
 			.setStatsPersistPeriodSec(0);
 	}
 
-	private static ColumnFamilyOptions familyOptions(Cache cache, long writeBufferBytes) {
+	/**
+	 * A file with the deletions of a compaction spans all revisions. Without a filter,
+	 * each read would load one of its blocks.
+	 */
+	private ColumnFamilyOptions familyOptions(Cache cache, long writeBufferBytes) {
 		return new ColumnFamilyOptions().setWriteBufferSize(writeBufferBytes)
 			.setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
 			.setCompressionType(CompressionType.NO_COMPRESSION)
-			.setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
+			.setTableFormatConfig(
+					new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(own(new BloomFilter())));
 	}
 
 	private <T extends AbstractNativeReference> T own(T reference) {

@@ -6,13 +6,14 @@ package dev.kvserver.server.internal.store.storage;
  * @param writeBufferBytes the size of a write buffer in memory, which RocksDB flushes
  * when it is full; there are up to four at a time
  * @param blockCacheBytes the size of the cache for blocks of files
- * @param openFilesMax the maximum number of open files
+ * @param openFilesMax the maximum number of open files. It must be well above their
+ * number, since reopening one reads its whole index
  * @param backgroundJobsMax the maximum number of threads that flush and compact files
  */
 public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
 
-	/** For a machine with a few cores and a store of a few gigabytes. */
-	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, 512, 2);
+	/** For a machine with a few cores and a store of up to 100 GB. */
+	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, 16_384, 2);
 
 	/**
 	 * Validates the options.

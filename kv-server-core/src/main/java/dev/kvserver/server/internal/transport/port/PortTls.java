@@ -65,7 +65,8 @@ final class PortTls implements AutoCloseable {
 		this.options = options;
 		this.handshakeNanos = handshakeNanos;
 		this.context = TlsContext.open(options);
-		int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+		// On a busy machine, one thread gets too little time when all clients reconnect.
+		int threads = Math.max(4, Runtime.getRuntime().availableProcessors() / 2);
 		this.handshakes = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
 				new LinkedBlockingQueue<>(), new DefaultThreadFactory("kv-handshake", true));
 		this.handshakes.allowCoreThreadTimeOut(true);

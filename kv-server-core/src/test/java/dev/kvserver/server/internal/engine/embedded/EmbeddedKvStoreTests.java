@@ -153,7 +153,7 @@ class EmbeddedKvStoreTests {
 			KvStore embedded = engine.embedded();
 			embedded.put("large", ByteString.copyFrom(new byte[1_200_000]), TIMEOUT);
 			CountDownLatch never = new CountDownLatch(1);
-			for (int i = 0; i < 2; i++) {
+			for (int i = 0; i < 100; i++) {
 				engine.workers().readers().execute(() -> awaitInterrupt(never));
 			}
 			read = embedded.range(RangeRequest.newBuilder().setKey(utf8("large")).build());
