@@ -232,9 +232,9 @@
 									<tarfileset dir="${distribution}" prefix="${project.build.finalName}" includes="bin/**" filemode="755" />
 								</tar>
 								<attachartifact file="${project.build.directory}/${project.build.finalName}.tar.gz" type="tar.gz" />
-								<!-- Creates the class archive. -->
-								<exec executable="${distribution}/bin/etcd" failonerror="true">
-									<arg value="--version" />
+								<!-- Creates the class archive, without which the command works, too. -->
+								<exec executable="${distribution}/bin/etcd">
+									<arg value="prepare" />
 								</exec>
 							</target>
 						</configuration>

@@ -2,8 +2,8 @@
 ARG JAVA=eclipse-temurin:25-jre
 FROM $JAVA
 COPY . /opt/etcd
-# The first call writes the class archive.
-RUN ln -s /opt/etcd/bin/etcd /usr/local/bin/etcd && etcd --version
+# Writes the class archive.
+RUN ln -s /opt/etcd/bin/etcd /usr/local/bin/etcd && etcd prepare
 # For the user in compose.yaml. A new volume gets the owner of its directory.
 RUN mkdir /var/lib/etcd && chown 10001:10001 /var/lib/etcd
 WORKDIR /var/lib/etcd

@@ -27,6 +27,9 @@ final class HelpText {
 				  etcd -h | --help
 				    Show the flags.
 
+				  etcd prepare
+				    Write the class archive, which makes later starts faster.
+
 				  etcd backup list | verify | restore
 				    Work with the backups in --backup-location. See etcd backup --help.
 

@@ -124,6 +124,9 @@ final class ServerProcess {
 				.addKeyValue("snapshot-catchup-entries", this.values.number(EtcdFlag.SNAPSHOT_CATCHUP_ENTRIES))
 				.addKeyValue("v2-deprecation", "write-only")
 				.log("starting an etcd server");
+			if (Boolean.getBoolean("kv.etcd.unprepared")) {
+				logger.info("There is no class archive for this JDK and directory. Run 'etcd prepare' to start faster");
+			}
 			if (this.values.number(EtcdFlag.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) > 0) {
 				logger.info("Skipping defragmentation");
 			}

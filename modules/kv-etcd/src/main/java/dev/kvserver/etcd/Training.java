@@ -15,24 +15,31 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
+import com.google.protobuf.ByteString;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.KvCache;
+import dev.kvserver.client.KvClient;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.etcd.log.ProcessLog;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts a single server and a cluster, sends some requests, changes the leader and ends,
- * so that the JVM can create an archive of the classes that this needs. {@code bin/etcd}
- * runs it once for each JDK.
+ * so that the JVM can create an archive of the classes that this needs.
+ * {@code etcd prepare} runs it.
  */
 public final class Training {
 
 	private static final String URL = "http://127.0.0.1:0";
 
-	/** The first start of the command waits for the training. */
-	private static final long SECONDS_MAX = 60;
+	private static final long SECONDS_MAX = 180;
 
 	/** In the gateway's JSON; keys and values are Base64. */
 	private static final List<String> REQUESTS = List.of("kv/put {\"key\":\"YQ==\",\"value\":\"YQ==\"}",
@@ -98,8 +105,28 @@ public final class Training {
 			int space = request.indexOf(' ');
 			post(server.port(), request.substring(0, space), request.substring(space + 1));
 		}
-		RawGrpcClient.make(server.port());
+		actLikeKubernetes(server.port(), name.equals("alone") ? 2_000 : 100, name);
 		return server;
+	}
+
+	/** Reads and conditionally updates watched keys. */
+	private static void actLikeKubernetes(int port, int rounds, String prefix) {
+		try (GrpcKvStore store = GrpcKvStore.builder(List.of("127.0.0.1:" + port)).build();
+				KvClient client = KvClient.builder(store).build();
+				KvCache cache = KvCache.open(client, prefix)) {
+			cache.started().join();
+			store.leaseKeepAlive(store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).join().getID())
+				.join();
+			ByteString value = ByteString.copyFrom(new byte[3_000]);
+			for (int i = 0; i < rounds; i++) {
+				String key = prefix + i % 100;
+				client.compareAndSet(key, client.put(key, value), value);
+				client.get(key);
+			}
+			client.getAll(prefix);
+			client.deleteAll(prefix);
+			MaintenanceGrpc.newBlockingStub(store.channel()).status(StatusRequest.getDefaultInstance());
+		}
 	}
 
 	private static FlagValues flags(String name, Path directory, String members, String peerUrl)
@@ -107,7 +134,7 @@ public final class Training {
 		FlagValues flags = CommandArguments
 			.parse(List.of("--name=" + name, "--data-dir=" + directory.resolve(name), "--initial-cluster=" + members,
 					"--initial-advertise-peer-urls=" + peerUrl, "--listen-peer-urls=" + peerUrl, "--peer-auto-tls",
-					"--listen-client-urls=" + URL, "--advertise-client-urls=" + URL), Map.of())
+					"--unsafe-no-fsync", "--listen-client-urls=" + URL, "--advertise-client-urls=" + URL), Map.of())
 			.values();
 		LogOutputs.configure(flags);
 		FlagChecks.check(flags, false);

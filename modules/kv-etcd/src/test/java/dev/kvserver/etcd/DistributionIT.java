@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,6 +54,18 @@ class DistributionIT {
 				.filteredOn((name) -> name.endsWith(".jar") && !name.equals("kv-etcd.jar"))
 				.containsExactlyInAnyOrderElementsOf(usedJars(classPath));
 		}
+	}
+
+	@Test
+	void aMovedDistributionStartsWithoutWritingAClassArchive(@TempDir Path moved) throws Exception {
+		assertThat(Path.of("target/etcd/lib/classes.jsa")).as("the archive of the build").isNotEmptyFile();
+		Process process = new ProcessBuilder("sh", "-c", "cp -Rp target/etcd/* \"$0\" && \"$0/bin/etcd\" --version",
+				moved.toString())
+			.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("etcd Version");
+		assertThat(process.waitFor()).isZero();
+		assertThat(moved.resolve("lib/classes.jsa.for"))
+			.hasSameTextualContentAs(Path.of("target/etcd/lib/classes.jsa.for"));
 	}
 
 	/** The usual loader would also search each module of the JDK, which is slow. */
