@@ -29,7 +29,17 @@ def build_command():
     """Builds the command of this server unless it exists."""
     if not COMMAND.exists():
         package('modules/kv-etcd')
-    subprocess.run([COMMAND, '--version'], check=True, stdout=subprocess.DEVNULL)  # creates the class archive
+
+
+def add_servers(options):
+    options.add_argument('--server', action='append', metavar='etcd|ours|PROGRAM', help='what to run (etcd and ours)')
+
+
+def servers(given):
+    """The names and programs that the options ask for."""
+    build_command()
+    known = {'etcd': ('etcd', ETCD), 'ours': ('KV Server', COMMAND)}
+    return [known.get(name, (name, name)) for name in given.server or known]
 
 
 def package(module):
@@ -46,6 +56,20 @@ def free_port():
 def cpu_seconds(process):
     fields = Path(f'/proc/{process.pid}/stat').read_text().rpartition(')')[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK')
+
+
+def megabytes(process, kind='VmRSS'):
+    return int(Path(f'/proc/{process.pid}/status').read_text().partition(f'{kind}:')[2].split()[0]) // 1024
+
+
+@contextmanager
+def running(command):
+    """Provides a process, which is killed at the end of the block."""
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def pin(process, processors):
@@ -70,14 +94,11 @@ def timed(row):
     print(f'| {row} | {time.monotonic() - begin:.1f} s |', flush=True)
 
 
-def load_command(member, operation, **flags):
-    return [GO / 'bin' / 'load', *(f'-{name}={value}' for name, value in flags.items()), operation, member.address]
-
-
 def load(member, operation, **flags):
     """Returns the figures of the program load, and the processor time of the server: in all, and for each call."""
     before = cpu_seconds(member.process)
-    figures = json.loads(output(load_command(member, operation, **flags)))
+    arguments = [f'-{name}={value}' for name, value in flags.items()]
+    figures = json.loads(output([GO / 'bin' / 'load', *arguments, operation, member.address]))
     seconds = cpu_seconds(member.process) - before
     return {**figures, 'cpu': seconds, 'micros': 1e6 * seconds / figures['count']}
 

@@ -24,6 +24,7 @@ class Member:
         self.address, self.listening = f'127.0.0.1:{free_port()}', f'127.0.0.1:{free_port()}'
         self.peer = self.listening  # where the others reach it
         self.data = f'{cluster.directory}/{self.name}'
+        self.scheme = 'http'
         self.process = None
 
     def start(self, processors=ALL_PROCESSORS):
@@ -34,7 +35,7 @@ class Member:
         with open(f'{self.data}.log', 'ab') as log:
             self.process = subprocess.Popen(
                 [self.cluster.program, f'--name={self.name}', f'--data-dir={self.data}',
-                 f'--listen-client-urls=http://{self.address}', f'--advertise-client-urls=http://{self.address}',
+                 *(f'--{use}-client-urls={self.scheme}://{self.address}' for use in ('listen', 'advertise')),
                  f'--listen-peer-urls=http://{self.listening}', f'--initial-advertise-peer-urls=http://{self.peer}',
                  '--initial-cluster=' + ','.join(f'{m.name}=http://{m.peer}' for m in self.cluster.members),
                  f'--initial-cluster-state={self.state}', '--quota-backend-bytes=8589934592', '--log-level=warn',

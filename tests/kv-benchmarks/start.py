@@ -2,13 +2,12 @@
 import base64
 import http.client
 import json
-import pathlib
 import statistics
 import subprocess
 import tempfile
 import time
 
-from common import COMMAND, ETCD, build_command, cpu_seconds
+from common import COMMAND, ETCD, build_command, cpu_seconds, megabytes
 
 PORT = 23790
 
@@ -45,10 +44,6 @@ class Server:
                 time.sleep(0.002)
         self.seconds = time.monotonic() - begin
 
-    def megabytes(self):
-        status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(status.partition("VmRSS:")[2].split()[0]) / 1024
-
     def stop(self):
         self.connection.close()
         self.process.terminate()
@@ -68,7 +63,7 @@ def measure(program, rounds, keys):
             with tempfile.TemporaryDirectory() as directory:
                 for results, place in ((empty, directory), (full, filled)):
                     server = Server(program, place)
-                    results.append((server.seconds, cpu_seconds(server.process), server.megabytes()))
+                    results.append((server.seconds, cpu_seconds(server.process), megabytes(server.process)))
                     server.stop()
     return [statistics.median(column) for results in (empty, full) for column in zip(*results)]
 
