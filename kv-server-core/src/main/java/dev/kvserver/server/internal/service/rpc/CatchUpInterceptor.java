@@ -1,7 +1,7 @@
 package dev.kvserver.server.internal.service.rpc;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,6 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
@@ -18,12 +25,6 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
-import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Delays calls until a member of a cluster has the state that they need: after its start,
@@ -130,13 +131,15 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	/** Keeps the events of a call until it starts. */
 	private static final class Delayed<Q> extends ServerCall.Listener<Q> {
 
-		private final List<Consumer<ServerCall.Listener<Q>>> events = new ArrayList<>();
+		private final Queue<Consumer<ServerCall.Listener<Q>>> events = new ArrayDeque<>();
 
 		private ServerCall.@Nullable Listener<Q> listener;
 
 		synchronized void begin(ServerCall.Listener<Q> begun) {
-			this.events.forEach((event) -> event.accept(begun));
-			this.events.clear();
+			// In a call of the gateway, an event can cause the next one on this thread.
+			while (!this.events.isEmpty()) {
+				this.events.remove().accept(begun);
+			}
 			this.listener = begun;
 		}
 
