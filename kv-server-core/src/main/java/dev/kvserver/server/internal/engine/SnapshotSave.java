@@ -26,8 +26,6 @@ import static java.util.Objects.requireNonNull;
  */
 public final class SnapshotSave {
 
-	private static final int PART_BYTES = 64 << 10;
-
 	private SnapshotSave() {
 	}
 
@@ -70,10 +68,10 @@ public final class SnapshotSave {
 			throws IOException {
 		try (SnapshotFile snapshot = SnapshotFile.open(pin, member, stopped)) {
 			HashingOutputStream hashed = new HashingOutputStream(Hashing.sha256(), file);
-			byte[] part = snapshot.read(PART_BYTES);
+			byte[] part = snapshot.read();
 			while (part.length > 0) {
 				hashed.write(part);
-				part = snapshot.read(PART_BYTES);
+				part = snapshot.read();
 			}
 			file.write(hashed.hash().asBytes());
 		}

@@ -29,8 +29,6 @@ final class SnapshotStream {
 	/** With one blob at a time, reading and sending would wait for each other. */
 	static final int READY_BYTES = 512 << 10;
 
-	private static final int BLOB_BYTES = 32 * 1024;
-
 	private static final Status STALLED = Status.ABORTED
 		.withDescription("etcdserver: snapshot aborted, the client does not read");
 
@@ -143,7 +141,7 @@ final class SnapshotStream {
 		SnapshotFile open = this.file;
 		while (open != null && !this.ended && this.observer.isReady()) {
 			if (this.remainingBytes > 0) {
-				byte[] blob = open.read(BLOB_BYTES);
+				byte[] blob = open.read();
 				this.digest.putBytes(blob);
 				this.remainingBytes -= blob.length;
 				send(blob);

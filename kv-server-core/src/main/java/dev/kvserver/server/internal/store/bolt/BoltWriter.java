@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.bolt;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,6 @@ public final class BoltWriter {
 
 	private static final long TRANSACTION = 2;
 
-	private static final byte[] ZEROS = new byte[BoltFormat.PAGE_BYTES];
-
 	private final PageSink sink;
 
 	private final @Nullable BoltLayout layout;
@@ -33,7 +32,7 @@ public final class BoltWriter {
 
 	private final List<Long> bucketRoots = new ArrayList<>();
 
-	private final ByteBuffer buffer = BoltFormat.allocate(BoltFormat.PAGE_BYTES);
+	private ByteBuffer buffer = BoltFormat.allocate(BoltFormat.PAGE_BYTES);
 
 	private long nextPage;
 
@@ -153,12 +152,14 @@ public final class BoltWriter {
 		return id;
 	}
 
-	/** Returns a buffer of zeros. Only a buffer of one page is reused. */
+	/** Returns a buffer of zeros, which is reused. */
 	private ByteBuffer cleared(int pages) {
-		if (pages > 1) {
-			return BoltFormat.allocate(Math.multiplyExact(pages, BoltFormat.PAGE_BYTES));
+		int bytes = Math.multiplyExact(pages, BoltFormat.PAGE_BYTES);
+		if (bytes > this.buffer.capacity()) {
+			this.buffer = BoltFormat.allocate(bytes);
 		}
-		return this.buffer.clear().put(ZEROS).clear();
+		Arrays.fill(this.buffer.array(), this.buffer.arrayOffset(), bytes, (byte) 0);
+		return this.buffer.clear().limit(bytes);
 	}
 
 }

@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.snapshot;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -20,6 +21,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
  */
 public final class SnapshotFile implements AutoCloseable {
 
+	/** The size of the blobs that etcd sends. */
+	private static final int PART_BYTES = 32 << 10;
+
 	private final Storage.Pinned pin;
 
 	private final BoltLayout layout;
@@ -28,9 +32,9 @@ public final class SnapshotFile implements AutoCloseable {
 
 	private final DatabaseWalk walk;
 
-	private final Deque<ByteBuffer> pages = new ArrayDeque<>();
+	private final Deque<byte[]> parts = new ArrayDeque<>();
 
-	private long pendingBytes;
+	private ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
 
 	private boolean ended;
 
@@ -82,9 +86,16 @@ public final class SnapshotFile implements AutoCloseable {
 		return counting.end();
 	}
 
-	private void add(ByteBuffer page) {
-		this.pages.add(ByteBuffer.allocate(page.remaining()).put(page).flip());
-		this.pendingBytes += page.limit();
+	private void add(ByteBuffer pages) {
+		while (pages.hasRemaining()) {
+			int taken = Math.min(pages.remaining(), this.part.remaining());
+			pages.get(this.part.array(), this.part.position(), taken);
+			this.part.position(this.part.position() + taken);
+			if (!this.part.hasRemaining()) {
+				this.parts.add(this.part.array());
+				this.part = ByteBuffer.allocate(PART_BYTES);
+			}
+		}
 	}
 
 	/**
@@ -97,30 +108,17 @@ public final class SnapshotFile implements AutoCloseable {
 
 	/**
 	 * Reads the next part of the file.
-	 * @param length the number of bytes to read, at least 1
-	 * @return a new array of that length; shorter at the end of the file, and empty after
-	 * it
+	 * @return a new array of 32 KiB; shorter at the end of the file, and empty after it
 	 */
-	public byte[] read(int length) {
-		while (this.pendingBytes < length && !this.ended) {
+	public byte[] read() {
+		while (this.parts.isEmpty() && !this.ended) {
 			if (!this.walk.next()) {
 				this.writer.end();
+				this.parts.add(Arrays.copyOf(this.part.array(), this.part.position()));
 				this.ended = true;
 			}
 		}
-		byte[] part = new byte[(int) Math.min(length, this.pendingBytes)];
-		int at = 0;
-		while (at < part.length) {
-			ByteBuffer page = this.pages.element();
-			int taken = Math.min(page.remaining(), part.length - at);
-			page.get(part, at, taken);
-			at += taken;
-			if (!page.hasRemaining()) {
-				this.pages.remove();
-			}
-		}
-		this.pendingBytes -= part.length;
-		return part;
+		return this.parts.isEmpty() ? new byte[0] : this.parts.remove();
 	}
 
 	/**

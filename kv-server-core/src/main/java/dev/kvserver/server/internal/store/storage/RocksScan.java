@@ -18,8 +18,11 @@ import org.rocksdb.Snapshot;
  */
 final class RocksScan implements Storage.Scan {
 
-	/** A pinned state is read as a whole, which would take a call for each block. */
-	private static final int READ_AHEAD_BYTES = 1 << 20;
+	/**
+	 * A pinned state is read as a whole, which would take a call for each block. More
+	 * than this would not fit into the processor's cache.
+	 */
+	private static final int READ_AHEAD_BYTES = 256 << 10;
 
 	private final RocksStorage storage;
 

@@ -3,13 +3,15 @@ package dev.kvserver.server.internal.store.snapshot;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +32,9 @@ class SnapshotFileTests {
 		Path path = this.directory.resolve("snapshot");
 		SnapshotMember member = new SnapshotMember(1, "name", List.of(), List.of(), "3.7.0");
 		try (SnapshotFile file = SnapshotFile.open(storage, member, () -> false)) {
-			Files.write(path, file.read((int) file.sizeBytes()));
+			for (byte[] part = file.read(); part.length > 0; part = file.read()) {
+				Files.write(path, part, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+			}
 		}
 		assertThat(DatabaseContent.read(path, 0).bucket("authUsers").keySet()).containsExactly("alice",
 				"x".repeat(32_768), "y");
