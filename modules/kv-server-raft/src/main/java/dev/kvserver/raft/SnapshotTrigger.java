@@ -18,8 +18,8 @@ import dev.kvserver.server.options.PeerOptions;
  * <p>
  * The leader keeps more of them for a member that is behind, up to a limit, since sending
  * the whole state takes longer. No snapshot is taken while a member receives the whole
- * state either, since that member needs the following entries, or while the last entry
- * only has voting members, see {@link JRaftStateMachine#onSnapshotSave}.
+ * state and the entries that were written meanwhile, or while the last entry only has
+ * voting members, see {@link JRaftStateMachine#onSnapshotSave}.
  */
 final class SnapshotTrigger implements Agent {
 
@@ -82,8 +82,9 @@ final class SnapshotTrigger implements Agent {
 		long begin = System.nanoTime();
 		boolean due = this.state.appliedIndex() - this.store.index() >= this.options.snapshotEntries()
 				&& begin - this.nextNanos >= 0 && this.node.getLastAppliedLogIndex() <= this.state.appliedIndex();
-		if (due && !this.upload.isWanted(this.matchIndex) && !isLogWanted()
-				&& this.running.compareAndSet(false, true)) {
+		long recent = this.state.appliedIndex() - this.options.snapshotEntries();
+		boolean receiving = this.upload.isWanted(this.matchIndex, recent);
+		if (due && !receiving && !isLogWanted() && this.running.compareAndSet(false, true)) {
 			this.node.snapshot((status) -> {
 				long end = System.nanoTime();
 				this.nextNanos = end + PART_OF_TIME * (end - begin);

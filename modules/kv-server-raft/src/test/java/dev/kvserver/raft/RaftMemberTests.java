@@ -240,6 +240,32 @@ class RaftMemberTests {
 		shortenLog(this.cluster.leader());
 	}
 
+	@Test
+	void logIsKeptUntilAMemberThatHasReceivedTheStateHasCaughtUp() {
+		ToyMember behind = this.cluster.follower();
+		fallBehind(behind);
+		long term = term();
+		behind.start(false);
+		awaitSnapshot(behind);
+		behind.stop();
+		ToyMember leader = this.cluster.leader();
+		long sent = leader.state().appliedIndex();
+		long kept = leader.snapshotIndex();
+		this.cluster.proposeAll(leader, 10 * ToyMember.SNAPSHOT_ENTRIES);
+		behind.dropEntries((request) -> request.getEntriesCount() > 0 && request.getPrevLogIndex() > sent);
+		behind.start(false);
+		await("the first entries").until(() -> behind.state().appliedIndex() > sent || term() != term);
+		for (int i = 0; i < 100; i++) {
+			this.cluster.proposeAll(this.cluster.leader(), 10);
+		}
+		// Another leader does not know of the transfer.
+		if (term() == term) {
+			assertThat(leader.snapshotIndex()).isEqualTo(kept);
+			behind.dropEntries((request) -> false);
+			await("a shorter log").until(() -> leader.snapshotIndex() > kept || term() != term);
+		}
+	}
+
 	private long term() {
 		return this.cluster.leader().consensus().leadership().term();
 	}

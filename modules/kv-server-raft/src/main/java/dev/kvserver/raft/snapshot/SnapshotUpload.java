@@ -29,11 +29,13 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	private static final Logger logger = LoggerFactory.getLogger(SnapshotUpload.class);
 
 	/**
-	 * The time that a member has to open the state and to request entries. It is not
-	 * extended if the member needs the state again, since the log would grow without
-	 * limit.
+	 * The time that a member has to open the state and to catch up. It is not extended if
+	 * the member needs the state again, since the log would grow without limit.
 	 */
 	private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	/** A large state takes longer, so this many times its transfer is added. */
+	private static final int CATCH_UP_TRANSFERS = 5;
 
 	private static final String PREFIX = "sending-";
 
@@ -73,13 +75,14 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	 * Whether a member needs the entries that follow the state it receives, or has
 	 * received.
 	 * @param matchIndex returns the last log index of a member by its id
+	 * @param recent the index from which on a member has caught up
 	 * @return {@code true} if the log should not be shortened
 	 */
-	public boolean isWanted(LongUnaryOperator matchIndex) {
+	public boolean isWanted(LongUnaryOperator matchIndex, long recent) {
 		long now = this.clock.nanoTime();
 		this.receivers.values()
-			.removeIf((receiver) -> (receiver.ended && now - receiver.endedNanos > CATCH_UP_NANOS)
-					|| matchIndex.applyAsLong(receiver.memberId) >= receiver.index);
+			.removeIf((receiver) -> (receiver.ended && now - receiver.deadlineNanos > 0)
+					|| matchIndex.applyAsLong(receiver.memberId) >= Math.max(receiver.index, recent));
 		return !this.receivers.isEmpty();
 	}
 
@@ -125,8 +128,9 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		Receiver receiver = new Receiver(sink.receiver(), mark.getLastIncludedIndex());
 		Receiver before = this.receivers.put(sink.receiver(), receiver);
 		if (before != null && before.ended) {
-			receiver.end(before.endedNanos);
+			receiver.end(before.deadlineNanos);
 		}
+		long begin = this.clock.nanoTime();
 		boolean complete = false;
 		try {
 			this.state.save(files);
@@ -135,7 +139,8 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		}
 		finally {
 			if (complete) {
-				receiver.end(this.clock.nanoTime());
+				long now = this.clock.nanoTime();
+				receiver.end(now + CATCH_UP_NANOS + CATCH_UP_TRANSFERS * (now - begin));
 			}
 			else {
 				// A failed transfer must not prevent the removal of old entries.
@@ -177,7 +182,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		/** The last entry that the state contains at least. */
 		private final long index;
 
-		private volatile long endedNanos;
+		private volatile long deadlineNanos;
 
 		private volatile boolean ended;
 
@@ -186,10 +191,10 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 			this.index = index;
 		}
 
-		/** Only the end of the first transfer counts. */
+		/** Sets the deadline. Only that of the first transfer counts. */
 		void end(long nanos) {
 			if (!this.ended) {
-				this.endedNanos = nanos;
+				this.deadlineNanos = nanos;
 				this.ended = true;
 			}
 		}
