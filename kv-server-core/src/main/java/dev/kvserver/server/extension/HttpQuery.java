@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  * reads {@code content}
  * @param content the same body, to be read while it arrives
  * @param client the remote address, {@code null} if unknown
+ * @param target the path and the query as the client has sent them, with one character
+ * for each byte
  */
 public record HttpQuery(String method, String path, Map<String, List<String>> parameters,
-		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress client) {
+		Map<String, List<String>> headers, ByteString body, HttpBody content, @Nullable SocketAddress client,
+		String target) {
 
 	/**
-	 * Creates a complete request without a remote address.
+	 * Creates a complete request without a remote address, whose target is its path.
 	 * @param method the method, as sent by the client
 	 * @param path the path, percent-decoded, starting with '/'
 	 * @param parameters the query parameters, decoded, in order
@@ -32,13 +35,13 @@ public record HttpQuery(String method, String path, Map<String, List<String>> pa
 	 */
 	public HttpQuery(String method, String path, Map<String, List<String>> parameters,
 			Map<String, List<String>> headers, ByteString body) {
-		this(method, path, parameters, headers, body, HttpBody.of(body), null);
+		this(method, path, parameters, headers, body, HttpBody.of(body), null, path);
 	}
 
 	/** The same request without a body. */
 	public HttpQuery withoutBody() {
 		return new HttpQuery(this.method, this.path, this.parameters, this.headers, ByteString.EMPTY,
-				HttpBody.of(ByteString.EMPTY), this.client);
+				HttpBody.of(ByteString.EMPTY), this.client, this.target);
 	}
 
 	/**

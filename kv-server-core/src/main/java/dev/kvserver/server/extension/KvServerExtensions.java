@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extensions of the application for the client port. Immutable.
  * <p>
- * Interceptors, the authenticator and the web UI must be known when the port is opened,
- * since they apply from the first call on. Handlers and services can be added later.
+ * Interceptors, the authenticator, the web UI and the HTTP APIs must be known when the
+ * port is opened, since they apply from the first call on. Handlers and services can be
+ * added later.
  *
  * @param httpHandlers HTTP handlers with different paths
  * @param services further gRPC services, like etcd's {@code ServiceRegister}, each with
@@ -25,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * services; until then, calls of unknown services fail with UNAVAILABLE, and unknown
  * paths get status 503
  * @param webUi web pages that call the server's own services, {@code null} for none
+ * @param httpApis further HTTP protocols for the store, with different paths
  */
 public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
 		List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting,
-		@Nullable KvWebUi webUi) {
+		@Nullable KvWebUi webUi, List<KvHttpApi> httpApis) {
 
 	/** No extensions. */
 	public static final KvServerExtensions NONE = new KvServerExtensions(List.of(), List.of(), List.of());
@@ -39,11 +41,12 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	public KvServerExtensions {
 		httpHandlers = List.copyOf(httpHandlers);
 		services = List.copyOf(services);
+		httpApis = List.copyOf(httpApis);
 		interceptors = List.copyOf(interceptors);
 	}
 
 	/**
-	 * Creates extensions without a web UI.
+	 * Creates extensions without a web UI and HTTP APIs.
 	 * @param httpHandlers see {@link #httpHandlers()}
 	 * @param services see {@link #services()}
 	 * @param interceptors see {@link #interceptors()}
@@ -52,7 +55,7 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	 */
 	public KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerServiceDefinition> services,
 			List<ServerInterceptor> interceptors, @Nullable KvAuthenticator authenticator, boolean starting) {
-		this(httpHandlers, services, interceptors, authenticator, starting, null);
+		this(httpHandlers, services, interceptors, authenticator, starting, null, List.of());
 	}
 
 	/**
@@ -73,7 +76,17 @@ public record KvServerExtensions(List<KvHttpHandler> httpHandlers, List<ServerSe
 	 */
 	public KvServerExtensions withWebUi(@Nullable KvWebUi other) {
 		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
-				this.starting, other);
+				this.starting, other, this.httpApis);
+	}
+
+	/**
+	 * Returns these extensions with other HTTP APIs.
+	 * @param others see {@link #httpApis()}
+	 * @return a copy
+	 */
+	public KvServerExtensions withHttpApis(List<KvHttpApi> others) {
+		return new KvServerExtensions(this.httpHandlers, this.services, this.interceptors, this.authenticator,
+				this.starting, this.webUi, others);
 	}
 
 }

@@ -58,9 +58,9 @@ public final class KvServerTransportAutoConfiguration {
 				properties.getGrpc().getServices(), properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
-				chain.authenticator(), true, (console != null) ? console.webUi() : null);
+				chain.authenticator(), true, (console != null) ? console.webUi() : null, List.of());
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
-				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi());
+				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi(), List.of());
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
 				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);

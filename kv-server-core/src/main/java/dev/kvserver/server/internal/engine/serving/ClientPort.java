@@ -10,13 +10,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.transport.gateway.ApiRoutes;
+import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import dev.kvserver.server.internal.transport.gateway.PageApiRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
@@ -33,10 +41,6 @@ import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvClusterStatus;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -57,6 +61,8 @@ public final class ClientPort implements AutoCloseable {
 	private final List<ServerServiceDefinition> own;
 
 	private volatile @Nullable Reflection reflection;
+
+	private final List<ApiRoutes> apis;
 
 	private final HttpRoutes routes;
 
@@ -86,6 +92,7 @@ public final class ClientPort implements AutoCloseable {
 		}
 		List<ServerInterceptor> interceptors = this.backend.interceptors(List.of());
 		CallMetrics calls = this.backend.calls();
+		this.apis = added.httpApis().stream().map((api) -> apiRoutes(api, interceptors)).toList();
 		this.routes = routes(services, interceptors, added.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
 				this.backend.memory(), KvPort.holdings(portOptions, this.backend::requiresLogin));
@@ -142,7 +149,7 @@ public final class ClientPort implements AutoCloseable {
 		if (this.autopilot != null && this.options.endpoints().health()) {
 			routes.add(toleranceRoute(this.autopilot));
 		}
-		List<HttpTree> trees = new ArrayList<>();
+		List<HttpTree> trees = new ArrayList<>(this.apis);
 		if (this.options.endpoints().gateway()) {
 			trees.add(gateway(services, interceptors));
 		}
@@ -152,7 +159,13 @@ public final class ClientPort implements AutoCloseable {
 	private GatewayRoutes gateway(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
 		List<ServerInterceptor> counted = new ArrayList<>(interceptors);
 		counted.add(0, new CallCounting(this.backend.calls()));
-		return new GatewayRoutes(services, counted, gatewayBodyBytesMax(), this.backend.workers().gateway());
+		return new GatewayRoutes(services, counted, bodyBytesMax(2), this.backend.workers().gateway());
+	}
+
+	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors) {
+		GatewayJobs jobs = new GatewayJobs(this.backend.workers().extensions().executor(), this.backend.memory());
+		return new ApiRoutes(api, InProcessPort.guard(this.own, interceptors, this.backend.calls()), bodyBytesMax(3),
+				jobs);
 	}
 
 	private WebPages pages(KvWebUi ui) {
@@ -186,11 +199,12 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	/**
-	 * Twice the largest request, for Base64 and JSON, and a constant for small limits.
+	 * A multiple of the largest request, for its encoding, and a constant for small
+	 * limits.
 	 */
-	private int gatewayBodyBytesMax() {
+	private int bodyBytesMax(long factor) {
 		return (int) Math.min(Integer.MAX_VALUE,
-				GATEWAY_BODY_BYTES_MIN + 2L * this.options.port().limits().maxRequestBytes());
+				GATEWAY_BODY_BYTES_MIN + factor * this.options.port().limits().maxRequestBytes());
 	}
 
 	/** Opens the port. If this fails, everything is closed again. */
@@ -275,6 +289,7 @@ public final class ClientPort implements AutoCloseable {
 			this.inProcess.close();
 		}
 		this.port.close();
+		this.apis.forEach(ApiRoutes::close);
 		this.backend.close();
 	}
 

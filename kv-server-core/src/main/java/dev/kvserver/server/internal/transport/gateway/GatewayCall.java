@@ -55,7 +55,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private static final FailureLog FAILURES = new FailureLog(logger);
 
-	private static final Status DISCONNECTED = Status.CANCELLED.withDescription("context canceled");
+	static final Status DISCONNECTED = Status.CANCELLED.withDescription("context canceled");
 
 	private static final Status TIMED_OUT = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
@@ -160,7 +160,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		if (timeoutNanos != 0) {
 			limit(timeoutNanos);
 		}
-		begin(GatewayMetadata.of(this.query.headers()), first);
+		begin(GatewayMetadata.of(this.query.headers()), (this.one != null) ? this.one : first);
 	}
 
 	private void begin(Metadata headers, @Nullable Message first) {
@@ -229,6 +229,12 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		this.reply = pending;
 		start();
 		return pending;
+	}
+
+	/** Starts a call whose body is empty, with a request from elsewhere. */
+	final CompletionStage<HttpReply> respond(Message request) {
+		this.one = request;
+		return respond();
 	}
 
 	/**

@@ -1,21 +1,24 @@
 package dev.kvserver.server.internal.transport.gateway;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A call with streaming of requests or responses. Each message is sent immediately as a
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the request
  * @param <S> the response
  */
-final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
+class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	/**
 	 * The call is not ready while more bytes than this wait for the conversion to JSON.
@@ -129,13 +132,26 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 
 	private void send(S message) {
 		try {
-			line(JsonText.of("{\"result\":", message(message), "}\n"));
+			Part part = encode(message);
+			if (part != null) {
+				part.chunks().forEach(this::line);
+				beginResponse();
+				if (part.last()) {
+					finish(Status.OK);
+					disconnect();
+				}
+			}
 		}
 		catch (Throwable ex) {
 			// The service may have closed the call with a successful status.
 			finish(Statuses.UNEXPECTED);
 			throw ex;
 		}
+	}
+
+	/** Converts a response, or returns {@code null} to leave it out. */
+	@Nullable Part encode(S message) {
+		return new Part(List.of(JsonText.of("{\"result\":", message(message), "}\n")), false);
 	}
 
 	private void line(ByteString bytes) {
@@ -145,6 +161,9 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 			return;
 		}
 		this.early.add(bytes);
+	}
+
+	private void beginResponse() {
 		if (!this.begun) {
 			this.begun = true;
 			complete(GatewayReplies.stream(this));
@@ -171,7 +190,7 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 			return;
 		}
 		if (!status.isOk()) {
-			line(ByteString.copyFromUtf8(error(status)));
+			line(encodeError(status));
 		}
 		HttpSink current = this.sink;
 		if (current != null) {
@@ -179,16 +198,16 @@ final class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream 
 		}
 	}
 
-	private static HttpReply notBegun(Status status) {
+	private HttpReply notBegun(Status status) {
 		if (status.isOk()) {
 			return GatewayReplies.empty();
 		}
 		HttpReply plain = GatewayErrors.reply(status);
-		return new HttpReply(plain.status(), plain.headers(), ByteString.copyFromUtf8(error(status)));
+		return new HttpReply(plain.status(), plain.headers(), encodeError(status));
 	}
 
-	private static String error(Status status) {
-		return "{\"error\":" + GatewayErrors.json(status) + "}\n";
+	ByteString encodeError(Status status) {
+		return ByteString.copyFromUtf8("{\"error\":" + GatewayErrors.json(status) + "}\n");
 	}
 
 	@Override

@@ -174,7 +174,8 @@ public final class Exchange {
 			return request.route()
 				.handler()
 				.handle(new HttpQuery(this.head.method().name(), request.target().path(), request.target().parameters(),
-						headers(), collected, request.body().content(collected), this.channel.remoteAddress()));
+						headers(), collected, request.body().content(collected), this.channel.remoteAddress(),
+						request.target().text()));
 		}
 		catch (Throwable ex) {
 			return CompletableFuture.failedFuture(ex);

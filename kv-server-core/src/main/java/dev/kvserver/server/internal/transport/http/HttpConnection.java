@@ -418,6 +418,10 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			this.keepAlive &= head.protocolVersion().minorVersion() > 0;
 			prepare(head);
 			this.context.writeAndFlush(head);
+			if (HttpConnection.this.queue.isEmpty()) {
+				// Only epoll reports without a read that the client has disconnected.
+				this.context.read();
+			}
 			return this;
 		}
 

@@ -80,6 +80,11 @@ record RequestTarget(String escapedPath, String path, String query) {
 		return encoded ? String.valueOf(decode(this.escapedPath.replaceAll("%2[Ff]", "%252F"), false)) : this.path;
 	}
 
+	/** The path and the query as they were sent. */
+	String text() {
+		return this.query.isEmpty() ? this.escapedPath : this.escapedPath + '?' + this.query;
+	}
+
 	/**
 	 * The target with a slash at the end of the path.
 	 * @return the escaped path with a slash at its end, and the query

@@ -133,8 +133,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		pipeline.remove(http.handler());
 		pipeline.remove(HttpResponseEncoder.class);
 		pipeline.remove(RequestDecoder.class);
-		connection.handle(route, new HttpQuery(route.method(), target.path(), target.parameters(), upgrade.headers(),
-				ByteString.EMPTY, new HeldBody(connection.body, holding), http.channel().remoteAddress()));
+		connection.handle(route,
+				new HttpQuery(route.method(), target.path(), target.parameters(), upgrade.headers(), ByteString.EMPTY,
+						new HeldBody(connection.body, holding), http.channel().remoteAddress(), target.text()));
 	}
 
 	@Override

@@ -1,0 +1,128 @@
+package dev.kvserver.server.internal.transport.gateway;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.http.HttpRoute;
+import dev.kvserver.server.internal.transport.http.HttpTree;
+import dev.kvserver.server.internal.transport.http.PendingReply;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Passes requests to a {@link KvHttpApi}. It has threads of its own, since it waits for
+ * interceptors, which need theirs.
+ */
+public final class ApiRoutes implements HttpTree, AutoCloseable {
+
+	private static final int THREADS_MAX = 128;
+
+	private static final int REQUEST_BYTES = 16 << 10;
+
+	/** A request as it was received, decoded, as a message, and in the response. */
+	private static final long COPIES = 4;
+
+	private final KvHttpApi api;
+
+	private final HttpRoute route;
+
+	private final Map<String, GatewayMethod<?, ?>> methods = new HashMap<>();
+
+	private final CallbackThreads threads = new CallbackThreads("kv-http-api", THREADS_MAX);
+
+	private final MemoryBudget responses;
+
+	/**
+	 * Counts the requests that the threads have, even if their clients have left. With
+	 * the budget of the responses, they could all wait for each other.
+	 */
+	private final MemoryBudget requests;
+
+	/**
+	 * Creates the routes.
+	 * @param api handles the requests
+	 * @param services the services that it can call, with their interceptors
+	 * @param maxBodyBytes the maximum size of a body
+	 * @param jobs runs the tasks of streams, which may block
+	 */
+	public ApiRoutes(KvHttpApi api, List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs) {
+		this.api = api;
+		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle);
+		this.responses = jobs.memory();
+		this.requests = new MemoryBudget(Math.max(1, this.responses.bytesMax() / 2));
+		services.stream().flatMap((service) -> service.getMethods().stream()).forEach((method) -> {
+			if (method.getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
+				this.methods.put(method.getMethodDescriptor().getFullMethodName(),
+						new GatewayMethod<>(method, schema.getMethodDescriptor(), maxBodyBytes, jobs));
+			}
+		});
+	}
+
+	@Override
+	public String prefix() {
+		return this.route.path();
+	}
+
+	@Override
+	public HttpRoute find(String method, String path) {
+		return this.route;
+	}
+
+	private CompletionStage<HttpReply> handle(HttpQuery query) {
+		ApiCalls calls = new ApiCalls(this.methods, query, this.responses);
+		long bytes = Math.min(REQUEST_BYTES + COPIES * size(query), this.requests.bytesMax());
+		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
+		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run());
+		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {
+			boolean streamed = false;
+			try {
+				HttpReply result = this.api.handle(query, calls);
+				streamed = result.stream() != null;
+				reply.complete(result);
+			}
+			catch (Throwable ex) {
+				reply.completeExceptionally(ex);
+			}
+			finally {
+				this.requests.release(bytes);
+				calls.finish(streamed);
+			}
+		}));
+		if (waiter != null) {
+			cancel.set(() -> {
+				calls.cancel();
+				if (waiter.cancel()) {
+					reply.complete(HttpReply.error(503, "Service Unavailable"));
+				}
+			});
+		}
+		return reply;
+	}
+
+	private static long size(HttpQuery query) {
+		long headers = query.headers()
+			.entrySet()
+			.stream()
+			.mapToLong(
+					(header) -> header.getKey().length() + header.getValue().stream().mapToLong(String::length).sum())
+			.sum();
+		return headers + query.target().length() + query.body().size();
+	}
+
+	@Override
+	public void close() {
+		this.threads.close();
+	}
+
+}
