@@ -40,6 +40,7 @@
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>
 		<module>modules/kv-console</module>
+		<module>modules/kv-v2</module>
 		<module>modules/kv-backup</module>
 		<module>modules/kv-backup-s3</module>
 		<module>modules/kv-etcd</module>

@@ -1,0 +1,116 @@
+package dev.kvserver.v2;
+
+import java.util.EnumSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+import com.google.common.util.concurrent.AtomicLongMap;
+import com.google.common.util.concurrent.Striped;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.ServiceCalls;
+
+/** {@code /v2/keys}, and its counters in {@code /v2/stats/store}. Thread-safe. */
+final class KeysEndpoint {
+
+	private static final int TURN_SECONDS = 5;
+
+	private final Layout layout;
+
+	private final Upkeep upkeep;
+
+	private final Clock clock;
+
+	/** Concurrent POSTs to a directory would choose the same name. */
+	private final Striped<Lock> turns = Striped.lock(256);
+
+	private final AtomicLongMap<Action> successes = AtomicLongMap.create();
+
+	private final AtomicLongMap<Action> failures = AtomicLongMap.create();
+
+	KeysEndpoint(Layout layout, Upkeep upkeep, Clock clock) {
+		this.layout = layout;
+		this.upkeep = upkeep;
+		this.clock = clock;
+	}
+
+	HttpReply handle(HttpQuery query, UserCalls caller, ServiceCalls calls) {
+		Replies.requireMethod(query, "HEAD", "GET", "PUT", "POST", "DELETE");
+		KeysRequest request = new KeysRequest(query);
+		try {
+			if (request.wait) {
+				HttpStream body = new Wait(this.layout, this.upkeep, request, this.clock).start(caller, calls);
+				return Replies.keys(200, caller.header(), ByteString.EMPTY, body);
+			}
+			return counted(request, caller);
+		}
+		catch (StatusRuntimeException ex) {
+			throw V2Error.of(ex);
+		}
+	}
+
+	private HttpReply counted(KeysRequest request, UserCalls caller) {
+		try {
+			HttpReply reply = (request.action == Action.GET) ? get(request, caller) : write(request, caller);
+			this.successes.incrementAndGet(request.action);
+			return reply;
+		}
+		catch (Refusal ex) {
+			this.failures.incrementAndGet(request.action);
+			throw ex;
+		}
+	}
+
+	private HttpReply get(KeysRequest request, UserCalls caller) {
+		Lookup lookup = new Lookup(this.layout, caller, request.path, request.quorum);
+		Tree tree = lookup.list(request.recursive);
+		Node node = tree.node(request.path);
+		if (node == null) {
+			throw lookup.notFound();
+		}
+		return Replies.keys(200, caller.header(), NodeJson.of(node, tree, request.recursive, this.clock.now()), null);
+	}
+
+	private HttpReply write(KeysRequest request, UserCalls caller) {
+		NodeWrite write = new NodeWrite(this.layout, caller, request, this.clock.now());
+		NodeChange change = request.ordered ? inTurn(write, request.path, caller) : write.run();
+		this.upkeep.shorten(write.lease(), request.ttl);
+		ByteString body = NodeJson.of(change, !request.noValueOnSuccess || request.action.deletes());
+		return Replies.keys((change.previous() == null) ? 201 : 200, caller.header(), body, null);
+	}
+
+	private NodeChange inTurn(NodeWrite write, String path, UserCalls caller) {
+		// Others must not wait for a login.
+		new Lookup(this.layout, caller, path, false).read();
+		Lock turn = this.turns.get(path);
+		if (!Uninterruptibles.tryLockUninterruptibly(turn, TURN_SECONDS, TimeUnit.SECONDS)) {
+			throw V2Error.INTERNAL.of(EtcdError.TIMEOUT.text(), 0);
+		}
+		try {
+			return write.run();
+		}
+		finally {
+			turn.unlock();
+		}
+	}
+
+	HttpReply stats(HttpQuery query) {
+		Replies.requireMethod(query, "GET");
+		JsonObject json = new JsonObject();
+		for (Action action : EnumSet.complementOf(EnumSet.of(Action.EXPIRE))) {
+			String name = action.text() + ((action == Action.GET || action == Action.SET) ? "s" : "");
+			json.addProperty(name + "Success", this.successes.get(action));
+			json.addProperty(name + "Fail", this.failures.get(action));
+		}
+		return Replies.json(200, json);
+	}
+
+}

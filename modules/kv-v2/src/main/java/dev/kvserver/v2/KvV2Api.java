@@ -1,0 +1,123 @@
+package dev.kvserver.v2;
+
+import java.util.List;
+
+import io.grpc.StatusRuntimeException;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.extension.ServiceCalls;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.report.KvClusterStatus;
+
+/**
+ * The v2 API of etcd 3.5 and earlier, on the keys below one prefix of the store:
+ * {@code /v2/keys}, {@code /v2/machines}, {@code /v2/members} and {@code /v2/stats}.
+ * Thread-safe. <pre>
+ * KvV2Api v2 = KvV2Api.start(server, KvV2Api.DEFAULT_PREFIX);
+ * server.listen(KvServerExtensions.NONE.withHttpApis(List.of(v2)));
+ * </pre>
+ */
+public final class KvV2Api implements KvHttpApi, AutoCloseable {
+
+	/** The prefix of the starter and of the command, unless another one is set. */
+	public static final String DEFAULT_PREFIX = "/v2/";
+
+	private final KvServer server;
+
+	private final Upkeep upkeep;
+
+	private final KeysEndpoint keys;
+
+	private final BasicLogins logins = new BasicLogins();
+
+	private KvV2Api(KvServer server, Layout layout) {
+		this.server = server;
+		this.upkeep = new Upkeep(layout, server.store());
+		this.keys = new KeysEndpoint(layout, this.upkeep, server.options().clock());
+	}
+
+	/**
+	 * Creates the API, and starts a daemon thread for the expiry of directories. Does not
+	 * block.
+	 * @param server the server on whose port it is going to be served
+	 * @param prefix takes the place of the first slash of a v2 key in the store. It must
+	 * end with a slash, and be the same on all members
+	 * @return the API, to be closed before the server
+	 * @throws IllegalArgumentException if the prefix does not end with a slash
+	 * @throws IllegalStateException if no address of the server serves HTTP
+	 */
+	public static KvV2Api start(KvServer server, String prefix) {
+		if (!prefix.endsWith("/")) {
+			throw new IllegalArgumentException(
+					"The prefix of the v2 API must end with a slash, like " + DEFAULT_PREFIX);
+		}
+		PortOptions port = server.options().port();
+		if (port.listenAddresses()
+			.stream()
+			.noneMatch((address) -> address.serves() == (port.servesHttpBesideGrpc() ? Serves.ALL : Serves.HTTP))) {
+			throw new IllegalStateException("The v2 API needs an address that serves HTTP");
+		}
+		KvV2Api api = new KvV2Api(server, new Layout(prefix));
+		api.upkeep.start();
+		return api;
+	}
+
+	@Override
+	public String path() {
+		return "/v2/";
+	}
+
+	@Override
+	public HttpReply handle(HttpQuery query, ServiceCalls calls) {
+		UserCalls caller = new UserCalls(query, calls, this.logins);
+		HttpReply reply;
+		try {
+			reply = route(query, caller, calls);
+		}
+		catch (Refusal ex) {
+			reply = ex.reply();
+		}
+		catch (StatusRuntimeException ex) {
+			reply = ClusterEndpoint.error(ex).reply();
+		}
+		long id = (caller.header().getClusterId() != 0) ? caller.header().getClusterId() : clusterId();
+		return (id != 0 && reply.status() != 405) ? reply.with("X-Etcd-Cluster-ID", Long.toHexString(id)) : reply;
+	}
+
+	private HttpReply route(HttpQuery query, UserCalls caller, ServiceCalls calls) {
+		String path = query.path().substring(path().length());
+		String[] parts = path.split("/", 2);
+		ClusterEndpoint cluster = new ClusterEndpoint(query, caller);
+		return switch (List.of("keys", "members").contains(parts[0]) ? parts[0] : path) {
+			case "keys" -> this.keys.handle(query, caller, calls);
+			case "members" -> cluster.members((parts.length > 1) ? parts[1] : "");
+			case "machines" -> cluster.machines();
+			case "stats/self" -> cluster.selfStats();
+			case "stats/leader" -> cluster.leaderStats();
+			case "stats/store" -> this.keys.stats(query);
+			default -> HttpReply.error(404, "404 page not found");
+		};
+	}
+
+	/** Returns 0 while the server is being reopened. */
+	private long clusterId() {
+		KvClusterStatus cluster = this.server.cluster();
+		try {
+			return (cluster != null) ? cluster.clusterId() : this.server.status().clusterId();
+		}
+		catch (IllegalStateException ex) {
+			return 0;
+		}
+	}
+
+	/** Ends the thread. Does not block. */
+	@Override
+	public void close() {
+		this.upkeep.close();
+	}
+
+}

@@ -1,0 +1,292 @@
+package dev.kvserver.v2;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+import com.google.common.base.Strings;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A PUT, POST or DELETE. An attempt reads the node, checks the request against it, and
+ * writes in one transaction that compares what it has relied on. So each change is one
+ * revision.
+ */
+final class NodeWrite {
+
+	private static final int ATTEMPTS_MAX = 100;
+
+	/**
+	 * Later attempts of an update no longer mind that a concurrent set makes its
+	 * createdIndex outdated. Otherwise a slower member would never get a busy key.
+	 */
+	private static final int EXACT_ATTEMPTS = 5;
+
+	private final Layout layout;
+
+	private final UserCalls caller;
+
+	private final KeysRequest request;
+
+	private final Action action;
+
+	private final Instant time;
+
+	/** Granted when the request has passed its checks. */
+	private LeaseGrantResponse lease = LeaseGrantResponse.getDefaultInstance();
+
+	/** The comparisons and writes of the current attempt. */
+	private final TxnRequest.Builder txn = TxnRequest.newBuilder();
+
+	/**
+	 * Its writes above the node, upwards. Those that the user may not make are left out.
+	 */
+	private final List<RequestOp> above = new ArrayList<>();
+
+	NodeWrite(Layout layout, UserCalls caller, KeysRequest request, Instant now) {
+		this.layout = layout;
+		this.caller = caller;
+		this.request = request;
+		this.action = request.action;
+		this.time = now.truncatedTo(ChronoUnit.MILLIS);
+	}
+
+	NodeChange run() {
+		try {
+			for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+				this.txn.clear();
+				this.above.clear();
+				NodeChange change = attempt(this.request.ordered ? nextInOrder(attempt) : this.request.path,
+						attempt < EXACT_ATTEMPTS);
+				if (change != null) {
+					return change;
+				}
+			}
+			throw V2Error.INTERNAL.of(EtcdError.TOO_MANY_REQUESTS.text(), 0);
+		}
+		catch (Refusal | StatusRuntimeException ex) {
+			// After any other failure, the lease may have got its key.
+			if (!(ex instanceof StatusRuntimeException failure) || UserCalls.isDenied(failure)
+					|| UserCalls.isTooLarge(failure)) {
+				revoke(this.lease.getID());
+			}
+			throw ex;
+		}
+	}
+
+	LeaseGrantResponse lease() {
+		return this.lease;
+	}
+
+	/**
+	 * Names a node after the revision that it gets if nothing else is written. It must be
+	 * above all earlier names, so each attempt leaves more room for those of others.
+	 */
+	private String nextInOrder(int attempt) {
+		String key = this.request.path + Layout.LAST;
+		KeyValue last = new Lookup(this.layout, this.caller, this.request.path, true).read().get(key);
+		Long number = (last != null) ? Longs.tryParse(Layout.text(last.getValue())) : null;
+		long next = Math.max(this.caller.header().getRevision(), (number != null) ? number : 0) + 1
+				+ (long) attempt * attempt;
+		String name = Strings.padStart(Long.toString(next), 20, '0');
+		this.txn.addCompare((number != null) ? this.layout.hasValue(key, name).setResult(Compare.CompareResult.LESS)
+				: this.layout.modifiedAt(key, (last != null) ? last.getModRevision() : 0));
+		this.txn.addSuccess(this.layout.put(key, name, 0));
+		return this.request.path + '/' + name;
+	}
+
+	/** Returns {@code null} after a conflict. */
+	private @Nullable NodeChange attempt(String path, boolean exact) {
+		Lookup lookup = new Lookup(this.layout, this.caller, path, true);
+		Tree tree = (this.action == Action.DELETE && this.request.dir && !this.request.recursive) ? lookup.list(false)
+				: lookup.read();
+		Node old = tree.node(path);
+		if (old == null) {
+			expectNothing(lookup, path);
+		}
+		else if (this.request.ordered) {
+			return null;
+		}
+		else {
+			check(lookup, old, tree);
+			expect(old, exact);
+		}
+		// A file with a Meta keeps one, or watchers would not see the previous one.
+		boolean described = tree.get(path + Layout.META) != null;
+		if (!described && lookup.mayBeFile()) {
+			this.txn.addCompare(this.layout.createdAt(path + Layout.META, 0));
+		}
+		Meta meta = new Meta(this.action, this.time, this.request.ttl,
+				(old == null || this.action.creates()) ? 0 : old.createdIndex(), this.request.refresh);
+		boolean dir = (old == null || this.action.creates()) ? this.request.dir : old.dir();
+		if (this.action.deletes()) {
+			delete(requireNonNull(old), meta, described);
+		}
+		else if (dir) {
+			putDirectory(path, old, meta);
+		}
+		else {
+			putFile(path, meta, described);
+		}
+		TxnResponse response = commit(lookup.txn(List.of()).mergeFrom(this.txn.build()).build());
+		if (!response.getSucceeded()) {
+			return null;
+		}
+		Node replaced = Tree.of(this.layout, response).stored(path);
+		return finish(path, dir, meta, (replaced != null) ? replaced : old);
+	}
+
+	private void expectNothing(Lookup lookup, String path) {
+		if (!this.action.creates() || this.request.refresh) {
+			throw lookup.notFound();
+		}
+		lookup.missingParents(this.txn::addCompare)
+			.forEach((parent) -> this.above.add(this.layout.put(parent + '/', "", 0)));
+		this.txn.addCompare(this.layout.unchangedSince(path + '/', path + Layout.END, 0));
+		if (lookup.mayBeFile()) {
+			this.txn.addCompare(this.layout.createdAt(path, 0));
+		}
+	}
+
+	private void check(Lookup lookup, Node old, Tree tree) {
+		if (old.path().isEmpty() && this.action != Action.COMPARE_AND_DELETE) {
+			throw lookup.error(V2Error.ROOT_READ_ONLY, "/");
+		}
+		if (this.action == Action.CREATE) {
+			throw lookup.error(V2Error.KEY_EXISTS, old.path());
+		}
+		boolean forDirectory = (this.action == Action.UPDATE && this.request.value.isEmpty())
+				|| (this.action == Action.DELETE && (this.request.dir || this.request.recursive));
+		if (old.dir() && !forDirectory) {
+			throw lookup.error(V2Error.NOT_A_FILE, old.path());
+		}
+		if (old.dir() && this.action == Action.DELETE && !this.request.recursive && tree.hasChildren(old.path())) {
+			throw lookup.error(V2Error.DIRECTORY_NOT_EMPTY, old.path());
+		}
+		StringJoiner differences = new StringJoiner(" ");
+		if (!this.request.prevValue.isEmpty()
+				&& !Layout.bytes(this.request.prevValue).equals(old.stored().getValue())) {
+			differences.add("[" + this.request.prevValue + " != " + Layout.text(old.stored().getValue()) + "]");
+		}
+		if (this.request.prevIndex != 0 && this.request.prevIndex != old.modifiedIndex()) {
+			differences.add("[" + Long.toUnsignedString(this.request.prevIndex) + " != " + old.modifiedIndex() + "]");
+		}
+		if (differences.length() > 0) {
+			throw lookup.error(V2Error.COMPARE_FAILED, differences.toString());
+		}
+	}
+
+	private void expect(Node old, boolean exact) {
+		if (this.request.prevIndex != 0 || (exact && this.action != Action.SET)) {
+			this.txn.addCompare(this.layout.modifiedAt(old.key(), old.stored().getModRevision()));
+			return;
+		}
+		this.txn.addCompare(this.layout.createdAt(old.key(), old.stored().getCreateRevision()));
+		if (!this.request.prevValue.isEmpty()) {
+			this.txn.addCompare(this.layout.hasValue(old.key(), this.request.prevValue));
+		}
+	}
+
+	private void delete(Node old, Meta meta, boolean described) {
+		String end = old.path() + (old.dir() ? Layout.END : "\1");
+		this.txn.addSuccess(this.layout.delete(old.key(), end));
+		if (old.dir() && !this.request.recursive) {
+			this.txn.addCompare(
+					this.layout.unchangedSince(old.path() + Layout.CHILDREN, end, this.caller.header().getRevision()));
+		}
+		if (!old.dir() && (described || this.action != Action.DELETE)) {
+			this.above.add(this.layout.put(Layout.parent(old.path()) + Layout.DELETED, meta.json(), 0));
+		}
+	}
+
+	private void putDirectory(String path, @Nullable Node old, Meta meta) {
+		if (old != null && !old.dir()) {
+			this.txn.addSuccess(this.layout.delete(path, path + '\1'));
+		}
+		this.txn.addSuccess(this.layout.put(path + '/', "", 0));
+		this.txn.addSuccess(this.layout.put(path + '/' + Layout.META, meta.json(), 0));
+		String timer = path + Layout.TIMER;
+		if (meta.ttl() >= 0) {
+			this.txn.addSuccess(this.layout.put(timer, "", grant()));
+		}
+		else if (old != null) {
+			this.txn.addSuccess(this.layout.delete(timer, timer + '\0'));
+		}
+	}
+
+	private void putFile(String path, Meta meta, boolean described) {
+		RequestOp.Builder put = this.layout.put(path, this.request.value, grant()).toBuilder();
+		put.getRequestPutBuilder().setIgnoreValue(this.request.refresh);
+		this.txn.addSuccess(put);
+		if (described || this.action != Action.SET || meta.ttl() >= 0) {
+			this.txn.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant()));
+		}
+	}
+
+	private TxnResponse commit(TxnRequest required) {
+		for (int count = this.above.size(); count > 0; count--) {
+			try {
+				return this.caller.txn(required.toBuilder().addAllSuccess(this.above.subList(0, count)).build());
+			}
+			catch (StatusRuntimeException ex) {
+				UserCalls.tolerate(ex, EtcdError.PERMISSION_DENIED);
+			}
+		}
+		return this.caller.txn(required);
+	}
+
+	private NodeChange finish(String path, boolean dir, Meta meta, @Nullable Node previous) {
+		long index = this.caller.header().getRevision();
+		if (previous != null && previous.expiration() != null) {
+			revoke(previous.lease());
+		}
+		if (this.action.deletes()) {
+			return new NodeChange(this.action, index, requireNonNull(previous), previous, this.time);
+		}
+		ByteString value = this.request.refresh ? requireNonNull(previous).stored().getValue()
+				: Layout.bytes(this.request.value);
+		KeyValue stored = KeyValue.newBuilder().setValue(value).setModRevision(index).build();
+		return new NodeChange(this.action, index, new Node(path, dir, stored, meta, this.lease.getID()), previous,
+				this.time);
+	}
+
+	/** Leases are not shared, since a watcher gets only one event of each index. */
+	private long grant() {
+		if (this.lease.getID() == 0 && this.request.ttl >= 0) {
+			this.lease = this.caller.call(LeaseGrpc.getLeaseGrantMethod(),
+					LeaseGrantRequest.newBuilder().setTTL(this.request.ttl).build());
+		}
+		return this.lease.getID();
+	}
+
+	private void revoke(long unused) {
+		try {
+			if (unused != 0) {
+				this.caller.call(LeaseGrpc.getLeaseRevokeMethod(),
+						LeaseRevokeRequest.newBuilder().setID(unused).build());
+			}
+		}
+		catch (StatusRuntimeException ex) {
+			// It has no keys, and ends by itself.
+		}
+	}
+
+}

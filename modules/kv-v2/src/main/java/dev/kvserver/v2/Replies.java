@@ -1,0 +1,43 @@
+package dev.kvserver.v2;
+
+import java.util.List;
+import java.util.Map;
+
+import com.google.gson.JsonElement;
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpStream;
+
+/** What the responses of all endpoints share. */
+final class Replies {
+
+	static final String INDEX = "X-Etcd-Index";
+
+	private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+
+	private Replies() {
+	}
+
+	static HttpReply json(int status, JsonElement body) {
+		return new HttpReply(status, JSON, ByteString.copyFromUtf8(body + "\n"));
+	}
+
+	/** A successful response of the keys API. */
+	static HttpReply keys(int status, ResponseHeader header, ByteString body, @Nullable HttpStream stream) {
+		String index = Long.toString(header.getRevision());
+		return new HttpReply(status, JSON, body, stream).with(INDEX, index)
+			.with("X-Raft-Index", index)
+			.with("X-Raft-Term", Long.toString(header.getRaftTerm()));
+	}
+
+	static void requireMethod(HttpQuery query, String... methods) {
+		if (!List.of(methods).contains(query.method())) {
+			throw new Refusal(HttpReply.error(405, "Method Not Allowed").with("Allow", String.join(",", methods)));
+		}
+	}
+
+}

@@ -1,0 +1,177 @@
+package dev.kvserver.v2;
+
+import java.time.Duration;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+
+/**
+ * What the server does with its own permissions. Thread-safe.
+ * <p>
+ * A key has only one lease, so the content of a directory cannot be on that of the
+ * directory. The lease only deletes its timer. Each server then tries to delete the whole
+ * directory, in one revision. Whenever it begins to watch for that, it looks for the
+ * timers that it has missed.
+ */
+final class Upkeep implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(Upkeep.class);
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+	private static final int PAGE_KEYS = 1000;
+
+	/** The average delay of an expiry in etcd. */
+	private static final int EXPIRY_DELAY_MILLIS = 250;
+
+	private final Layout layout;
+
+	private final KvStore store;
+
+	private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
+			new ThreadFactoryBuilder().setNameFormat("kv-v2").setDaemon(true).build(),
+			new ThreadPoolExecutor.DiscardPolicy());
+
+	/** Guarded by this. */
+	private KvStore.@Nullable Watch watch;
+
+	/** Whether the end of a timer may have been missed. */
+	private final AtomicBoolean lost = new AtomicBoolean(true);
+
+	Upkeep(Layout layout, KvStore store) {
+		this.layout = layout;
+		this.store = store;
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // the task handles its failures
+	void start() {
+		this.thread.scheduleWithFixedDelay(() -> attempt(this::watchIfLost), 0, 1, TimeUnit.SECONDS);
+	}
+
+	/** Reads a directory without its children, at a revision or with 0 now. Blocks. */
+	Tree directory(String path, long revision) {
+		RangeRequest.Builder range = this.layout.described(path + '/').setRevision(revision);
+		try {
+			return new Tree(this.layout, read(range.setSerializable(revision != 0)).getKvsList().stream());
+		}
+		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.FUTURE_REV) {
+				throw ex;
+			}
+			// A replica without data has asked a member that is behind.
+			return new Tree(this.layout, read(range.setSerializable(false)).getKvsList().stream());
+		}
+	}
+
+	/** Ends a lease that is longer than was asked for, since leases have a minimum. */
+	@SuppressWarnings("FutureReturnValueIgnored") // otherwise it ends a little later
+	void shorten(LeaseGrantResponse lease, long seconds) {
+		if (lease.getID() != 0 && lease.getTTL() > seconds) {
+			LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease.getID()).build();
+			this.thread.schedule(() -> {
+				this.store.leaseRevoke(revoke);
+			}, 1000 * seconds + EXPIRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+		}
+	}
+
+	private void attempt(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("Expired directories cannot be deleted now", ex);
+			this.lost.set(true);
+		}
+	}
+
+	private synchronized void watchIfLost() {
+		if (this.lost.getAndSet(false) && !this.thread.isShutdown()) {
+			closeWatch();
+			this.watch = this.store.watch(WatchCreateRequest.newBuilder()
+				.setKey(this.layout.stored("/"))
+				.setRangeEnd(this.layout.stored(Layout.END))
+				.addFilters(WatchCreateRequest.FilterType.NOPUT)
+				.build(), new Timers());
+		}
+	}
+
+	private void scan() {
+		RangeRequest.Builder range = this.layout.range("/", Layout.END).setKeysOnly(true).setLimit(PAGE_KEYS);
+		for (boolean more = true; more;) {
+			RangeResponse page = read(range);
+			for (KeyValue found : page.getKvsList()) {
+				deleteIfExpired(found, '/' + Layout.META);
+				range.setKey(this.layout.stored(this.layout.key(found) + '\0'));
+			}
+			more = page.getMore();
+		}
+	}
+
+	private void deleteIfExpired(KeyValue found, String suffix) {
+		String key = this.layout.key(found);
+		String path = Layout.parent(key);
+		Node node = (key.endsWith(suffix) && !path.isEmpty()) ? directory(path, 0).stored(path) : null;
+		if (node != null && node.expiration() != null && node.lease() == 0) {
+			TxnRequest.Builder txn = TxnRequest.newBuilder()
+				.addCompare(this.layout.modifiedAt(node.key(), node.stored().getModRevision()))
+				.addSuccess(this.layout.delete(node.key(), path + Layout.END));
+			BlockingCall.await(this.store.txn(txn.build()), TIMEOUT);
+		}
+	}
+
+	private RangeResponse read(RangeRequest.Builder range) {
+		return BlockingCall.await(this.store.range(range.build()), TIMEOUT);
+	}
+
+	private synchronized void closeWatch() {
+		if (this.watch != null) {
+			this.watch.close();
+		}
+	}
+
+	@Override
+	public void close() {
+		this.thread.shutdownNow();
+		closeWatch();
+	}
+
+	private final class Timers implements KvStore.WatchListener {
+
+		@Override
+		public void onResponse(WatchResponse response) {
+			if (response.getCanceled()) {
+				Upkeep.this.lost.set(true);
+			}
+			else if (response.getCreated()) {
+				attempt(Upkeep.this::scan);
+			}
+			attempt(() -> response.getEventsList().forEach((event) -> deleteIfExpired(event.getKv(), Layout.TIMER)));
+		}
+
+		@Override
+		public void onEnded(RuntimeException cause) {
+			Upkeep.this.lost.set(true);
+		}
+
+	}
+
+}

@@ -1,0 +1,187 @@
+package dev.kvserver.v2;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.ServiceCalls;
+import dev.kvserver.server.extension.ServiceCalls.Part;
+
+import static java.util.Objects.requireNonNull;
+
+/** A GET with {@code wait}: a watch whose revisions are converted to changes. */
+final class Wait {
+
+	private final Layout layout;
+
+	private final Upkeep upkeep;
+
+	private final KeysRequest request;
+
+	private final Clock clock;
+
+	/** The revision of the store when the request has arrived. */
+	private long present;
+
+	/** The first revision that the client wants. */
+	private long since;
+
+	private boolean compacted;
+
+	/** The response that has refused the watch. */
+	private volatile @Nullable WatchResponse refusal;
+
+	Wait(Layout layout, Upkeep upkeep, KeysRequest request, Clock clock) {
+		this.layout = layout;
+		this.upkeep = upkeep;
+		this.request = request;
+		this.clock = clock;
+	}
+
+	HttpStream start(UserCalls caller, ServiceCalls calls) {
+		String path = this.request.path;
+		Lookup lookup = new Lookup(this.layout, caller, path, this.request.quorum);
+		lookup.read();
+		this.present = caller.header().getRevision();
+		this.since = (this.request.waitIndex != 0) ? this.request.waitIndex : this.present + 1;
+		// A change includes the node of the revision before it.
+		long before = Math.max(1, this.since - 1);
+		this.compacted = before < this.present && !lookup.isKept(before);
+		WatchCreateRequest.Builder watch = WatchCreateRequest.newBuilder()
+			.setKey(this.layout.stored(lookup.mayBeFile() ? path : path + '/'))
+			.setRangeEnd(this.layout.stored(path + (this.request.recursive ? Layout.END : Layout.CHILDREN)))
+			.setStartRevision(this.compacted ? before : this.since)
+			.setPrevKv(true);
+		HttpStream body = calls.stream(WatchGrpc.getWatchMethod(),
+				WatchRequest.newBuilder().setCreateRequest(watch).build(), this::encode);
+		WatchResponse refused = this.refusal;
+		if (refused == null) {
+			return body;
+		}
+		if (refused.getCompactRevision() == 0) {
+			Status status = refused.getCancelReason().endsWith(EtcdError.PERMISSION_DENIED.text())
+					? Status.PERMISSION_DENIED : Status.UNAVAILABLE;
+			throw status.withDescription(refused.getCancelReason()).asRuntimeException();
+		}
+		throw lookup.error(V2Error.INDEX_CLEARED, "the requested history has been cleared [%s/%s]"
+			.formatted(refused.getCompactRevision() + 1, this.since));
+	}
+
+	/** If the history is lost later, the body ends, and the client asks again. */
+	private @Nullable Part encode(WatchResponse response) {
+		if (response.getCanceled()) {
+			this.refusal = response;
+			return new Part(List.of(), true);
+		}
+		if (this.compacted) {
+			// The refusal follows, with the revision of the compaction.
+			return response.getCreated() ? null : new Part(List.of(), true);
+		}
+		Map<Long, List<Event>> revisions = response.getEventsList()
+			.stream()
+			.collect(Collectors.groupingBy((event) -> event.getKv().getModRevision(), TreeMap::new,
+					Collectors.toList()));
+		List<ByteString> lines = new ArrayList<>();
+		try {
+			for (List<Event> events : revisions.values()) {
+				for (NodeChange change : changes(events)) {
+					lines.add(NodeJson.of(change, true));
+					if (!this.request.stream) {
+						return new Part(lines, true);
+					}
+				}
+			}
+			return new Part(lines, false);
+		}
+		catch (KvException ex) {
+			return new Part(lines, true);
+		}
+	}
+
+	/** The changes of one revision. Only a v3 client can make several. */
+	private List<NodeChange> changes(List<Event> events) {
+		long index = events.get(0).getKv().getModRevision();
+		if (events.stream().anyMatch((event) -> event.getKv().getVersion() != 1 && !event.hasPrevKv())) {
+			throw EtcdError.COMPACTED.exception();
+		}
+		Tree before = new Tree(this.layout, events.stream().filter(Event::hasPrevKv).map(Event::getPrevKv));
+		Tree after = new Tree(this.layout,
+				events.stream().filter((event) -> event.getType() == Event.EventType.PUT).map(Event::getKv));
+		List<NodeChange> changes = new ArrayList<>();
+		for (String path : events.stream()
+			.map(this::path)
+			.filter((each) -> isWatched(each, index))
+			.distinct()
+			.toList()) {
+			Node node = after.stored(path);
+			Node previous = before.stored(path);
+			if (node == null && previous != null && !isInDeleted(path, changes)) {
+				changes
+					.add(deletion(path.equals(this.request.path) ? highestDeleted(previous, index) : previous, index));
+			}
+			else if (node != null && node.meta() != null && !node.meta().refresh()) {
+				changes.add(new NodeChange(node.meta().action(), index, node, previous, node.meta().time()));
+			}
+			else if (node != null && node.meta() == null && !node.dir()) {
+				changes.add(new NodeChange(Action.SET, index, node, previous, this.clock.now()));
+			}
+		}
+		return changes;
+	}
+
+	private String path(Event event) {
+		String key = this.layout.key(event.getKv());
+		return key.endsWith("/") ? Layout.parent(key) : key;
+	}
+
+	/** As in etcd, hidden nodes are not left out of a single change from the past. */
+	private boolean isWatched(String path, long index) {
+		String watched = this.request.path;
+		boolean hidden = path.indexOf("/_", watched.length()) >= 0 && (index > this.present || this.request.stream);
+		return path.equals(watched) || (path.startsWith(watched + '/') && Layout.isPath(path) && !hidden);
+	}
+
+	/** A directory is deleted just before its content. */
+	private static boolean isInDeleted(String path, List<NodeChange> changes) {
+		NodeChange last = changes.isEmpty() ? null : changes.get(changes.size() - 1);
+		return last != null && last.action().deletes() && path.startsWith(last.node().path() + '/');
+	}
+
+	/** The watched node may have gone with a directory that the watch does not see. */
+	private Node highestDeleted(Node node, long index) {
+		String path = Layout.parent(node.path());
+		boolean gone = !path.isEmpty() && this.upkeep.directory(path, index).stored(path) == null;
+		Node parent = gone ? this.upkeep.directory(path, index - 1).stored(path) : null;
+		return (parent != null) ? highestDeleted(parent, index) : node;
+	}
+
+	private NodeChange deletion(Node node, long index) {
+		String parent = Layout.parent(node.path());
+		Meta meta = node.dir() ? null
+				: Meta.read(this.upkeep.directory(parent, index).get(parent + Layout.DELETED), index);
+		if (meta != null) {
+			return new NodeChange(meta.action(), index, node, node, meta.time());
+		}
+		Instant expiration = node.expiration();
+		boolean expired = expiration != null && (!node.dir() || node.lease() == 0);
+		return new NodeChange(expired ? Action.EXPIRE : Action.DELETE, index, node, node,
+				expired ? requireNonNull(expiration) : this.clock.now());
+	}
+
+}

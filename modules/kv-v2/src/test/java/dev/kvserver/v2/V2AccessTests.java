@@ -1,0 +1,159 @@
+package dev.kvserver.v2;
+
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+import com.google.gson.JsonParser;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.server.KvInterceptors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+@Timeout(120)
+class V2AccessTests {
+
+	private final List<String> calls = new CopyOnWriteArrayList<>();
+
+	@AutoClose
+	private final V2Server v2 = new V2Server(this::record);
+
+	@Test
+	void rolesOnThePrefixApply() {
+		enableAuth("old/", "READ");
+		this.v2.put("old/a", "secret");
+		assertRefused("GET /a", "GET /b", "GET /a?wait=true", "PUT /a?prevValue=x");
+		assertThat(this.v2.sendTo("GET /v2/members", "").statusCode()).isEqualTo(401);
+		logIn("user:wrong");
+		assertRefused("GET /a");
+		logIn("user:pass");
+		this.v2.run("GET /a", "GET /", "GET /a?wait=true&waitIndex=1");
+		assertRefused("PUT /a?ttl=5", "PUT /b/c", "POST /", "DELETE /a");
+		assertThat(this.v2.server.status().revision()).isEqualTo(2);
+		assertThat(this.v2.server.status().leases()).isZero();
+		assertThat(this.v2.sendTo("GET /v2/members", "").statusCode()).isEqualTo(200);
+		assertThat(this.v2.sendTo("DELETE /v2/members/1", "").statusCode()).isEqualTo(401);
+		assertThat(this.v2.sendTo("GET /v2/auth/enable", "").statusCode()).isEqualTo(404);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "old/service/db/", "old/service/db" })
+	void roleCanBeLimitedToADirectory(String prefix) {
+		enableAuth(prefix, "READWRITE");
+		logIn("user:pass");
+		assertThat(this.v2.send("GET /service/db").statusCode()).isEqualTo(404);
+		this.v2.run("PUT /service/db/members/a?ttl=5", "POST /service/db", "GET /service/db?recursive=true");
+		assertRefused("GET /", "GET /service", "PUT /service/other", "GET /?wait=true&recursive=true",
+				"DELETE /service?recursive=true", "PUT /service/db/%2E%2E/other");
+		Iterator<String> changes = this.v2.watch("/service/db?recursive=true");
+		this.v2.run("DELETE /service/db?recursive=true");
+		assertThat(changes.next()).isEqualTo("delete /service/db");
+	}
+
+	@Test
+	void writerCreatesTheParentsThatItMay() {
+		auth("role/add", "{'name':'db'}");
+		grant("db", "old/service/db/", "WRITE");
+		enableAuth("old/", "READ", "db");
+		logIn("user:pass");
+		this.v2.run("PUT /service/db/members/a", "DELETE /service/db/members/a", "GET /service/db/members");
+	}
+
+	@Test
+	void loginLastsUntilThePasswordChanges() {
+		enableAuth("old/", "READWRITE");
+		logIn("user:pass");
+		this.v2.run("PUT /a", "GET /a", "DELETE /a");
+		assertThat(this.calls).containsOnlyOnce("Authenticate");
+		this.v2.headers.put("Authorization",
+				JsonParser.parseString(auth("authenticate", "{'name':'root','password':'pass'}"))
+					.getAsJsonObject()
+					.get("token")
+					.getAsString());
+		auth("user/changepw", "{'name':'user','password':'new'}");
+		logIn("user:pass");
+		assertRefused("GET /");
+		logIn("user:new");
+		this.v2.run("GET /");
+	}
+
+	@Test
+	void credentialsAreIgnoredWithoutAuth() {
+		logIn("any:one");
+		this.v2.run("PUT /a?ttl=5", "GET /a?wait=true&waitIndex=1");
+	}
+
+	@Test
+	void interceptorsCanRefuse() {
+		try (V2Server guarded = new V2Server(KvInterceptors.readOnly(),
+				KvInterceptors.deny(List.of("etcdserverpb.Watch/*")))) {
+			guarded.run("GET /");
+			assertThat(guarded.send("PUT /a").statusCode()).isEqualTo(401);
+			assertThat(guarded.send("GET /a?wait=true").statusCode()).isEqualTo(401);
+		}
+	}
+
+	@Test
+	void pagesOfOtherOriginsAreRefused() {
+		this.v2.headers.put("Origin", "http://evil.example");
+		assertThat(this.v2.send("POST /a").statusCode()).isEqualTo(403);
+		assertThat(this.calls).doesNotContain("Txn");
+	}
+
+	private void assertRefused(String... lines) {
+		for (String line : lines) {
+			assertThat(this.v2.send(line).body()).as(line).contains("\"errorCode\":110");
+		}
+	}
+
+	private void enableAuth(String prefix, String permission, String... roles) {
+		for (String name : List.of("root", "user")) {
+			auth("user/add", "{'name':'" + name + "','password':'pass'}");
+			auth("role/add", "{'name':'" + name + "'}");
+			auth("user/grant", "{'user':'" + name + "','role':'" + name + "'}");
+		}
+		Stream.of(roles).forEach((role) -> auth("user/grant", "{'user':'user','role':'" + role + "'}"));
+		grant("user", prefix, permission);
+		auth("enable", "{}");
+	}
+
+	private void grant(String role, String prefix, String permission) {
+		int last = prefix.length() - 1;
+		String end = prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
+		auth("role/grant", "{'name':'%s','perm':{'permType':'%s','key':'%s','range_end':'%s'}}".formatted(role,
+				permission, base64(prefix), base64(end)));
+
+	}
+
+	private String auth(String method, String json) {
+		String body = this.v2.sendTo("POST /v3/auth/" + method, json.replace('\'', '"')).body();
+		assertThat(body).contains("header");
+		return body;
+	}
+
+	private void logIn(String credentials) {
+		this.v2.headers.put("Authorization", "Basic " + base64(credentials));
+	}
+
+	private static String base64(String text) {
+		return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+	}
+
+	private <Q, A> ServerCall.Listener<Q> record(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		this.calls.add(String.valueOf(call.getMethodDescriptor().getBareMethodName()));
+		return next.startCall(call, headers);
+	}
+
+}

@@ -1,0 +1,208 @@
+package dev.kvserver.v2;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.server.report.KvServerStatus;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What a comparison with etcd cannot show: time, concurrency, and the v3 store. */
+@Timeout(120)
+class V2KeysTests {
+
+	@AutoClose
+	private final V2Server v2 = new V2Server();
+
+	@Test
+	void eachChangeIsOneRevisionWithItsAction() {
+		this.v2.run("PUT /a/b?value=1", "PUT /a/b?value=2&prevExist=true&ttl=9", "PUT /a/b?value=3&prevValue=2",
+				"DELETE /a/b?prevIndex=4", "PUT /a/_c?value=1", "PUT /a/b?prevExist=false&ttl=9", "DELETE /a/b",
+				"POST /a", "DELETE /a?recursive=true");
+		assertThat(Stream.generate(this.v2.watch("/?recursive=true&stream=true&waitIndex=1")::next).limit(8))
+			.containsExactly("set /a/b", "update /a/b", "compareAndSwap /a/b", "compareAndDelete /a/b", "create /a/b",
+					"delete /a/b", "create /a/00000000000000000009", "delete /a");
+		KvServerStatus status = this.v2.server.status();
+		assertThat(status.revision()).isEqualTo(10);
+		assertThat(status.keys() + status.leases()).isZero();
+	}
+
+	@Test
+	void refreshPostponesTheExpiryWithoutAnEvent() {
+		this.v2.run("PUT /a?value=1&ttl=10", "PUT /b?ttl=20");
+		Iterator<String> changes = this.v2.watch("/?recursive=true&stream=true");
+		this.v2.run("PUT /a?refresh=true&prevExist=true&ttl=30");
+		this.v2.advance(21);
+		assertThat(changes.next()).isEqualTo("expire /b");
+		assertThat(this.v2.node("GET /a")).hasToString("""
+				{"key":"/a","value":"1","expiration":"2030-01-01T00:00:30Z","ttl":9,\
+				"modifiedIndex":4,"createdIndex":2}""");
+		this.v2.advance(10);
+		assertThat(changes.next()).isEqualTo("expire /a");
+	}
+
+	@Test
+	void keysThatExpireTogetherHaveTheirOwnIndexes() {
+		this.v2.run("PUT /a?ttl=5", "PUT /b?ttl=5");
+		this.v2.advance(6);
+		assertThat(Stream.of(4, 5).map((index) -> this.v2.watch("/?recursive=true&waitIndex=" + index).next()))
+			.containsExactlyInAnyOrder("expire /a", "expire /b");
+	}
+
+	@Test
+	void timeToLiveCanBeShorterThanALease() {
+		Iterator<String> changes = this.v2.watch("/a?stream=true");
+		this.v2.run("PUT /a?ttl=0");
+		assertThat(List.of(changes.next(), changes.next())).containsExactly("set /a", "expire /a");
+	}
+
+	@Test
+	void directoryExpiresWithItsContent() {
+		this.v2.run("PUT /d/e/f?ttl=100", "PUT /d/_g", "PUT /d?prevExist=true&ttl=10", "PUT /kept?dir=true&ttl=5",
+				"PUT /kept?prevExist=true&ttl=");
+		List<Iterator<String>> watches = Stream.of("/?recursive=true", "/d?", "/d/e/f?", "/d/_g?")
+			.map(this.v2::watch)
+			.toList();
+		this.v2.advance(11);
+		watches.forEach((watch) -> assertThat(watch).toIterable().containsExactly("expire /d"));
+		assertThat(this.v2.children("/")).containsExactly("/kept");
+	}
+
+	@Test
+	void directoryThatHasExpiredUnnoticedIsDeletedAtTheStart() {
+		this.v2.run("PUT /d?dir=true&ttl=10", "PUT /d/a", "PUT /b?dir=true", "PUT /c?dir=true&ttl=99");
+		this.v2.api.close();
+		this.v2.advance(11);
+		await().until(() -> this.v2.server.status().leases() == 1);
+		Iterator<String> changes = this.v2.watch("/?recursive=true");
+		KvV2Api next = KvV2Api.start(this.v2.server, "old/");
+		try (next) {
+			assertThat(changes.next()).isEqualTo("expire /d");
+		}
+	}
+
+	@Test
+	void compactedIndexIsError401() {
+		this.v2.run("PUT /a", "PUT /a", "DELETE /a");
+		this.v2.server.store().compact(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build()).join();
+		for (int index = 1; index <= 3; index++) {
+			HttpResponse<String> response = this.v2.send("GET /a?wait=true&waitIndex=" + index);
+			assertThat(response.statusCode()).isEqualTo(400);
+			assertThat(response.body()).contains("\"errorCode\":401", "cleared [4/" + index + "]", "\"index\":4");
+		}
+		assertThat(this.v2.watch("/a?waitIndex=4").next()).isEqualTo("delete /a");
+	}
+
+	@Test
+	void watchEndsWithItsConnection() throws IOException {
+		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), this.v2.server.port())) {
+			socket.getOutputStream().write("GET /v2/keys/a?wait=true HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));
+			await().until(() -> this.v2.server.status().watches().watchers() == 2);
+		}
+		await().until(() -> this.v2.server.status().watches().watchers() == 1);
+	}
+
+	@Test
+	void bothApisSeeTheSameValues() {
+		this.v2.run("PUT /a/b?value=%FF%00&ttl=5");
+		assertThat(this.v2.server.store().get("old/a/b", V2Server.TIMEOUT)).containsExactly((byte) -1, (byte) 0);
+		Iterator<String> changes = this.v2.watch("/?recursive=true");
+		List.of("old//", "old/a/\0.meta", "old/../x", "older", "old/a/b", "old/c/d/e")
+			.forEach((key) -> this.v2.put(key, "3"));
+		assertThat(changes.next()).isEqualTo("set /a/b");
+		assertThat(this.v2.node("GET /a/b").toString()).contains("\"value\":\"3\"").doesNotContain("ttl");
+		assertThat(this.v2.children("/?recursive=true")).containsExactly("/a", "/c");
+		this.v2.run("DELETE /c?recursive=true", "PUT /%2E%2E/%2E%2E/up");
+		assertThat(this.v2.children("/")).containsExactly("/a", "/up");
+	}
+
+	@Test
+	void directoryIsEmptyAfterV3HasDeletedItsFiles() {
+		this.v2.run("PUT /d/a?prevExist=false", "PUT /d/b");
+		this.v2.server.store().delete("old/d/a", V2Server.TIMEOUT);
+		assertThat(this.v2.send("DELETE /d?dir=true").statusCode()).isEqualTo(403);
+		this.v2.run("DELETE /d/b", "DELETE /d?dir=true");
+	}
+
+	@Test
+	void listHasTheChildrenAroundLargeDirectories() {
+		IntStream.range(0, 2100).forEach((i) -> List.of("old/b/", "old/d/").forEach((dir) -> this.v2.put(dir + i, "")));
+		this.v2.run("PUT /a", "PUT /b-", "PUT /b0", "PUT /e/f");
+		assertThat(this.v2.children("/")).containsExactly("/a", "/b", "/b-", "/b0", "/d", "/e");
+		assertThat(this.v2.children("/b")).hasSize(2100);
+	}
+
+	@Test
+	void requestsBeyondTheLimitsChangeNothing() {
+		for (String path : List.of("/a".repeat(61), "/a%00.meta", "/" + "a".repeat(4096))) {
+			assertThat(this.v2.send("PUT " + path).body()).contains("\"errorCode\":209");
+		}
+		assertThat(this.v2.sendTo("PUT /v2/keys/a?ttl=5", "value=" + "x".repeat(2 << 20)).body())
+			.contains("\"errorCode\":210", "request is too large");
+		assertThat(this.v2.server.status().keys() + this.v2.server.status().leases()).isZero();
+		this.v2.run("PUT " + "/a".repeat(60) + "?ttl=18446744073709551615", "POST " + "/b".repeat(59));
+	}
+
+	@Test
+	void statisticsCountRequestsAndNameTheLeader() {
+		List.of("PUT /a", "PUT /a", "GET /b").forEach(this.v2::send);
+		String leader = "\"leader\":\"" + Long.toHexString(this.v2.server.status().memberId());
+		assertThat(this.v2.sendTo("GET /v2/stats/store", "").body()).contains("\"getsFail\":1,\"setsSuccess\":2");
+		assertThat(this.v2.sendTo("GET /v2/stats/self", "").body()).contains(leader, "StateLeader");
+		assertThat(this.v2.sendTo("GET /v2/stats/leader", "").body()).contains(leader, "\"followers\":{}");
+	}
+
+	@Test
+	void concurrentWritesAreAtomic() throws Exception {
+		this.v2.run("PUT /count?value=0");
+		Set<Integer> created = ConcurrentHashMap.newKeySet();
+		Callable<Boolean> client = () -> {
+			for (int round = 0; round < 20; round++) {
+				this.v2.run("POST /queue", "PUT /busy?ttl=50", "PUT /busy?prevExist=true&ttl=60");
+				if (this.v2.send("PUT /locks/" + round + "/x?prevExist=false").statusCode() == 201) {
+					assertThat(created.add(round)).isTrue();
+				}
+				await().until(this::increment);
+			}
+			return true;
+		};
+		ExecutorService threads = Executors.newCachedThreadPool();
+		for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(8, client))) {
+			done.get();
+		}
+		threads.shutdown();
+		assertThat(created).hasSize(20);
+		assertThat(this.v2.node("GET /count").get("value").getAsInt()).isEqualTo(160);
+		assertThat(this.v2.node("GET /queue").getAsJsonArray("nodes").asList())
+			.map((node) -> node.getAsJsonObject().get("createdIndex").getAsLong())
+			.hasSize(160)
+			.isSorted();
+		assertThat(this.v2.server.status().leases()).isOne();
+	}
+
+	private boolean increment() {
+		int count = this.v2.node("GET /count").get("value").getAsInt();
+		return this.v2.send("PUT /count?prevValue=" + count + "&value=" + (count + 1)).statusCode() == 200;
+	}
+
+}
