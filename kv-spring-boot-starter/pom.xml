@@ -30,6 +30,10 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-v2</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-core</artifactId>
 		</dependency>
 		<dependency>

@@ -90,6 +90,10 @@
 		</dependency>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-v2</artifactId>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-core</artifactId>
 		</dependency>
 		<dependency>

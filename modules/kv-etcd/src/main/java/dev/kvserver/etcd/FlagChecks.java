@@ -57,6 +57,9 @@ final class FlagChecks {
 		checks.tls();
 		AutopilotFlags.check(values);
 		BackupFlags.options(values);
+		if (!values.text(EtcdFlag.V2_PREFIX).endsWith("/")) {
+			throw new FlagException("--v2-prefix must end with a slash");
+		}
 	}
 
 	private void urls() throws FlagException {

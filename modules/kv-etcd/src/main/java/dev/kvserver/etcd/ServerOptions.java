@@ -120,8 +120,7 @@ final class ServerOptions {
 					.withPause(compactionPause()))
 				.log(new LogOptions(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS,
 						flushes()))
-				.lease(LeaseOptions.DEFAULTS.withCheckpoint(this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
-					.withCheckpointPersist(this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST)))
+				.lease(leases())
 				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
 				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
 					.withSlowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION)))
@@ -213,7 +212,18 @@ final class ServerOptions {
 			.withFilesMax(number(EtcdFlag.MAX_WALS));
 	}
 
+	/** Nobody renews a time to live of v2, which each restart would otherwise reset. */
+	private LeaseOptions leases() {
+		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
+		return LeaseOptions.DEFAULTS.withCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+			.withCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST));
+	}
+
 	private CompactionPolicy compaction() {
+		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
+			// Clients of v2 do not know that there is a history.
+			return CompactionPolicy.parse("1h", false, ServerOptions::period);
+		}
 		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),
 				this.values.text(EtcdFlag.AUTO_COMPACTION_MODE).equals("revision"), ServerOptions::period);
 	}

@@ -11,6 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.etcd.flags.EtcdFlag;
@@ -18,16 +23,14 @@ import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
-import io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.kvserver.v2.KvV2Api;
 
 /**
  * A server with a process of its own. Each of them ends with the other.
@@ -169,7 +172,10 @@ final class ServerProcess {
 		KvConsole console;
 		try {
 			console = KvConsole.of(server.options(), ifSet(EtcdFlag.ENABLE_CONSOLE), ifSet(EtcdFlag.CONSOLE_READ_ONLY));
-			server.listen(KvServerExtensions.NONE.withWebUi((console != null) ? console.webUi() : null));
+			List<KvHttpApi> apis = this.values.bool(EtcdFlag.ENABLE_V2)
+					? List.of(KvV2Api.start(server, this.values.text(EtcdFlag.V2_PREFIX))) : List.of();
+			server.listen(
+					KvServerExtensions.NONE.withWebUi((console != null) ? console.webUi() : null).withHttpApis(apis));
 		}
 		catch (RuntimeException ex) {
 			if (this.etcdImport != null && hasOneAddress()) {

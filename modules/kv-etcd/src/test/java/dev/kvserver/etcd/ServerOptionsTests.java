@@ -3,12 +3,14 @@ package dev.kvserver.etcd;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,6 +41,18 @@ class ServerOptionsTests {
 		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(10));
 		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "1ms");
 		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(1));
+	}
+
+	@Test
+	void v2ApiTurnsOnLeaseCheckpointsAndByDefaultCompaction() throws FlagException {
+		CompactionOptions never = options().compaction();
+		this.values.set(EtcdFlag.ENABLE_V2, "true");
+		assertThat(options().lease().checkpoint()).isTrue();
+		CompactionOptions implied = options().compaction();
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "1h");
+		assertThat(options().compaction()).isEqualTo(implied).isNotEqualTo(never);
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
+		assertThat(options().compaction()).isEqualTo(never);
 	}
 
 	private KvServerOptions options() throws FlagException {

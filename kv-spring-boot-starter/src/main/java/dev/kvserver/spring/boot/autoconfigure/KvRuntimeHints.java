@@ -41,6 +41,7 @@ final class KvRuntimeHints implements RuntimeHintsRegistrar {
 		hints.resources().registerPattern("librocksdbjni*").registerPattern("*pb/*.proto");
 		hints.resources().registerPattern("dev/kvserver/console/web/**");
 		hints.reflection().registerTypeIfPresent(classLoader, ConsoleSetup.CONSOLE_CLASS);
+		hints.reflection().registerTypeIfPresent(classLoader, V2Setup.API_CLASS);
 		hints.reflection().registerTypeIfPresent(classLoader, PropertiesBackup.BACKUP_CLASS);
 		hints.resources().registerPattern("*/*/libzstd-jni*");
 		Set<Class<?>> seen = new HashSet<>();

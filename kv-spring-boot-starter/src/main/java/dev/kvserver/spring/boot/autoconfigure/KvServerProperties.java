@@ -94,6 +94,9 @@ public class KvServerProperties implements KvPropertyGroup {
 	@NestedConfigurationProperty
 	private final LifecycleProperties lifecycle = new LifecycleProperties();
 
+	@NestedConfigurationProperty
+	private final V2Properties v2 = new V2Properties();
+
 	public Mode getMode() {
 		return this.mode;
 	}
@@ -188,6 +191,10 @@ public class KvServerProperties implements KvPropertyGroup {
 
 	public LifecycleProperties getLifecycle() {
 		return this.lifecycle;
+	}
+
+	public V2Properties getV2() {
+		return this.v2;
 	}
 
 	/** Sets all options except for those of TLS, keepalive pings and the cluster. */

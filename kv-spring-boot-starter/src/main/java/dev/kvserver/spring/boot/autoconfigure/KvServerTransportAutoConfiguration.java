@@ -50,17 +50,24 @@ public final class KvServerTransportAutoConfiguration {
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
+	V2Setup kvServerV2Setup(KvServerProperties properties, KvServer server, ApplicationContext context) {
+		return V2Setup.of(properties.getV2(), server, context.getClassLoader());
+	}
+
+	@Bean
 	@ConditionalOnMissingBean(name = START_STOP)
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
 			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
-			KvConsoleProperties consoleProperties) {
+			KvConsoleProperties consoleProperties, V2Setup v2) {
 		ApplicationServices services = new ApplicationServices(Standby.application(context),
 				properties.getGrpc().getServices(), properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
-				chain.authenticator(), true, (console != null) ? console.webUi() : null, List.of());
+				chain.authenticator(), true, (console != null) ? console.webUi() : null, v2.apis());
 		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
-				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi(), List.of());
+				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi(),
+				first.httpApis());
 		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
 				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
 		lifecycle.open(first);

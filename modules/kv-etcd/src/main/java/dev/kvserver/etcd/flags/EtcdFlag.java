@@ -6,9 +6,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.GoText;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.v2.KvV2Api;
 
 import static dev.kvserver.etcd.flags.FlagGroup.AUTH;
 import static dev.kvserver.etcd.flags.FlagGroup.CLUSTERING;
@@ -219,6 +221,10 @@ public enum EtcdFlag {
 
 	CONSOLE_READ_ONLY(OWN, BOOLEAN, "false",
 			"Whether the console refuses changes. Unless set, it does if HTTP is served on other addresses."),
+
+	ENABLE_V2(OWN, BOOLEAN, "false", "Whether to serve the v2 API of etcd 3.5 and earlier, on top of the v3 store."),
+
+	V2_PREFIX(OWN, TEXT, KvV2Api.DEFAULT_PREFIX, "Prefix of the keys that hold the data of the v2 API."),
 
 	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false",
 			"Whether to remove all other members at the start. "
