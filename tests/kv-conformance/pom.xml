@@ -15,7 +15,7 @@
 		<maven.deploy.skip>true</maven.deploy.skip>
 		<!-- Tests that need installed programs or an idle machine are not part of the normal build. -->
 		<conformance.groups/>
-		<conformance.excluded-groups>real-etcd,check-perf,s3</conformance.excluded-groups>
+		<conformance.excluded-groups>real-etcd,check-perf,s3,v2</conformance.excluded-groups>
 	</properties>
 
 	<dependencies>
@@ -39,6 +39,11 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-server-raft</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-v2</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

@@ -16,6 +16,8 @@ public final class CommandProcess extends RestartableProcess {
 
 	private final List<String> flags;
 
+	private String javaOptions = "";
+
 	/**
 	 * Creates a server without starting it.
 	 * @param host its name and its address, on which it has etcd's usual ports
@@ -28,6 +30,12 @@ public final class CommandProcess extends RestartableProcess {
 		servesOn(2379);
 	}
 
+	/** Sets the maximum heap, such as {@code 128m}. The JVM exits if it is full. */
+	public CommandProcess withHeap(String size) {
+		this.javaOptions = " -Xmx" + size;
+		return this;
+	}
+
 	/** Returns the beginning of loopback addresses that no other test uses. */
 	public static String randomNetwork() {
 		return "127." + ThreadLocalRandom.current().nextInt(1, 255) + "." + ThreadLocalRandom.current().nextInt(1, 255)
@@ -36,7 +44,11 @@ public final class CommandProcess extends RestartableProcess {
 
 	/** Returns the command line for these arguments. */
 	public static List<String> command(List<String> arguments) {
-		List<String> command = new ArrayList<>(List.of("env", "JAVA_OPTS=-XX:TieredStopAtLevel=1"));
+		return command(arguments, "");
+	}
+
+	private static List<String> command(List<String> arguments, String javaOptions) {
+		List<String> command = new ArrayList<>(List.of("env", "JAVA_OPTS=-XX:TieredStopAtLevel=1" + javaOptions));
 		command.addAll(S3Process.CREDENTIALS);
 		command.add(Path.of("../../modules/kv-etcd/target/etcd/bin/etcd").toAbsolutePath().toString());
 		command.addAll(arguments);
@@ -51,7 +63,7 @@ public final class CommandProcess extends RestartableProcess {
 	/** Does not wait until the server is ready, since that can need other members. */
 	@Override
 	public void start() {
-		List<String> command = command(this.flags);
+		List<String> command = command(this.flags, this.javaOptions);
 		command.addAll(List.of("--name=" + this.host, "--data-dir=data", "--listen-client-urls=http://" + name(),
 				"--advertise-client-urls=http://" + name(), "--listen-peer-urls=http://" + this.host + ":2380"));
 		run(command, Pattern.compile("^"), Duration.ofMinutes(2));

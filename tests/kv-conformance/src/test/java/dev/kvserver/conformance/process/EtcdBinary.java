@@ -43,6 +43,17 @@ public record EtcdBinary(Path path, String version) {
 	}
 
 	/**
+	 * Returns the etcd of the distribution, which still has the v2 API: the file in
+	 * {@code kv.etcd.v2}, otherwise the first {@code etcd} in the path.
+	 * @return the binary
+	 * @throws AssertionError if there is none
+	 */
+	public static EtcdBinary withV2() {
+		String file = System.getProperty("kv.etcd.v2");
+		return named((file != null) ? file : onPath("etcd").toString(), "etcd", "--version");
+	}
+
+	/**
 	 * Returns the newest command line client, which is in the directory {@code etcd} of
 	 * this module.
 	 * @return the binary, or empty if it was not built

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class EtcdProcess extends RestartableProcess {
 
-	private static final Pattern READY = Pattern.compile("ready to serve client requests");
+	private static final Pattern READY = Pattern.compile("ready to serve client requests|serving client traffic");
 
 	private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 

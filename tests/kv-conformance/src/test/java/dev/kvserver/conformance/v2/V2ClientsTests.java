@@ -1,0 +1,88 @@
+package dev.kvserver.conformance.v2;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.conformance.process.CommandLine;
+import dev.kvserver.conformance.process.CommandProcess;
+import dev.kvserver.conformance.process.EtcdBinary;
+import dev.kvserver.conformance.process.EtcdProcess;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Real clients of the v2 API, with three members of the command. */
+@Tag("v2")
+class V2ClientsTests {
+
+	private final List<CommandProcess> members = new ArrayList<>();
+
+	@AfterEach
+	void stop() {
+		this.members.forEach(CommandProcess::close);
+	}
+
+	@Test
+	void goClient() {
+		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.withV2(), "--enable-v2")) {
+			String expected = run(List.of("etcd/bin/v2client", "127.0.0.1:" + etcd.port()));
+			assertThat(expected).contains("event expire /go/session", "queue 120 true", "counter 120");
+			assertThat(run(List.of("etcd/bin/v2client", startCluster()))).isEqualTo(expected);
+		}
+	}
+
+	@Test
+	void integrationTestsOfPythonEtcd() {
+		assertThat(run(python("python_etcd.py", CommandProcess.command(List.of())))).contains("Ran 22 tests")
+			.endsWith("OK\n");
+	}
+
+	/** The primary and the first member fail together, as if they shared a machine. */
+	@Test
+	void patroniFailsOver() {
+		try (CommandLine.Running script = CommandLine.start(python("patroni_failover.py", List.of(startCluster())))) {
+			try {
+				script.readUntil("the primary was killed");
+				this.members.get(0).kill();
+				script.readUntil("the replica was promoted");
+				script.readUntil("the old primary follows, with ['before', 'after']");
+				script.awaitEnd();
+			}
+			finally {
+				script.interrupt();
+			}
+		}
+	}
+
+	private String startCluster() {
+		List<String> hosts = Stream.of("1", "2", "3").map(CommandProcess.randomNetwork()::concat).toList();
+		String cluster = hosts.stream()
+			.map((host) -> host + "=http://" + host + ":2380")
+			.collect(Collectors.joining(","));
+		for (String host : hosts) {
+			this.members.add(new CommandProcess(host, List.of("--enable-v2", "--initial-cluster=" + cluster,
+					"--initial-advertise-peer-urls=http://" + host + ":2380")));
+		}
+		this.members.forEach(CommandProcess::start);
+		this.members.forEach((member) -> member.awaitLog("ready to serve client requests"));
+		return this.members.stream().map(CommandProcess::name).collect(Collectors.joining(","));
+	}
+
+	private static List<String> python(String script, List<String> arguments) {
+		return Stream
+			.concat(Stream.of("target/python/bin/python", "-u", "src/test/resources/v2/" + script), arguments.stream())
+			.toList();
+	}
+
+	private static String run(List<String> command) {
+		CommandLine.Result result = CommandLine.run(command, "", 600);
+		assertThat(result.exit()).as(result.output() + result.errors()).isZero();
+		return result.output();
+	}
+
+}
