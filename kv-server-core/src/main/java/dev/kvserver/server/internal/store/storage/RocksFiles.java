@@ -31,6 +31,9 @@ final class RocksFiles implements AutoCloseable {
 
 	private static final int META_WRITE_BUFFER_BYTES = 16 << 20;
 
+	/** Most of the time of a scan is spent for each block, whatever its size. */
+	private static final int BLOCK_BYTES = 16 << 10;
+
 	/** Limits for RocksDB's own text log. */
 	private static final int INFO_LOG_FILES = 2;
 
@@ -89,6 +92,8 @@ final class RocksFiles implements AutoCloseable {
 			.setMaxOpenFiles(options.openFilesMax())
 			.setMaxBackgroundJobs(options.backgroundJobsMax())
 			.setBytesPerSync(1 << 20)
+			// Lets the kernel read ahead of a scan. It detects random reads by itself.
+			.setAdviseRandomOnOpen(false)
 			.setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
 			.setKeepLogFileNum(INFO_LOG_FILES)
 			.setMaxLogFileSize(INFO_LOG_BYTES_MAX)
@@ -104,8 +109,9 @@ final class RocksFiles implements AutoCloseable {
 		return new ColumnFamilyOptions().setWriteBufferSize(writeBufferBytes)
 			.setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
 			.setCompressionType(CompressionType.NO_COMPRESSION)
-			.setTableFormatConfig(
-					new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(own(new BloomFilter())));
+			.setTableFormatConfig(new BlockBasedTableConfig().setBlockSize(BLOCK_BYTES)
+				.setBlockCache(cache)
+				.setFilterPolicy(own(new BloomFilter())));
 	}
 
 	private <T extends AbstractNativeReference> T own(T reference) {

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.store.storage;
 
+import dev.kvserver.server.options.PortLimits;
+
 /**
  * The options of a RocksDB store.
  *
@@ -12,8 +14,11 @@ package dev.kvserver.server.internal.store.storage;
  */
 public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int openFilesMax, int backgroundJobsMax) {
 
+	/** A quarter of the files that the process can open, up to 8,192. */
+	private static final int FILES_MAX = Math.max(32, PortLimits.DEFAULTS.maxConnections() / 2);
+
 	/** For a machine with a few cores and a store of up to 100 GB. */
-	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, 16_384, 2);
+	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, FILES_MAX, 2);
 
 	/**
 	 * Validates the options.

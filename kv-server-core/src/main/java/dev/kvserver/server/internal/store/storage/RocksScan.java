@@ -22,7 +22,7 @@ final class RocksScan implements Storage.Scan {
 	 * A pinned state is read as a whole, which would take a call for each block. More
 	 * than this would not fit into the processor's cache.
 	 */
-	private static final int READ_AHEAD_BYTES = 256 << 10;
+	private static final int READ_AHEAD_BYTES = 128 << 10;
 
 	private final RocksStorage storage;
 
