@@ -83,7 +83,7 @@ final class SnapshotTrigger implements Agent {
 		boolean due = this.state.appliedIndex() - this.store.index() >= this.options.snapshotEntries()
 				&& begin - this.nextNanos >= 0 && this.node.getLastAppliedLogIndex() <= this.state.appliedIndex();
 		long recent = this.state.appliedIndex() - this.options.snapshotEntries();
-		boolean receiving = this.upload.isWanted(this.matchIndex, recent);
+		boolean receiving = this.upload.isWanted(this::neededAfter, recent);
 		if (due && !receiving && !isLogWanted() && this.running.compareAndSet(false, true)) {
 			this.node.snapshot((status) -> {
 				long end = System.nanoTime();
@@ -92,6 +92,13 @@ final class SnapshotTrigger implements Agent {
 			});
 		}
 		return 0;
+	}
+
+	/** Only the leader sends entries, and only to members. */
+	private long neededAfter(long receiver) {
+		boolean sending = this.node.isLeader()
+				&& this.state.members().stream().anyMatch((member) -> member.getID() == receiver);
+		return sending ? this.matchIndex.applyAsLong(receiver) : Long.MAX_VALUE;
 	}
 
 	/**

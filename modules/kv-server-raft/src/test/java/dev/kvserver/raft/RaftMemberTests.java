@@ -266,6 +266,18 @@ class RaftMemberTests {
 		}
 	}
 
+	@Test
+	void formerLeaderKeepsNoLogForAMemberThatHasReceivedItsState() {
+		ToyMember behind = this.cluster.follower();
+		fallBehind(behind);
+		behind.start(false);
+		awaitSnapshot(behind);
+		behind.stop();
+		ToyMember sender = this.cluster.leader();
+		this.cluster.makeLeader(this.cluster.follower());
+		shortenLog(sender);
+	}
+
 	private long term() {
 		return this.cluster.leader().consensus().leadership().term();
 	}
