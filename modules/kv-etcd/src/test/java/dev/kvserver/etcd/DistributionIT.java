@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,6 +68,14 @@ class DistributionIT {
 		assertThat(process.waitFor()).isZero();
 		assertThat(moved.resolve("lib/classes.jsa.for"))
 			.hasSameTextualContentAs(Path.of("target/etcd/lib/classes.jsa.for"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "-XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial" })
+	void collectorIsG1UnlessAnotherOneIsChosen(String option, String collector) throws IOException {
+		Process process = new ProcessBuilder("env", "JAVA_OPTS=-Xlog:gc " + option, "target/etcd/bin/etcd", "--version")
+			.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using " + collector);
 	}
 
 	/** The usual loader would also search each module of the JDK, which is slow. */
