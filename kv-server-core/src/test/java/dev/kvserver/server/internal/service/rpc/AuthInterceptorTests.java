@@ -2,11 +2,33 @@ package dev.kvserver.server.internal.service.rpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
@@ -21,6 +43,8 @@ import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
@@ -31,23 +55,9 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.auth.SimpleTokens;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import io.grpc.BindableService;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthGrpc;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
+import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,6 +101,33 @@ class AuthInterceptorTests {
 		});
 		assertThat(read("x", "token", "abcdefghijklmnop." + (APPLIED + 1))).isEmpty();
 		assertThat(read("x", "token", "ponmlkjihgfedcba." + (APPLIED + 1))).isEqualTo("etcdserver: invalid auth token");
+	}
+
+	/** There, one event of the call causes the next one on the same thread. */
+	@Test
+	void aCallOfTheGatewayThatHasWaitedGetsAllItsEvents() {
+		List<ReadBarrier.Reader> waiting = new ArrayList<>();
+		AtomicBoolean closed = new AtomicBoolean();
+		ServerServiceDefinition service = ServerServiceDefinition.builder("etcdserverpb.KV")
+			.addMethod(KVGrpc.getRangeMethod(), ServerCalls.asyncUnaryCall((request, observer) -> {
+				((ServerCallStreamObserver<RangeResponse>) observer).setOnCloseHandler(() -> closed.set(true));
+				observer.onNext(RangeResponse.getDefaultInstance());
+				observer.onCompleted();
+			}))
+			.build();
+		CatchUpInterceptor tokens = new CatchUpInterceptor(
+				new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready), this.auth,
+				new ReadBarrier(waiting::add), () -> APPLIED);
+		CompletionStage<HttpReply> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
+				new GatewayJobs(Runnable::run, new MemoryBudget(100)))
+			.find("POST", "/v3/kv/range")
+			.handler()
+			.handle(new HttpQuery("POST", "/v3/kv/range", Map.of(),
+					Map.of("authorization", List.of("abcdefghijklmnop." + (APPLIED + 1))), ByteString.EMPTY));
+		assertThat(reply).isNotDone();
+		waiting.get(0).ready();
+		assertThat(reply).isCompletedWithValueMatching((each) -> each.status() == 200);
+		assertThat(closed).isTrue();
 	}
 
 	/** For example, a member of the previous version has let a client disable it. */
