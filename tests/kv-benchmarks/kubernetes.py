@@ -9,6 +9,7 @@ import sys
 import time
 import urllib.error
 import urllib.request
+from collections import Counter
 from contextlib import closing, contextmanager
 from pathlib import Path
 
@@ -97,20 +98,36 @@ def start(plane, given):
     return f'{ready:.1f} s | {back:.1f} s | {used:.1f} s | {timeouts}'
 
 
+def updates(plane):
+    """The API server's histogram of its updates in the store: counts by their upper bound in seconds."""
+    counts = Counter()
+    for bound, count in re.findall(r'etcd_request_duration_seconds_bucket.*operation="update".*le="(.*)"} (.*)',
+                                   plane.get('/metrics')):
+        counts[float(bound)] += float(count)
+    return counts
+
+
+def p99(counts):
+    """Interpolates within the bucket, as Prometheus does."""
+    rank, bounds = 0.99 * max(counts.values()), sorted(counts)
+    low, high = next(pair for pair in zip([0, *bounds], bounds) if counts[pair[1]] >= rank)
+    return low + (high - low) * (rank - counts[low]) / (counts[high] - counts[low])
+
+
 def load(plane, given):
-    """CPU to create the objects | CPU for the changes | their duration | memory | its peak | p50 of a renewal | p99"""
+    """CPU to create | CPU for the changes | their duration | memory | its peak | renewal p50 | p99 | store p99"""
     plane.start()
     store = plane.store.process
     with running([GO / 'bin' / 'kubeload', f'-nodes={given.nodes}', f'-pods={given.pods}', f'-seconds={given.seconds}',
                   f'https://127.0.0.1:{plane.port}', f'{plane.files}/ca.crt', plane.token]) as nodes:
         nodes.stdout.readline()
-        created, begin = cpu_seconds(store), time.monotonic()
+        created, begin, before = cpu_seconds(store), time.monotonic(), updates(plane)
         if nodes.wait():
             sys.exit(f'The API server has failed on {plane.cluster.name}')
         figures = json.load(nodes.stdout)
     return (f'{created:.1f} s | {cpu_seconds(store) - created:.1f} s | {time.monotonic() - begin:.0f} s | '
             f'{megabytes(store)} MB | {megabytes(store, "VmHWM")} MB | {figures["p50"]:.1f} ms | '
-            f'{figures["p99"]:.1f} ms')
+            f'{figures["p99"]:.1f} ms | {1000 * p99(updates(plane) - before):.1f} ms')
 
 
 def add_options(options):

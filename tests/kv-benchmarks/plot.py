@@ -21,7 +21,7 @@ def growth():
     for server, color in COLORS.items():
         lines = {'Seconds to load': list(accumulate(column(server, 'fill', 'seconds'))),
                  'Random gets a second': column(server, 'get', 'rate'),
-                 'Resident memory after the gets, GB': column(server, 'get', 'memory', 1 / 1024),
+                 'Memory without mapped files, GB': column(server, 'get', 'anonymous', 1 / 1024),
                  'Seconds for a snapshot': column(server, 'snapshot', 'seconds'),
                  'Seconds to restart after a kill': column(server, 'restart', 'seconds'),
                  'Lists of 500 keys a second': column(server, 'list', 'rate')}

@@ -36,8 +36,9 @@ def snapshot(member):
 
 def discard_snapshot(member):
     """As a client on another machine. The sync of a file would hold up the disk of the server."""
-    output(['sh', '-c', r"printf '\0\0\0\0\0' | nghttp -n -w 24 -W 24 -H content-type:application/grpc -d - $0",
-            f'http://{member.address}/etcdserverpb.Maintenance/Snapshot'])
+    call = r"printf '\0\0\0\0\0' | nghttp -nv -w 24 -W 24 -H content-type:application/grpc -d - $0"
+    url = f'http://{member.address}/etcdserverpb.Maintenance/Snapshot'
+    output(['sh', '-c', call + ' | grep "grpc-status: 0"', url])
 
 
 def restart(member, keys):
@@ -93,12 +94,15 @@ def add_voter(member, keys):
     new = member.cluster.add()
     added = post(member.address, '/v3/cluster/member/add', {'peerURLs': [f'http://{new.peer}'], 'isLearner': True})
     new.start()
-    while new.process.poll() is None:
+    deadline = time.monotonic() + 3600
+    while new.process.poll() is None and member.process.poll() is None and time.monotonic() < deadline:
         try:
             post(member.address, '/v3/cluster/member/promote', {'ID': added['member']['ID']})
             break
         except OSError:
             time.sleep(1)
+    else:
+        sys.exit(f'{new.name} has not become a voter')
     new.await_read()
     check(new, keys)
 
@@ -109,6 +113,8 @@ def join(member, keys, given, pool):
         try:
             report(member, 'joining', **window(member, keys, given, pool))
         except SystemExit as failure:  # A single server is opened again as a member.
+            if 'wrong response' in str(failure):
+                raise
             report(member, 'refused', reason=str(failure)[-150:])
             time.sleep(1)
     report(member.cluster.members[1], 'joined', keys=keys, seconds=joining.result())
