@@ -15,7 +15,10 @@ public interface HttpStream {
 	/** Called when the sink is writable again. */
 	void ready();
 
-	/** Called when the client has disconnected. What is still sent is discarded. */
+	/**
+	 * Called when the client has disconnected, and for HEAD in place of {@link #start}.
+	 * What is still sent is discarded.
+	 */
 	void abandon();
 
 }

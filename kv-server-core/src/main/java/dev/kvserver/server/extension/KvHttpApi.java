@@ -15,7 +15,7 @@ public interface KvHttpApi {
 	String path();
 
 	/**
-	 * Handles a request. May block; up to 128 requests are handled at a time.
+	 * Handles a request. May block; up to 512 requests are handled at a time.
 	 * @param query the request. Its body can be three times as large as the largest
 	 * request of the server; a larger one gets status 413
 	 * @param calls makes calls for the client of this request, until this method returns

@@ -1,9 +1,7 @@
 package dev.kvserver.server.extension;
 
-import java.util.List;
 import java.util.function.Function;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,9 @@ public interface ServiceCalls {
 	void useToken(String token);
 
 	/**
-	 * Calls a unary method, and blocks until it has ended. The memory of the response is
-	 * counted until the next call, or until the HTTP response was sent.
+	 * Calls a unary method, and blocks until it has ended. The last response and the
+	 * largest one before it are counted until the HTTP response was sent. Others must not
+	 * be kept.
 	 * @param <Q> the type of the request
 	 * @param <A> the type of the response
 	 * @param method the method, from the generated class of its service
@@ -47,16 +46,27 @@ public interface ServiceCalls {
 	 * canceled if another one follows, or the HTTP response does not have this body
 	 * @throws io.grpc.StatusRuntimeException if the call ends before the first part
 	 */
-	<Q extends Message, A> HttpStream stream(MethodDescriptor<Q, A> method, Q request,
+	<Q extends Message, A extends Message> HttpStream stream(MethodDescriptor<Q, A> method, Q request,
 			Function<A, @Nullable Part> encoder);
+
+	/**
+	 * Adds a body to a response. A large one is sent in chunks, each of which is created
+	 * when the client is ready for it. No call may follow.
+	 * @param head the status and the headers
+	 * @param text the body in parts of a few kilobytes at most, sent as UTF-8. One that
+	 * ends a line also ends a chunk. It is iterated once, by one thread at a time, and
+	 * must not block. It may refer to the request and to responses of {@link #call}
+	 * @return the response, which {@link KvHttpApi#handle} has to return
+	 */
+	HttpReply withBody(HttpReply head, Iterable<String> text);
 
 	/**
 	 * A part of a body.
 	 *
-	 * @param chunks the bytes, each sent as one chunk; may be empty
+	 * @param text as for {@link #withBody}; may be empty, and may refer to the response
 	 * @param last whether the body ends with it
 	 */
-	record Part(List<ByteString> chunks, boolean last) {
+	record Part(Iterable<String> text, boolean last) {
 	}
 
 }

@@ -137,6 +137,16 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	}
 
 	/**
+	 * Returns the addresses that serve HTTP.
+	 * @return some of {@link #listenAddresses()}; may be empty
+	 */
+	public List<PortAddress> httpAddresses() {
+		return servesHttpBesideGrpc()
+				? listenAddresses().stream().filter((address) -> address.serves() == Serves.ALL).toList()
+				: listenAddresses(Serves.HTTP);
+	}
+
+	/**
 	 * The size of the largest gRPC message.
 	 * @return bytes
 	 */

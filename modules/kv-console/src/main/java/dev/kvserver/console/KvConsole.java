@@ -54,7 +54,7 @@ public record KvConsole(boolean readOnly) {
 	 */
 	public static @Nullable KvConsole of(KvServerOptions options, @Nullable Boolean enabled,
 			@Nullable Boolean readOnly) {
-		List<PortAddress> addresses = httpAddresses(options.port());
+		List<PortAddress> addresses = options.port().httpAddresses();
 		boolean local = addresses.stream().allMatch(KvConsole::isLocal);
 		if (!((enabled != null) ? enabled : !addresses.isEmpty() && local && options.endpoints().gateway())) {
 			return null;
@@ -63,12 +63,6 @@ public record KvConsole(boolean readOnly) {
 			throw new IllegalArgumentException("The console needs an address that serves HTTP");
 		}
 		return new KvConsole((readOnly != null) ? readOnly : !local);
-	}
-
-	private static List<PortAddress> httpAddresses(PortOptions port) {
-		return port.servesHttpBesideGrpc()
-				? port.listenAddresses().stream().filter((address) -> address.serves() == Serves.ALL).toList()
-				: port.listenAddresses(Serves.HTTP);
 	}
 
 	private static boolean isLocal(PortAddress address) {
@@ -97,7 +91,7 @@ public record KvConsole(boolean readOnly) {
 
 	private static String location(KvServer server) {
 		PortOptions port = server.options().port();
-		List<PortAddress> addresses = httpAddresses(port);
+		List<PortAddress> addresses = port.httpAddresses();
 		PortAddress first = addresses.stream().filter(PortAddress::isInNetwork).findFirst().orElse(addresses.get(0));
 		if (!(first.address() instanceof InetSocketAddress network)) {
 			return PATH + " on the unix socket " + first.address();

@@ -8,11 +8,12 @@ import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.common.util.concurrent.Striped;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
+import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
@@ -48,18 +49,19 @@ final class KeysEndpoint {
 		try {
 			if (request.wait) {
 				HttpStream body = new Wait(this.layout, this.upkeep, request, this.clock).start(caller, calls);
-				return Replies.keys(200, caller.header(), ByteString.EMPTY, body);
+				return Replies.keys(200, caller.header(), body);
 			}
-			return counted(request, caller);
+			return counted(request, caller, calls);
 		}
 		catch (StatusRuntimeException ex) {
 			throw V2Error.of(ex);
 		}
 	}
 
-	private HttpReply counted(KeysRequest request, UserCalls caller) {
+	private HttpReply counted(KeysRequest request, UserCalls caller, ServiceCalls calls) {
 		try {
-			HttpReply reply = (request.action == Action.GET) ? get(request, caller) : write(request, caller);
+			HttpReply reply = (request.action == Action.GET) ? get(request, caller, calls)
+					: write(request, caller, calls);
 			this.successes.incrementAndGet(request.action);
 			return reply;
 		}
@@ -69,27 +71,28 @@ final class KeysEndpoint {
 		}
 	}
 
-	private HttpReply get(KeysRequest request, UserCalls caller) {
+	private HttpReply get(KeysRequest request, UserCalls caller, ServiceCalls calls) {
 		Lookup lookup = new Lookup(this.layout, caller, request.path, request.quorum);
 		Tree tree = lookup.list(request.recursive);
 		Node node = tree.node(request.path);
 		if (node == null) {
 			throw lookup.notFound();
 		}
-		return Replies.keys(200, caller.header(), NodeJson.of(node, tree, request.recursive, this.clock.now()), null);
+		return calls.withBody(Replies.keys(200, caller.header(), null),
+				NodeJson.of(node, tree, request.recursive, this.clock.now()));
 	}
 
-	private HttpReply write(KeysRequest request, UserCalls caller) {
+	private HttpReply write(KeysRequest request, UserCalls caller, ServiceCalls calls) {
 		NodeWrite write = new NodeWrite(this.layout, caller, request, this.clock.now());
 		NodeChange change = request.ordered ? inTurn(write, request.path, caller) : write.run();
 		this.upkeep.shorten(write.lease(), request.ttl);
-		ByteString body = NodeJson.of(change, !request.noValueOnSuccess || request.action.deletes());
-		return Replies.keys((change.previous() == null) ? 201 : 200, caller.header(), body, null);
+		return calls.withBody(Replies.keys((change.previous() == null) ? 201 : 200, caller.header(), null),
+				NodeJson.of(change, !request.noValueOnSuccess || request.action.deletes()));
 	}
 
 	private NodeChange inTurn(NodeWrite write, String path, UserCalls caller) {
 		// Others must not wait for a login.
-		new Lookup(this.layout, caller, path, false).read();
+		new Lookup(this.layout, caller, path, false).read(false);
 		Lock turn = this.turns.get(path);
 		if (!Uninterruptibles.tryLockUninterruptibly(turn, TURN_SECONDS, TimeUnit.SECONDS)) {
 			throw V2Error.INTERNAL.of(EtcdError.TIMEOUT.text(), 0);
@@ -102,8 +105,10 @@ final class KeysEndpoint {
 		}
 	}
 
-	HttpReply stats(HttpQuery query) {
+	HttpReply stats(HttpQuery query, UserCalls caller) {
 		Replies.requireMethod(query, "GET");
+		// Checks the login.
+		caller.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
 		JsonObject json = new JsonObject();
 		for (Action action : EnumSet.complementOf(EnumSet.of(Action.EXPIRE))) {
 			String name = action.text() + ((action == Action.GET || action == Action.SET) ? "s" : "");

@@ -9,8 +9,6 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.ServiceCalls;
-import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 
 /**
@@ -55,10 +53,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 			throw new IllegalArgumentException(
 					"The prefix of the v2 API must end with a slash, like " + DEFAULT_PREFIX);
 		}
-		PortOptions port = server.options().port();
-		if (port.listenAddresses()
-			.stream()
-			.noneMatch((address) -> address.serves() == (port.servesHttpBesideGrpc() ? Serves.ALL : Serves.HTTP))) {
+		if (server.options().port().httpAddresses().isEmpty()) {
 			throw new IllegalStateException("The v2 API needs an address that serves HTTP");
 		}
 		KvV2Api api = new KvV2Api(server, new Layout(prefix));
@@ -98,7 +93,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 			case "machines" -> cluster.machines();
 			case "stats/self" -> cluster.selfStats();
 			case "stats/leader" -> cluster.leaderStats();
-			case "stats/store" -> this.keys.stats(query);
+			case "stats/store" -> this.keys.stats(query, caller);
 			default -> HttpReply.error(404, "404 page not found");
 		};
 	}

@@ -42,22 +42,25 @@ final class Lookup {
 		this.mayBeFile = !path.isEmpty();
 	}
 
-	/** Reads the node, and one child if it has any. */
-	Tree read() {
+	/**
+	 * Reads the node, and one child if it has any. A file may lack its value and its
+	 * lease.
+	 */
+	Tree read(boolean withValue) {
 		List<RangeRequest.Builder> child = List.of(children(this.path + Layout.CHILDREN).setLimit(1).setKeysOnly(true));
 		try {
-			return read(child);
+			return read(child, withValue);
 		}
 		catch (StatusRuntimeException ex) {
 			UserCalls.tolerate(ex, EtcdError.PERMISSION_DENIED);
 			this.mayBeFile = false;
-			return read(child);
+			return read(child, withValue);
 		}
 	}
 
 	/** Reads the node with its children. Large subtrees are skipped if unwanted. */
 	Tree list(boolean recursive) {
-		Tree first = read();
+		Tree first = read(true);
 		if (!first.hasKeysBelow(this.path)) {
 			return first;
 		}
@@ -79,23 +82,24 @@ final class Lookup {
 			}
 		}
 		ranges.add(children(start));
-		return read(ranges);
+		return read(ranges, true);
 	}
 
 	private RangeRequest.Builder children(String start) {
 		return this.layout.range(start, this.path + Layout.END);
 	}
 
-	private Tree read(List<RangeRequest.Builder> children) {
-		return Tree.of(this.layout, this.caller.txn(txn(children).build()));
+	private Tree read(List<RangeRequest.Builder> children, boolean withValue) {
+		return Tree.of(this.layout, this.caller.txn(txn(children, withValue).build()));
 	}
 
 	/** Begins a transaction that reads the node and these ranges. */
-	TxnRequest.Builder txn(List<RangeRequest.Builder> children) {
+	TxnRequest.Builder txn(List<RangeRequest.Builder> children, boolean withValue) {
 		List<RangeRequest.Builder> ranges = new ArrayList<>(children);
 		ranges.add(this.layout.described(this.path + '/'));
 		if (this.mayBeFile) {
-			ranges.add(this.layout.described(this.path));
+			ranges.add(this.layout.range(this.path, this.path + '\0').setKeysOnly(!withValue));
+			ranges.add(this.layout.range(this.path + '\0', this.path + '\1'));
 		}
 		TxnRequest.Builder txn = TxnRequest.newBuilder();
 		ranges.forEach((range) -> txn.addSuccessBuilder().setRequestRange(range.setSerializable(!this.quorum)));
@@ -137,8 +141,7 @@ final class Lookup {
 	/** Whether the store still has a revision. */
 	boolean isKept(long revision) {
 		try {
-			keys(this.layout.described(this.path + '/')
-				.setRevision(Math.min(revision, this.caller.header().getRevision())));
+			keys(this.layout.described(this.path + '/').setRevision(revision));
 			return true;
 		}
 		catch (StatusRuntimeException ex) {

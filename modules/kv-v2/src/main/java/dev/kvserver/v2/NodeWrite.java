@@ -40,6 +40,9 @@ final class NodeWrite {
 	 */
 	private static final int EXACT_ATTEMPTS = 5;
 
+	/** Seconds; longer than a write can take. */
+	private static final int DELETED_TTL = 10;
+
 	private final Layout layout;
 
 	private final UserCalls caller;
@@ -102,7 +105,7 @@ final class NodeWrite {
 	 */
 	private String nextInOrder(int attempt) {
 		String key = this.request.path + Layout.LAST;
-		KeyValue last = new Lookup(this.layout, this.caller, this.request.path, true).read().get(key);
+		KeyValue last = new Lookup(this.layout, this.caller, this.request.path, true).read(false).get(key);
 		Long number = (last != null) ? Longs.tryParse(Layout.text(last.getValue())) : null;
 		long next = Math.max(this.caller.header().getRevision(), (number != null) ? number : 0) + 1
 				+ (long) attempt * attempt;
@@ -117,7 +120,7 @@ final class NodeWrite {
 	private @Nullable NodeChange attempt(String path, boolean exact) {
 		Lookup lookup = new Lookup(this.layout, this.caller, path, true);
 		Tree tree = (this.action == Action.DELETE && this.request.dir && !this.request.recursive) ? lookup.list(false)
-				: lookup.read();
+				: lookup.read(!this.request.prevValue.isEmpty());
 		Node old = tree.node(path);
 		if (old == null) {
 			expectNothing(lookup, path);
@@ -146,7 +149,7 @@ final class NodeWrite {
 		else {
 			putFile(path, meta, described);
 		}
-		TxnResponse response = commit(lookup.txn(List.of()).mergeFrom(this.txn.build()).build());
+		TxnResponse response = commit(lookup.txn(List.of(), true).mergeFrom(this.txn.build()), path, meta);
 		if (!response.getSucceeded()) {
 			return null;
 		}
@@ -184,7 +187,9 @@ final class NodeWrite {
 		StringJoiner differences = new StringJoiner(" ");
 		if (!this.request.prevValue.isEmpty()
 				&& !Layout.bytes(this.request.prevValue).equals(old.stored().getValue())) {
-			differences.add("[" + this.request.prevValue + " != " + Layout.text(old.stored().getValue()) + "]");
+			ByteString value = old.stored().getValue();
+			String quoted = Layout.text(value.substring(0, Math.min(value.size(), V2Error.CAUSE_BYTES_MAX)));
+			differences.add("[" + this.request.prevValue + " != " + quoted + "]");
 		}
 		if (this.request.prevIndex != 0 && this.request.prevIndex != old.modifiedIndex()) {
 			differences.add("[" + Long.toUnsignedString(this.request.prevIndex) + " != " + old.modifiedIndex() + "]");
@@ -206,14 +211,17 @@ final class NodeWrite {
 	}
 
 	private void delete(Node old, Meta meta, boolean described) {
-		String end = old.path() + (old.dir() ? Layout.END : "\1");
+		String end = old.path() + (old.dir() ? Layout.END : "\0");
 		this.txn.addSuccess(this.layout.delete(old.key(), end));
 		if (old.dir() && !this.request.recursive) {
 			this.txn.addCompare(
 					this.layout.unchangedSince(old.path() + Layout.CHILDREN, end, this.caller.header().getRevision()));
 		}
 		if (!old.dir() && (described || this.action != Action.DELETE)) {
-			this.above.add(this.layout.put(Layout.parent(old.path()) + Layout.DELETED, meta.json(), 0));
+			TxnRequest.Builder move = TxnRequest.newBuilder()
+				.addSuccess(this.layout.delete(end, old.path() + '\1'))
+				.addSuccess(this.layout.put(Layout.parent(old.path()) + Layout.DELETED, meta.json(), 0));
+			this.above.add(RequestOp.newBuilder().setRequestTxn(move).build());
 		}
 	}
 
@@ -225,7 +233,7 @@ final class NodeWrite {
 		this.txn.addSuccess(this.layout.put(path + '/' + Layout.META, meta.json(), 0));
 		String timer = path + Layout.TIMER;
 		if (meta.ttl() >= 0) {
-			this.txn.addSuccess(this.layout.put(timer, "", grant()));
+			this.txn.addSuccess(this.layout.put(timer, "", grant(meta.ttl())));
 		}
 		else if (old != null) {
 			this.txn.addSuccess(this.layout.delete(timer, timer + '\0'));
@@ -233,24 +241,29 @@ final class NodeWrite {
 	}
 
 	private void putFile(String path, Meta meta, boolean described) {
-		RequestOp.Builder put = this.layout.put(path, this.request.value, grant()).toBuilder();
+		RequestOp.Builder put = this.layout.put(path, this.request.value, grant(meta.ttl())).toBuilder();
 		put.getRequestPutBuilder().setIgnoreValue(this.request.refresh);
 		this.txn.addSuccess(put);
 		if (described || this.action != Action.SET || meta.ttl() >= 0) {
-			this.txn.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant()));
+			this.txn.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(meta.ttl())));
 		}
 	}
 
-	private TxnResponse commit(TxnRequest required) {
+	private TxnResponse commit(TxnRequest.Builder required, String path, Meta meta) {
 		for (int count = this.above.size(); count > 0; count--) {
 			try {
-				return this.caller.txn(required.toBuilder().addAllSuccess(this.above.subList(0, count)).build());
+				return this.caller.txn(required.clone().addAllSuccess(this.above.subList(0, count)).build());
 			}
 			catch (StatusRuntimeException ex) {
 				UserCalls.tolerate(ex, EtcdError.PERMISSION_DENIED);
 			}
 		}
-		return this.caller.txn(required);
+		if (this.action.deletes() && !this.above.isEmpty()) {
+			// The user may not write the parent, so the Meta outlives its file for a
+			// while.
+			required.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(DELETED_TTL)));
+		}
+		return this.caller.txn(required.build());
 	}
 
 	private NodeChange finish(String path, boolean dir, Meta meta, @Nullable Node previous) {
@@ -269,10 +282,10 @@ final class NodeWrite {
 	}
 
 	/** Leases are not shared, since a watcher gets only one event of each index. */
-	private long grant() {
-		if (this.lease.getID() == 0 && this.request.ttl >= 0) {
+	private long grant(long ttl) {
+		if (this.lease.getID() == 0 && ttl >= 0) {
 			this.lease = this.caller.call(LeaseGrpc.getLeaseGrantMethod(),
-					LeaseGrantRequest.newBuilder().setTTL(this.request.ttl).build());
+					LeaseGrantRequest.newBuilder().setTTL(ttl).build());
 		}
 		return this.lease.getID();
 	}

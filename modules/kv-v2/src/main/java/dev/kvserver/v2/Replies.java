@@ -27,9 +27,9 @@ final class Replies {
 	}
 
 	/** A successful response of the keys API. */
-	static HttpReply keys(int status, ResponseHeader header, ByteString body, @Nullable HttpStream stream) {
+	static HttpReply keys(int status, ResponseHeader header, @Nullable HttpStream stream) {
 		String index = Long.toString(header.getRevision());
-		return new HttpReply(status, JSON, body, stream).with(INDEX, index)
+		return new HttpReply(status, JSON, ByteString.EMPTY, stream).with(INDEX, index)
 			.with("X-Raft-Index", index)
 			.with("X-Raft-Term", Long.toString(header.getRaftTerm()));
 	}

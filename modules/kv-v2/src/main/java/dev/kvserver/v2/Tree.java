@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
-import static java.util.Objects.requireNonNull;
-
 /** Some keys of one revision, seen as files and directories. */
 final class Tree {
 
@@ -52,7 +50,7 @@ final class Tree {
 		return implied ? new Node(path, true, KeyValue.getDefaultInstance(), null, 0) : node;
 	}
 
-	/** Hidden ones count, but not the Meta of a file that a v3 client has deleted. */
+	/** Hidden ones count, but not the Meta of a deleted file. */
 	boolean hasChildren(String path) {
 		return below(path, Layout.CHILDREN).stream().anyMatch((key) -> !key.endsWith(Layout.META));
 	}
@@ -61,14 +59,14 @@ final class Tree {
 		return !below(path, Layout.CHILDREN).isEmpty();
 	}
 
-	/** The children that are not hidden, sorted by name. */
-	List<Node> children(String path) {
+	/** The paths of the children that are not hidden, sorted by name. */
+	List<String> children(String path) {
 		return below(path, Layout.CHILDREN).stream()
 			.map((key) -> child(path, key))
 			.distinct()
 			.filter((child) -> Layout.isPath(child) && child.charAt(path.length() + 1) != '_')
 			.sorted()
-			.map((child) -> requireNonNull(node(child)))
+
 			.toList();
 	}
 

@@ -85,7 +85,7 @@ final class Upkeep implements AutoCloseable {
 	/** Ends a lease that is longer than was asked for, since leases have a minimum. */
 	@SuppressWarnings("FutureReturnValueIgnored") // otherwise it ends a little later
 	void shorten(LeaseGrantResponse lease, long seconds) {
-		if (lease.getID() != 0 && lease.getTTL() > seconds) {
+		if (seconds >= 0 && lease.getTTL() > seconds) {
 			LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease.getID()).build();
 			this.thread.schedule(() -> {
 				this.store.leaseRevoke(revoke);

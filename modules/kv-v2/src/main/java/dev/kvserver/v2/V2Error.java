@@ -42,7 +42,7 @@ enum V2Error {
 	INDEX_CLEARED(401, 400, "The event in requested index is outdated and cleared");
 
 	/** A cause can quote values of any size. */
-	private static final int CAUSE_BYTES_MAX = 16 << 10;
+	static final int CAUSE_BYTES_MAX = 16 << 10;
 
 	private final int code;
 

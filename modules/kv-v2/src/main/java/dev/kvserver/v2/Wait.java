@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import com.google.protobuf.ByteString;
+import com.google.common.collect.Iterables;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +19,7 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.ServiceCalls;
 import dev.kvserver.server.extension.ServiceCalls.Part;
@@ -57,7 +58,7 @@ final class Wait {
 	HttpStream start(UserCalls caller, ServiceCalls calls) {
 		String path = this.request.path;
 		Lookup lookup = new Lookup(this.layout, caller, path, this.request.quorum);
-		lookup.read();
+		lookup.read(false);
 		this.present = caller.header().getRevision();
 		this.since = (this.request.waitIndex != 0) ? this.request.waitIndex : this.present + 1;
 		// A change includes the node of the revision before it.
@@ -97,21 +98,25 @@ final class Wait {
 			.stream()
 			.collect(Collectors.groupingBy((event) -> event.getKv().getModRevision(), TreeMap::new,
 					Collectors.toList()));
-		List<ByteString> lines = new ArrayList<>();
+		List<NodeChange> lines = new ArrayList<>();
 		try {
 			for (List<Event> events : revisions.values()) {
 				for (NodeChange change : changes(events)) {
-					lines.add(NodeJson.of(change, true));
+					lines.add(change);
 					if (!this.request.stream) {
-						return new Part(lines, true);
+						return part(lines, true);
 					}
 				}
 			}
-			return new Part(lines, false);
+			return part(lines, false);
 		}
 		catch (KvException ex) {
-			return new Part(lines, true);
+			return part(lines, true);
 		}
+	}
+
+	private static Part part(List<NodeChange> changes, boolean last) {
+		return new Part(Iterables.concat(Iterables.transform(changes, (change) -> NodeJson.of(change, true))), last);
 	}
 
 	/** The changes of one revision. Only a v3 client can make several. */
@@ -132,8 +137,7 @@ final class Wait {
 			Node node = after.stored(path);
 			Node previous = before.stored(path);
 			if (node == null && previous != null && !isInDeleted(path, changes)) {
-				changes
-					.add(deletion(path.equals(this.request.path) ? highestDeleted(previous, index) : previous, index));
+				changes.add(deletion(previous, after, index));
 			}
 			else if (node != null && node.meta() != null && !node.meta().refresh()) {
 				changes.add(new NodeChange(node.meta().action(), index, node, previous, node.meta().time()));
@@ -163,18 +167,19 @@ final class Wait {
 		return last != null && last.action().deletes() && path.startsWith(last.node().path() + '/');
 	}
 
-	/** The watched node may have gone with a directory that the watch does not see. */
-	private Node highestDeleted(Node node, long index) {
-		String path = Layout.parent(node.path());
-		boolean gone = !path.isEmpty() && this.upkeep.directory(path, index).stored(path) == null;
-		Node parent = gone ? this.upkeep.directory(path, index - 1).stored(path) : null;
-		return (parent != null) ? highestDeleted(parent, index) : node;
-	}
-
-	private NodeChange deletion(Node node, long index) {
+	private NodeChange deletion(Node node, Tree after, long index) {
 		String parent = Layout.parent(node.path());
-		Meta meta = node.dir() ? null
-				: Meta.read(this.upkeep.directory(parent, index).get(parent + Layout.DELETED), index);
+		Tree above = this.upkeep.directory(parent, index);
+		if (node.path().length() <= this.request.path.length() && !parent.isEmpty() && above.stored(parent) == null) {
+			// The watched node may have gone with a directory that the watch does not
+			// see.
+			Node gone = this.upkeep.directory(parent, index - 1).stored(parent);
+			if (gone != null) {
+				return deletion(gone, after, index);
+			}
+		}
+		KeyValue own = after.get(node.path() + Layout.META);
+		Meta meta = node.dir() ? null : Meta.read((own != null) ? own : above.get(parent + Layout.DELETED), index);
 		if (meta != null) {
 			return new NodeChange(meta.action(), index, node, node, meta.time());
 		}

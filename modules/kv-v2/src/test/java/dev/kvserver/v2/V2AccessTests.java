@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvInterceptors;
 
+import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,6 +36,7 @@ class V2AccessTests {
 		this.v2.put("old/a", "secret");
 		assertRefused("GET /a", "GET /b", "GET /a?wait=true", "PUT /a?prevValue=x");
 		assertThat(this.v2.sendTo("GET /v2/members", "").statusCode()).isEqualTo(401);
+		assertThat(this.v2.sendTo("GET /v2/stats/store", "").statusCode()).isEqualTo(401);
 		logIn("user:wrong");
 		assertRefused("GET /a");
 		logIn("user:pass");
@@ -59,6 +61,18 @@ class V2AccessTests {
 		Iterator<String> changes = this.v2.watch("/service/db?recursive=true");
 		this.v2.run("DELETE /service/db?recursive=true");
 		assertThat(changes.next()).isEqualTo("delete /service/db");
+	}
+
+	@Test
+	void deletionHasItsActionIfTheUserMayNotWriteTheParent() {
+		enableAuth("old/lock", "READWRITE");
+		logIn("user:pass");
+		this.v2.run("PUT /lock?ttl=50", "DELETE /lock", "PUT /lock?value=1", "DELETE /lock?prevValue=1");
+		assertThat(this.v2.send("GET /lock").statusCode()).isEqualTo(404);
+		assertThat(Stream.generate(this.v2.watch("/lock?stream=true&waitIndex=1")::next).limit(4))
+			.containsExactly("set /lock", "delete /lock", "set /lock", "compareAndDelete /lock");
+		this.v2.advance(11);
+		await("no key").until(() -> this.v2.server.status().keys() == 0);
 	}
 
 	@Test

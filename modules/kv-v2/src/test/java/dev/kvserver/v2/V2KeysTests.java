@@ -1,9 +1,12 @@
 package dev.kvserver.v2;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -13,14 +16,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvServerStatus;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -48,6 +55,50 @@ class V2KeysTests {
 	}
 
 	@Test
+	void largeBodyIsCompleteAndHeadHasNone() {
+		String value = "a\1\"\u20ac\ud83d\ude00\\".repeat(50_000);
+		this.v2.put("old/a", value);
+		this.v2.put("old/b", value);
+		assertThat(this.v2.send("HEAD /a").headers().map()).doesNotContainKeys("content-length", "transfer-encoding");
+		for (String line : List.of("GET /a", "GET /a?wait=true&waitIndex=1", "PUT /a?refresh=true&ttl=9")) {
+			assertThat(this.v2.node(line).get("value").getAsString()).as(line).isEqualTo(value);
+		}
+		Iterator<String> changes = this.v2.watch("/?recursive=true&stream=true&waitIndex=1");
+		this.v2.run("DELETE /a");
+		assertThat(Stream.generate(changes::next).limit(3)).containsExactly("set /a", "set /b", "delete /a");
+	}
+
+	@Test
+	void eachEventIsAChunk() throws IOException {
+		this.v2.run("PUT /a", "PUT /b", "PUT /c");
+		try (Socket client = get("/?wait=true&recursive=true&stream=true&waitIndex=1")) {
+			Stream<String> lines = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8)).lines();
+			assertThat(lines.dropWhile((line) -> !line.isEmpty()).limit(9).collect(Collectors.joining("|")))
+				.matches("(\\|+\\p{XDigit}+\\|\\{[^|]*){3}");
+		}
+		await("no watcher but that of the API").until(() -> this.v2.server.status().watches().watchers() == 1);
+	}
+
+	@Test
+	void bodyThatIsCutShortHasNoLastChunk() throws IOException {
+		IntStream.range(0, 10).forEach((i) -> this.v2.put("old/" + i, "\1".repeat(1 << 20)));
+		try (Socket client = get("/")) {
+			assertThat(client.getInputStream().read()).isEqualTo('H');
+			client.shutdownOutput();
+			String rest = new String(client.getInputStream().readAllBytes(), UTF_8);
+			assertThat(rest.endsWith("\r\n0\r\n\r\n")).isEqualTo(rest.contains("]}}\n"));
+		}
+	}
+
+	private Socket get(String target) throws IOException {
+		Socket client = new Socket(InetAddress.getLoopbackAddress(), this.v2.server.port());
+		client.getOutputStream()
+			.write(("GET /v2/keys" + target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+				.getBytes(UTF_8));
+		return client;
+	}
+
+	@Test
 	void refreshPostponesTheExpiryWithoutAnEvent() {
 		this.v2.run("PUT /a?value=1&ttl=10", "PUT /b?ttl=20");
 		Iterator<String> changes = this.v2.watch("/?recursive=true&stream=true");
@@ -67,6 +118,22 @@ class V2KeysTests {
 		this.v2.advance(6);
 		assertThat(Stream.of(4, 5).map((index) -> this.v2.watch("/?recursive=true&waitIndex=" + index).next()))
 			.containsExactlyInAnyOrder("expire /a", "expire /b");
+	}
+
+	@Test
+	void restoredNodesKeepTheirIndexesAndExpire(@TempDir Path directory) throws IOException {
+		this.v2.run("PUT /d?dir=true&ttl=20", "PUT /d/a?ttl=10", "PUT /d/b", "PUT /d/b?prevExist=true");
+		Path file = directory.resolve("snapshot");
+		this.v2.server.saveSnapshot(file);
+		try (V2Server restored = new V2Server(
+				KvServerOptions.builder().dataDirectory(directory.resolve("data")).restore(RestoreOptions.of(file)))) {
+			assertThat(restored.node("GET /d")).isEqualTo(this.v2.node("GET /d"));
+			Iterator<String> changes = restored.watch("/?recursive=true&stream=true");
+			restored.advance(15);
+			assertThat(changes.next()).isEqualTo("expire /d/a");
+			restored.advance(10);
+			assertThat(changes.next()).isEqualTo("expire /d");
+		}
 	}
 
 	@Test

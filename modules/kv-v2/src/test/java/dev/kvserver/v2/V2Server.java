@@ -49,11 +49,15 @@ final class V2Server implements Clock, AutoCloseable {
 	final Map<String, String> headers = new ConcurrentHashMap<>();
 
 	V2Server(ServerInterceptor... interceptors) {
+		this(KvServerOptions.builder(), interceptors);
+	}
+
+	V2Server(KvServerOptions.Builder options, ServerInterceptor... interceptors) {
 		PortOptions port = PortOptions.builder()
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 			.build();
-		this.server = KvServer.open(
-				KvServerOptions.builder().port(port).clock(this).auth(AuthOptions.DEFAULTS.withBcryptCost(4)).build());
+		this.server = KvServer
+			.open(options.port(port).clock(this).auth(AuthOptions.DEFAULTS.withBcryptCost(4)).build());
 		this.api = KvV2Api.start(this.server, "old/");
 		this.server.listen(
 				new KvServerExtensions(List.of(), List.of(), List.of(interceptors)).withHttpApis(List.of(this.api)));

@@ -46,6 +46,12 @@ class V2PropertiesTests {
 	}
 
 	@Test
+	void needsNoGateway() {
+		this.enabled.withPropertyValues("kv.server.http.gateway=false")
+			.run((context) -> assertThat(put(context.getBean(KvServer.class))).isEqualTo(201));
+	}
+
+	@Test
 	void mistakesFailTheStart() {
 		assertFails(this.enabled.withPropertyValues("kv.server.v2.prefix=old"), "kv.server.v2.prefix", "slash");
 		assertFails(this.enabled.withPropertyValues("kv.server.http.enabled=false"), "kv.server.http.enabled");

@@ -81,7 +81,7 @@ class V2DifferentialTests {
 		Dice random = new Dice(seed);
 		List<Watch> watches = watch(WATCHES);
 		try {
-			for (int round = 0; round < Integer.getInteger("kv.rounds", 4); round++) {
+			for (int round = 0; round < Integer.getInteger("kv.rounds", 8); round++) {
 				int first = this.etcd.changes() + 1;
 				for (int i = 0; i < 200; i++) {
 					compare(request(random));
@@ -110,25 +110,22 @@ class V2DifferentialTests {
 	}
 
 	private String request(Dice random) {
-		String method = one(random, "GET", "GET", "HEAD", "PUT", "PUT", "PUT", "PUT", "PUT", "POST", "DELETE", "DELETE",
-				"DELETE");
+		String method = random.pick(
+				List.of("GET", "GET", "HEAD", "PUT", "PUT", "PUT", "PUT", "PUT", "POST", "DELETE", "DELETE", "DELETE"));
 		StringBuilder line = new StringBuilder(method + " keys");
 		for (int depth = (random.below(30) == 0) ? 0 : 1 + random.below(3); depth > 0; depth--) {
-			line.append(one(random, "/a", "/a", "/a", "/b", "/b", "/_h", "/a-", "/a0"));
+			line.append(random.pick(List.of("/a", "/a", "/a", "/b", "/b", "/_h", "/a-", "/a0")));
 		}
-		line.append(one(random, "", "", "/")).append((method.startsWith("P") && random.chance(50)) ? " " : "?");
-		line.append(one(random, "value=x", "value=x", "value=y", "value=", "ttl=5000&refresh=true"));
+		line.append(random.pick(List.of("", "", "/")))
+			.append((method.startsWith("P") && random.chance(50)) ? " " : "?");
+		line.append(random.pick(List.of("value=x", "value=x", "value=y", "value=", "ttl=5000&refresh=true")));
 		for (String flag : List.of("dir", "recursive", "sorted", "quorum", "prevExist", "noValueOnSuccess")) {
 			line.append((random.below(3) == 0) ? "&" + flag + "=" + (random.below(3) != 0) : "");
 		}
-		line.append(one(random, "", "", "", "&ttl=1000", "&ttl=2000", "&ttl="));
+		line.append(random.pick(List.of("", "", "", "&ttl=1000", "&ttl=2000", "&ttl=")));
 		line.append((random.below(5) == 0) ? "&prevValue=x" : "");
 		line.append((random.below(8) == 0) ? "&prevIndex=#" + Math.max(0, this.etcd.changes() - random.below(3)) : "");
 		return line.toString();
-	}
-
-	private static String one(Dice random, String... choices) {
-		return choices[random.below(choices.length)];
 	}
 
 	private void compare(String line) throws IOException {

@@ -1,12 +1,20 @@
 package dev.kvserver.conformance.v2;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.testing.Waiting;
 
-import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,35 +35,88 @@ class V2MemoryTests {
 	/** JSON needs six bytes for each of these. */
 	private static final String VALUE = "value=" + "\1".repeat(1 << 20);
 
+	private static final String WATCH = "GET /d?wait=true&recursive=true&stream=true&waitIndex=1";
+
 	private final String host = CommandProcess.randomNetwork() + "1";
 
 	@AutoClose
-	private final CommandProcess server = new CommandProcess(this.host, List.of("--enable-v2")).withHeap("192m");
+	private final CommandProcess server = new CommandProcess(this.host, List.of("--enable-v2", "--v2-prefix=old/"))
+		.withHeap("192m");
 
-	@Test
-	void clientsThatDoNotReadNeverFillTheHeap() throws IOException {
+	@BeforeEach
+	void start() {
 		this.server.start();
 		this.server.awaitLog("ready to serve client requests");
-		for (int i = 0; i < 3; i++) {
-			assertThat(status("PUT /d/" + i, VALUE)).isEqualTo("201");
+	}
+
+	@Test
+	void largeValuesNeverFillTheHeap() throws IOException {
+		put(0, 8);
+		for (String line : List.of("GET /d", "GET /d/0", "HEAD /d", "PUT /d/0?prevValue=x",
+				"PUT /d/0?refresh=true&ttl=999", WATCH, "PUT /d/1")) {
+			flood(line, () -> send(line, line.equals("PUT /d/1") ? VALUE : ""));
 		}
-		for (String line : List.of("GET /d", "GET /d/0", "PUT /d/0?prevValue=x", "PUT /d/0?refresh=true&ttl=999",
-				"GET /d?wait=true&recursive=true&stream=true&waitIndex=1", "PUT /d/1")) {
-			List<Socket> clients = new ArrayList<>();
-			for (int i = 0; i < 200; i++) {
-				clients.add(send(line, line.equals("PUT /d/1") ? VALUE : ""));
-			}
-			Waiting.pause(Duration.ofSeconds(3));
-			await(line).until(() -> status("GET /small", "").equals("404"));
-			for (Socket client : clients) {
-				client.close();
-			}
-			await(line).until(() -> status("GET /d", "").equals("200"));
+		for (String line : List.of("GET /d", WATCH)) {
+			flood(line, () -> getWithHttp2(line));
 		}
-		for (int i = 3; i < 30; i++) {
-			assertThat(status("PUT /d/" + i, VALUE)).isEqualTo("201");
+		// This takes the whole budget, so nothing has leaked.
+		put(8, 23);
+		try (InputStream body = URI.create("http://" + this.host + ":" + this.server.port() + "/v2/keys/d")
+			.toURL()
+			.openStream()) {
+			assertThat(body.transferTo(OutputStream.nullOutputStream())).isGreaterThan(23 * 6L * (1 << 20));
 		}
+		try (Socket stalled = send("GET /d", "")) {
+			assertThat(stalled.getInputStream().read()).isEqualTo('H');
+			assertThat(status("GET /d/0", "")).as("after the eviction").isEqualTo("200");
+		}
+		put(23, 30);
 		assertThat(status("GET /d", "")).isEqualTo("500");
+	}
+
+	@Test
+	void manySmallKeysNeverFillTheHeap() throws IOException {
+		for (int txn = 0; txn < 400; txn++) {
+			String puts = IntStream.range(128 * txn, 128 * (txn + 1))
+				.mapToObj((i) -> Base64.getEncoder().encodeToString(("old/d/" + i).getBytes(UTF_8)))
+				.map((key) -> "{\"requestPut\":{\"key\":\"" + key + "\"}}")
+				.collect(Collectors.joining(","));
+			assertThat(status("POST /v3/kv/txn", "{\"success\":[" + puts + "]}")).isEqualTo("200");
+		}
+		for (String line : List.of("GET /d?recursive=true", WATCH)) {
+			flood(line, () -> getWithHttp2(line));
+		}
+	}
+
+	private void put(int first, int end) throws IOException {
+		for (int i = first; i < end; i++) {
+			assertThat(status("PUT /d/" + i, VALUE)).isEqualTo("201");
+		}
+	}
+
+	private void flood(String line, Client client) throws IOException {
+		List<Socket> clients = new ArrayList<>();
+		for (int i = 0; i < 200; i++) {
+			clients.add(client.connect());
+		}
+		Waiting.pause(Duration.ofSeconds(3));
+		assertThat(status("GET /small", "")).as(line).isEqualTo("404");
+		for (Socket each : clients) {
+			each.close();
+		}
+		assertThat(status("GET /d", "")).as(line).isEqualTo("200");
+	}
+
+	/** The preface, empty settings, and the method, scheme, authority and path. */
+	private Socket getWithHttp2(String line) throws IOException {
+		String path = line.replace("GET ", "/v2/keys");
+		String fields = "\202\206\1\1x\4" + (char) path.length() + path;
+		Socket client = new Socket(this.host, this.server.port());
+		client.getOutputStream()
+			.write(("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0\0\0" + (char) fields.length() + "\1\5\0\0\0\1"
+					+ fields)
+				.getBytes(StandardCharsets.ISO_8859_1));
+		return client;
 	}
 
 	private String status(String line, String body) throws IOException {
@@ -68,8 +128,8 @@ class V2MemoryTests {
 	private Socket send(String line, String body) throws IOException {
 		Socket client = new Socket(this.host, this.server.port());
 		client.setSoTimeout(60_000);
-		String head = line.replace(" ", " /v2/keys") + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + body.length()
-				+ "\r\nContent-Type: application/x-www-form-urlencoded\r\n\r\n";
+		String head = line.replaceFirst(" (?!/v3)", " /v2/keys") + " HTTP/1.1\r\nHost: x\r\nContent-Length: "
+				+ body.length() + "\r\nContent-Type: application/x-www-form-urlencoded\r\n\r\n";
 		try {
 			client.getOutputStream().write((head + body).getBytes(UTF_8));
 		}
@@ -77,6 +137,12 @@ class V2MemoryTests {
 			// The server has evicted it.
 		}
 		return client;
+	}
+
+	private interface Client {
+
+		Socket connect() throws IOException;
+
 	}
 
 }

@@ -258,7 +258,8 @@ public final class Holding {
 		}
 	}
 
-	void evict() {
+	/** Ends the connection or the stream, unless it has ended. */
+	public void evict() {
 		Holder evicted = this.holder;
 		if (evicted != null) {
 			close();

@@ -1,13 +1,16 @@
 package dev.kvserver.server.internal.transport.gateway;
 
-import java.io.InputStream;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
+import com.google.common.collect.Iterators;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -15,9 +18,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.extension.HttpBody;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.ServiceCalls;
 import dev.kvserver.server.extension.ServiceCalls.Part;
@@ -27,8 +35,17 @@ import dev.kvserver.server.internal.transport.http.HeldBody;
 
 import static java.util.Objects.requireNonNull;
 
-/** Calls of the gateway, one after the other, with messages in place of JSON. */
+/**
+ * Calls of the gateway, one after the other, with messages in place of JSON.
+ * <p>
+ * The budget counts the last response until the body that is made of it was sent. What
+ * else the API may keep for that time is counted in the holding of the connection. In the
+ * budget, requests could wait for each other's earlier responses.
+ */
 final class ApiCalls implements ServiceCalls {
+
+	/** The objects of a key in a message, and in the collections of the API. */
+	private static final long KEY_BYTES = 400;
 
 	private final Map<String, GatewayMethod<?, ?>> methods;
 
@@ -36,10 +53,14 @@ final class ApiCalls implements ServiceCalls {
 
 	private final MemoryBudget memory;
 
+	private final Executor threads;
+
 	private final HttpQuery query;
 
 	/** Those of the query, which the next call reads. */
 	private final Map<String, List<String>> headers;
+
+	private final int requestBytes;
 
 	/** Taken from the budget for the last response, and for what is made of it. */
 	private long responseBytes;
@@ -47,12 +68,14 @@ final class ApiCalls implements ServiceCalls {
 	/** Counted for the largest earlier response, which the API may still have. */
 	private long keptBytes;
 
-	/** The call that may not have ended. */
-	private volatile @Nullable GatewayCall<?, ?> current;
+	/** Ends the last call or body, unless it has ended. */
+	private volatile @Nullable Runnable current;
 
 	private volatile boolean cancelled;
 
-	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, HttpQuery query, MemoryBudget memory) {
+	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, HttpQuery query, MemoryBudget memory, Executor threads) {
+		this.threads = threads;
+		this.requestBytes = query.body().size();
 		this.methods = methods;
 		this.holding = ((HeldBody) query.content()).holding();
 		this.memory = memory;
@@ -72,20 +95,36 @@ final class ApiCalls implements ServiceCalls {
 		// Otherwise calls that wait for memory could keep all threads.
 		this.headers.put("grpc-timeout", List.of("10S"));
 		Unary<?, ?> call = new Unary<>(find(method));
-		await(call, request);
+		await(call, request, call::disconnect);
 		this.current = null;
 		return (A) call.result();
 	}
 
 	@Override
-	public <Q extends Message, A> HttpStream stream(MethodDescriptor<Q, A> method, Q request,
+	public <Q extends Message, A extends Message> HttpStream stream(MethodDescriptor<Q, A> method, Q request,
 			Function<A, @Nullable Part> encoder) {
 		this.headers.remove("grpc-timeout");
-		Streaming<?, ?> call = new Streaming<>(find(method), (bytes) -> encoder.apply(method.parseResponse(bytes)));
-		if (await(call, request).stream() == null) {
+		Streaming<?, ?, A> call = new Streaming<>(find(method), method, encoder);
+		if (await(call, request, call::abandon).stream() == null) {
 			throw call.status.asRuntimeException();
 		}
 		return call;
+	}
+
+	@Override
+	public HttpReply withBody(HttpReply head, Iterable<String> text) {
+		disconnect();
+		Iterator<String> rest = text.iterator();
+		String first = PacedBody.chunk(rest);
+		if (!rest.hasNext()) {
+			return new HttpReply(head.status(), head.headers(), ByteString.copyFromUtf8(first));
+		}
+		keep(this.keptBytes + Holding.arrayBytes(this.requestBytes));
+		PacedBody paced = new PacedBody(MoreExecutors.newSequentialExecutor(this.threads), this.memory, this.holding);
+		paced.add(Iterators.concat(List.of(first).iterator(), rest), handOverMemory());
+		paced.end();
+		track(paced::abandon);
+		return new HttpReply(head.status(), head.headers(), ByteString.EMPTY, paced);
 	}
 
 	private GatewayMethod<?, ?> find(MethodDescriptor<?, ?> method) {
@@ -96,12 +135,10 @@ final class ApiCalls implements ServiceCalls {
 		return found;
 	}
 
-	private HttpReply await(GatewayCall<?, ?> call, Message request) {
+	private HttpReply await(GatewayCall<?, ?> call, Message request, Runnable end) {
 		disconnect();
-		// The call may have to wait for this memory, so the connection counts it.
 		if (this.responseBytes > Math.max(this.keptBytes, GatewayCall.LARGE_BYTES)) {
-			this.holding.keep(this.responseBytes - this.keptBytes);
-			this.keptBytes = this.responseBytes;
+			keep(this.responseBytes);
 		}
 		this.memory.release(this.responseBytes);
 		this.responseBytes = 0;
@@ -109,11 +146,20 @@ final class ApiCalls implements ServiceCalls {
 			throw GatewayCall.DISCONNECTED.asRuntimeException();
 		}
 		CompletionStage<HttpReply> reply = call.respond(request);
-		this.current = call;
-		if (this.cancelled) {
-			disconnect();
-		}
+		track(end);
 		return reply.toCompletableFuture().join();
+	}
+
+	private void keep(long bytes) {
+		this.holding.keep(bytes - this.keptBytes);
+		this.keptBytes = bytes;
+	}
+
+	private void track(Runnable end) {
+		this.current = end;
+		if (this.cancelled) {
+			end.run();
+		}
 	}
 
 	/** Cancels this call and all later ones, since the client has left. Any thread. */
@@ -123,9 +169,9 @@ final class ApiCalls implements ServiceCalls {
 	}
 
 	private void disconnect() {
-		GatewayCall<?, ?> call = this.current;
-		if (call != null) {
-			call.disconnect();
+		Runnable end = this.current;
+		if (end != null) {
+			end.run();
 		}
 	}
 
@@ -134,9 +180,38 @@ final class ApiCalls implements ServiceCalls {
 		if (!streamed) {
 			disconnect();
 		}
-		this.holding.keep(-this.keptBytes);
-		long bytes = this.responseBytes;
-		this.holding.afterSubmitted(() -> this.memory.release(bytes));
+		handOverMemory().run();
+	}
+
+	/** Returns the action that releases what was counted so far. */
+	private Runnable handOverMemory() {
+		long kept = this.keptBytes;
+		long taken = this.responseBytes;
+		this.keptBytes = 0;
+		this.responseBytes = 0;
+		return () -> this.holding.afterSubmitted(() -> {
+			this.holding.keep(-kept);
+			this.memory.release(taken);
+		});
+	}
+
+	/** One response alone must not overdraw the budget, which stops all streams. */
+	private long heapBytes(Message response) {
+		long more = keys(response)
+			.mapToLong((each) -> KEY_BYTES + 2L * each.getKey().size() + Holding.arrayBytes(each.getValue().size())
+					- each.getValue().size())
+			.sum();
+		return Math.min(response.getSerializedSize() + more, this.memory.bytesMax());
+	}
+
+	private static Stream<KeyValue> keys(Message response) {
+		if (response instanceof TxnResponse txn) {
+			return txn.getResponsesList().stream().flatMap((op) -> keys(op.getResponseRange()));
+		}
+		if (response instanceof WatchResponse watch) {
+			return watch.getEventsList().stream().flatMap((event) -> Stream.of(event.getKv(), event.getPrevKv()));
+		}
+		return (response instanceof RangeResponse range) ? range.getKvsList().stream() : Stream.empty();
 	}
 
 	private final class Unary<Q, S> extends GatewayCall<Q, S> {
@@ -164,7 +239,7 @@ final class ApiCalls implements ServiceCalls {
 			if (this.status == null) {
 				this.status = outcome;
 				Message message = this.response;
-				ApiCalls.this.responseBytes = (message != null) ? JSON_FACTOR * message.getSerializedSize() : 0;
+				ApiCalls.this.responseBytes = (message != null) ? heapBytes(message) : 0;
 				ApiCalls.this.memory.take(ApiCalls.this.responseBytes);
 				complete(GatewayReplies.empty());
 			}
@@ -181,21 +256,74 @@ final class ApiCalls implements ServiceCalls {
 
 	}
 
-	private final class Streaming<Q, S> extends GatewayStream<Q, S> {
+	private final class Streaming<Q, S, A extends Message> extends GatewayStream<Q, S> {
 
-		private final Function<InputStream, @Nullable Part> encoder;
+		private final MethodDescriptor<?, A> typed;
+
+		private final Function<A, @Nullable Part> encoder;
+
+		private final PacedBody body = new PacedBody(this::execute, ApiCalls.this.memory, ApiCalls.this.holding);
+
+		private final AtomicInteger unsentParts = new AtomicInteger();
 
 		/** Only a call that was not admitted fails without a status. */
 		private volatile Status status = overloaded();
 
-		Streaming(GatewayMethod<Q, S> method, Function<InputStream, @Nullable Part> encoder) {
+		Streaming(GatewayMethod<Q, S> method, MethodDescriptor<?, A> typed, Function<A, @Nullable Part> encoder) {
 			super(method, ApiCalls.this.query, ApiCalls.this.holding);
+			this.typed = typed;
 			this.encoder = encoder;
 		}
 
 		@Override
-		@Nullable Part encode(S message) {
-			return this.encoder.apply(getMethodDescriptor().streamResponse(message));
+		void write(S message) {
+			A response = this.typed.parseResponse(getMethodDescriptor().streamResponse(message));
+			Part part = this.encoder.apply(response);
+			if (part == null) {
+				return;
+			}
+			Iterator<String> text = part.text().iterator();
+			long bytes = heapBytes(response);
+			ApiCalls.this.memory.take(bytes);
+			this.unsentParts.incrementAndGet();
+			this.body.add(text, () -> {
+				releaseAfterHandoff(bytes);
+				this.unsentParts.decrementAndGet();
+				super.ready();
+			});
+			beginResponse();
+			if (part.last()) {
+				finish(Status.OK);
+				disconnect();
+			}
+		}
+
+		@Override
+		public boolean isReady() {
+			return this.unsentParts.get() == 0 && super.isReady();
+		}
+
+		@Override
+		public void start(HttpSink target) {
+			super.start(target);
+			this.body.start(target);
+		}
+
+		@Override
+		public void ready() {
+			this.body.ready();
+			super.ready();
+		}
+
+		@Override
+		public void abandon() {
+			this.body.abandon();
+			super.abandon();
+		}
+
+		@Override
+		void endBody(HttpSink target) {
+			this.body.end();
 		}
 
 		@Override

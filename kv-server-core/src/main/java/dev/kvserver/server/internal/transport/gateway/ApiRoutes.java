@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
+import com.google.common.primitives.Longs;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 
@@ -26,7 +27,14 @@ import static java.util.Objects.requireNonNull;
  */
 public final class ApiRoutes implements HttpTree, AutoCloseable {
 
-	private static final int THREADS_MAX = 128;
+	/**
+	 * Each takes a thread. Further ones wait in the queue of the budget, where a flood
+	 * does not delay later ones.
+	 */
+	private static final int REQUESTS_MAX = 512;
+
+	/** The others send bodies, which release the memory that requests wait for. */
+	private static final int THREADS_MAX = REQUESTS_MAX + 16;
 
 	private static final int REQUEST_BYTES = 16 << 10;
 
@@ -80,8 +88,9 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	}
 
 	private CompletionStage<HttpReply> handle(HttpQuery query) {
-		ApiCalls calls = new ApiCalls(this.methods, query, this.responses);
-		long bytes = Math.min(REQUEST_BYTES + COPIES * size(query), this.requests.bytesMax());
+		ApiCalls calls = new ApiCalls(this.methods, query, this.responses, this.threads);
+		long bytesMax = this.requests.bytesMax();
+		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * size(query), bytesMax / REQUESTS_MAX, bytesMax);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
 		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run());
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {

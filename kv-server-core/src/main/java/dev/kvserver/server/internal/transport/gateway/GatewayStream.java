@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.transport.gateway;
 
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +14,6 @@ import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -132,15 +130,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	private void send(S message) {
 		try {
-			Part part = encode(message);
-			if (part != null) {
-				part.chunks().forEach(this::line);
-				beginResponse();
-				if (part.last()) {
-					finish(Status.OK);
-					disconnect();
-				}
-			}
+			write(message);
 		}
 		catch (Throwable ex) {
 			// The service may have closed the call with a successful status.
@@ -149,9 +139,10 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		}
 	}
 
-	/** Converts a response, or returns {@code null} to leave it out. */
-	@Nullable Part encode(S message) {
-		return new Part(List.of(JsonText.of("{\"result\":", message(message), "}\n")), false);
+	/** Converts a response, and sends it. */
+	void write(S message) {
+		line(JsonText.of("{\"result\":", message(message), "}\n"));
+		beginResponse();
 	}
 
 	private void line(ByteString bytes) {
@@ -163,7 +154,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		this.early.add(bytes);
 	}
 
-	private void beginResponse() {
+	final void beginResponse() {
 		if (!this.begun) {
 			this.begun = true;
 			complete(GatewayReplies.stream(this));
@@ -179,7 +170,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		execute(() -> finish(status));
 	}
 
-	private void finish(Status status) {
+	final void finish(Status status) {
 		if (this.closed) {
 			return;
 		}
@@ -194,8 +185,12 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		}
 		HttpSink current = this.sink;
 		if (current != null) {
-			current.end();
+			endBody(current);
 		}
+	}
+
+	void endBody(HttpSink target) {
+		target.end();
 	}
 
 	private HttpReply notBegun(Status status) {
@@ -218,7 +213,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 			this.early.clear();
 			releaseEarly();
 			if (this.closed) {
-				target.end();
+				endBody(target);
 			}
 		});
 	}

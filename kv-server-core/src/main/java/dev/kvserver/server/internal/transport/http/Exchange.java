@@ -10,17 +10,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -207,7 +209,10 @@ public final class Exchange {
 		request.body().release();
 		this.onAbandoned = null;
 		HttpStream streamed = reply.stream();
-		if (streamed == null) {
+		if (streamed == null || this.head.method().equals(HttpMethod.HEAD)) {
+			if (streamed != null) {
+				streamed.abandon();
+			}
 			this.phase = Phase.DONE;
 			this.transport.send(ResponseEncoder.complete(this.head, reply, request.origin()));
 			return;

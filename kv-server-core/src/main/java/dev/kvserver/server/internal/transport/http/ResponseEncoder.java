@@ -105,7 +105,7 @@ final class ResponseEncoder {
 				HttpResponseStatus.valueOf(reply.status()), body);
 		addHeaders(response.headers(), origin, reply);
 		// With this status, the length would be that of the body that the client has.
-		if (reply.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
+		if (reply.status() != HttpResponseStatus.NOT_MODIFIED.code() && reply.stream() == null) {
 			response.headers().setInt(CONTENT_LENGTH, reply.body().size());
 		}
 		return response;
