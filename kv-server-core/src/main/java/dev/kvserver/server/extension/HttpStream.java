@@ -21,4 +21,13 @@ public interface HttpStream {
 	 */
 	void abandon();
 
+	/**
+	 * Whether the body ends without waiting for anything but its client.
+	 * @return {@code true} to go on if the client has only closed its output, which
+	 * otherwise counts as a disconnection
+	 */
+	default boolean isFinite() {
+		return false;
+	}
+
 }

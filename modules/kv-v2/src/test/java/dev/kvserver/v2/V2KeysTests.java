@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.server.options.KvServerOptions;
@@ -79,14 +81,15 @@ class V2KeysTests {
 		await("no watcher but that of the API").until(() -> this.v2.server.status().watches().watchers() == 1);
 	}
 
-	@Test
-	void bodyThatIsCutShortHasNoLastChunk() throws IOException {
-		IntStream.range(0, 10).forEach((i) -> this.v2.put("old/" + i, "\1".repeat(1 << 20)));
+	@ParameterizedTest
+	@ValueSource(ints = { 0, 1 })
+	void clientThatHasClosedItsOutputGetsItsResponse(int readBefore) throws IOException {
+		IntStream.range(0, 3).forEach((i) -> this.v2.put("old/" + i, "\1".repeat(1 << 20)));
 		try (Socket client = get("/")) {
-			assertThat(client.getInputStream().read()).isEqualTo('H');
+			client.getInputStream().skipNBytes(readBefore);
 			client.shutdownOutput();
-			String rest = new String(client.getInputStream().readAllBytes(), UTF_8);
-			assertThat(rest.endsWith("\r\n0\r\n\r\n")).isEqualTo(rest.contains("]}}\n"));
+			String response = new String(client.getInputStream().readAllBytes(), UTF_8);
+			assertThat(response.substring(response.length() - 100)).endsWith("]}}\n\r\n0\r\n\r\n");
 		}
 	}
 

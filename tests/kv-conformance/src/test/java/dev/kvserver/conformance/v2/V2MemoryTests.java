@@ -69,6 +69,8 @@ class V2MemoryTests {
 		try (Socket stalled = send("GET /d", "")) {
 			assertThat(stalled.getInputStream().read()).isEqualTo('H');
 			assertThat(status("GET /d/0", "")).as("after the eviction").isEqualTo("200");
+			byte[] cut = stalled.getInputStream().readAllBytes();
+			assertThat(new String(cut, cut.length - 7, 7, UTF_8)).as("no last chunk").isNotEqualTo("\r\n0\r\n\r\n");
 		}
 		put(23, 30);
 		assertThat(status("GET /d", "")).isEqualTo("500");

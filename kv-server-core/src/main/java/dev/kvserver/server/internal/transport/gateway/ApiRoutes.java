@@ -92,7 +92,7 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 		long bytesMax = this.requests.bytesMax();
 		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * size(query), bytesMax / REQUESTS_MAX, bytesMax);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
-		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run());
+		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run(), true);
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {
 			boolean streamed = false;
 			try {

@@ -153,6 +153,11 @@ final class PacedBody implements HttpStream {
 	}
 
 	@Override
+	public boolean isFinite() {
+		return true;
+	}
+
+	@Override
 	public void abandon() {
 		this.executor.execute(this::discard);
 	}

@@ -70,6 +70,9 @@ public final class Exchange {
 	/** Tells the handler or its stream about that. */
 	private @Nullable Runnable onAbandoned;
 
+	/** Whether that is left out for a client that has only closed its output. */
+	private boolean finite;
+
 	/**
 	 * Creates an exchange when the head of its request has arrived.
 	 * @param channel the connection
@@ -159,6 +162,7 @@ public final class Exchange {
 		}
 		this.phase = Phase.HANDLING;
 		CompletionStage<HttpReply> result = callHandler(request);
+		this.finite = result instanceof PendingReply later && later.isFinite();
 		onAbandoned((result instanceof PendingReply pending) ? pending::abandon : null);
 		result.whenComplete((reply, failure) -> {
 			if (this.channel.eventLoop().inEventLoop()) {
@@ -219,6 +223,7 @@ public final class Exchange {
 		}
 		this.phase = Phase.STREAMING;
 		this.stream = streamed;
+		this.finite = streamed.isFinite();
 		streamed.start(this.transport.stream(ResponseEncoder.head(this.head, reply, request.origin())));
 		onAbandoned(streamed::abandon);
 	}
@@ -244,7 +249,7 @@ public final class Exchange {
 	void abandon() {
 		this.abandoned = true;
 		Runnable callback = this.onAbandoned;
-		if (callback != null) {
+		if (callback != null && (!this.finite || this.phase == Phase.DONE)) {
 			this.onAbandoned = null;
 			callback.run();
 		}

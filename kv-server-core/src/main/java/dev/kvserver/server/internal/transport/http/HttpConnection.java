@@ -418,7 +418,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			this.keepAlive &= head.protocolVersion().minorVersion() > 0;
 			prepare(head);
 			this.context.writeAndFlush(head);
-			if (HttpConnection.this.queue.isEmpty()) {
+			if (HttpConnection.this.queue.isEmpty() && !HttpConnection.this.inputEnded) {
 				// Only epoll reports without a read that the client has disconnected.
 				this.context.read();
 			}

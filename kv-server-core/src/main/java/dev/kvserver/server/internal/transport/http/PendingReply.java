@@ -11,13 +11,25 @@ public final class PendingReply extends CompletableFuture<HttpReply> {
 
 	private final Runnable onAbandoned;
 
+	private final boolean finite;
+
 	/**
 	 * Creates a response that is completed later.
 	 * @param onAbandoned called on an event loop when the client has disconnected,
 	 * possibly more than once
 	 */
 	public PendingReply(Runnable onAbandoned) {
+		this(onAbandoned, false);
+	}
+
+	/** A finite one is not abandoned if the client has only closed its output. */
+	public PendingReply(Runnable onAbandoned, boolean finite) {
 		this.onAbandoned = onAbandoned;
+		this.finite = finite;
+	}
+
+	boolean isFinite() {
+		return this.finite;
 	}
 
 	void abandon() {
