@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.server.extension.HttpQuery;
@@ -56,6 +57,9 @@ final class KeysEndpoint {
 		catch (StatusRuntimeException ex) {
 			throw V2Error.of(ex);
 		}
+		catch (KvException ex) {
+			throw V2Error.INTERNAL.of(String.valueOf(ex.getMessage()), 0);
+		}
 	}
 
 	private HttpReply counted(KeysRequest request, UserCalls caller, ServiceCalls calls) {
@@ -83,7 +87,7 @@ final class KeysEndpoint {
 	}
 
 	private HttpReply write(KeysRequest request, UserCalls caller, ServiceCalls calls) {
-		NodeWrite write = new NodeWrite(this.layout, caller, request, this.clock.now());
+		NodeWrite write = new NodeWrite(this.layout, this.upkeep, caller, request, this.clock.now());
 		NodeChange change = request.ordered ? inTurn(write, request.path, caller) : write.run();
 		this.upkeep.shorten(write.lease(), request.ttl);
 		return calls.withBody(Replies.keys((change.previous() == null) ? 201 : 200, caller.header(), null),

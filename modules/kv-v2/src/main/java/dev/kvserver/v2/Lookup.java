@@ -34,6 +34,8 @@ final class Lookup {
 
 	private boolean mayBeFile;
 
+	private boolean parentDenied;
+
 	Lookup(Layout layout, UserCalls caller, String path, boolean quorum) {
 		this.layout = layout;
 		this.caller = caller;
@@ -129,6 +131,7 @@ final class Lookup {
 		}
 		catch (StatusRuntimeException ex) {
 			UserCalls.tolerate(ex, EtcdError.PERMISSION_DENIED);
+			this.parentDenied = true;
 		}
 		return missing;
 	}
@@ -157,6 +160,11 @@ final class Lookup {
 	/** False for the root, and if the user may only read a directory at this path. */
 	boolean mayBeFile() {
 		return this.mayBeFile;
+	}
+
+	/** Whether the user may not read all that was asked for. */
+	boolean isPartial() {
+		return this.parentDenied || !this.mayBeFile;
 	}
 
 	/** The error names the highest node that is missing. */

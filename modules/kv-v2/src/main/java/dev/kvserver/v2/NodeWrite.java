@@ -45,6 +45,8 @@ final class NodeWrite {
 
 	private final Layout layout;
 
+	private final Upkeep upkeep;
+
 	private final UserCalls caller;
 
 	private final KeysRequest request;
@@ -64,7 +66,11 @@ final class NodeWrite {
 	 */
 	private final List<RequestOp> above = new ArrayList<>();
 
-	NodeWrite(Layout layout, UserCalls caller, KeysRequest request, Instant now) {
+	/** Whether one of them was left out. */
+	private boolean leftOut;
+
+	NodeWrite(Layout layout, Upkeep upkeep, UserCalls caller, KeysRequest request, Instant now) {
+		this.upkeep = upkeep;
 		this.layout = layout;
 		this.caller = caller;
 		this.request = request;
@@ -154,7 +160,11 @@ final class NodeWrite {
 			return null;
 		}
 		Node replaced = Tree.of(this.layout, response).stored(path);
-		return finish(path, dir, meta, (replaced != null) ? replaced : old);
+		NodeChange change = finish(path, dir, meta, (replaced != null) ? replaced : old);
+		if (old == null && (this.leftOut || lookup.isPartial())) {
+			this.upkeep.createParents(change.node());
+		}
+		return change;
 	}
 
 	private void expectNothing(Lookup lookup, String path) {
@@ -163,6 +173,10 @@ final class NodeWrite {
 		}
 		lookup.missingParents(this.txn::addCompare)
 			.forEach((parent) -> this.above.add(this.layout.put(parent + '/', "", 0)));
+		String file = lookup.isPartial() ? this.upkeep.file(lookup.mayBeFile() ? Layout.parent(path) : path) : "";
+		if (!file.isEmpty()) {
+			throw lookup.error(V2Error.NOT_A_DIRECTORY, file);
+		}
 		this.txn.addCompare(this.layout.unchangedSince(path + '/', path + Layout.END, 0));
 		if (lookup.mayBeFile()) {
 			this.txn.addCompare(this.layout.createdAt(path, 0));
@@ -256,11 +270,11 @@ final class NodeWrite {
 			}
 			catch (StatusRuntimeException ex) {
 				UserCalls.tolerate(ex, EtcdError.PERMISSION_DENIED);
+				this.leftOut = true;
 			}
 		}
 		if (this.action.deletes() && !this.above.isEmpty()) {
-			// The user may not write the parent, so the Meta outlives its file for a
-			// while.
+			// The parent is denied, so the Meta outlives its file for a while.
 			required.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(DELETED_TTL)));
 		}
 		return this.caller.txn(required.build());

@@ -66,7 +66,6 @@ final class Tree {
 			.distinct()
 			.filter((child) -> Layout.isPath(child) && child.charAt(path.length() + 1) != '_')
 			.sorted()
-
 			.toList();
 	}
 

@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -79,6 +81,29 @@ final class Upkeep implements AutoCloseable {
 			}
 			// A replica without data has asked a member that is behind.
 			return new Tree(this.layout, read(range.setSerializable(false)).getKvsList().stream());
+		}
+	}
+
+	/** Returns the file at or above a path, or an empty path. Blocks. */
+	String file(String path) {
+		boolean found = path.isEmpty() || read(this.layout.range(path, path + '\0').setCountOnly(true)).getCount() > 0;
+		return found ? path : file(Layout.parent(path));
+	}
+
+	/** As in etcd, a write creates parents whatever the roles of its user are. Blocks. */
+	void createParents(Node node) {
+		try {
+			for (String path = Layout.parent(node.path()); !path.isEmpty(); path = Layout.parent(path)) {
+				TxnRequest.Builder txn = TxnRequest.newBuilder()
+					.addCompare(this.layout.createdAt(node.key(), 0).setResult(Compare.CompareResult.GREATER))
+					.addCompare(this.layout.createdAt(path, 0))
+					.addCompare(this.layout.createdAt(path + '/', 0))
+					.addSuccess(this.layout.put(path + '/', "", 0));
+				BlockingCall.await(this.store.txn(txn.build()), TIMEOUT);
+			}
+		}
+		catch (KvException ex) {
+			logger.debug("The parents of a new node are only implied", ex);
 		}
 	}
 

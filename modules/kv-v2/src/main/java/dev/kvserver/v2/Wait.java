@@ -171,8 +171,7 @@ final class Wait {
 		String parent = Layout.parent(node.path());
 		Tree above = this.upkeep.directory(parent, index);
 		if (node.path().length() <= this.request.path.length() && !parent.isEmpty() && above.stored(parent) == null) {
-			// The watched node may have gone with a directory that the watch does not
-			// see.
+			// It may have gone with a directory that the watch does not see.
 			Node gone = this.upkeep.directory(parent, index - 1).stored(parent);
 			if (gone != null) {
 				return deletion(gone, after, index);

@@ -75,6 +75,23 @@ class V2AccessTests {
 		await("no key").until(() -> this.v2.server.status().keys() == 0);
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "old/top/mine/", "old/top/mine" })
+	void parentsAboveARoleAreCheckedAndCreated(String prefix) {
+		this.v2.run("PUT /top");
+		enableAuth(prefix, "READWRITE");
+		logIn("user:pass");
+		assertThat(this.v2.send("PUT /top/mine/a").body()).contains("\"errorCode\":104");
+		logIn("root:pass");
+		this.v2.run("DELETE /top");
+		Iterator<String> changes = this.v2.watch("/top?recursive=true&stream=true");
+		logIn("user:pass");
+		this.v2.run("PUT /top/mine/a");
+		logIn("root:pass");
+		this.v2.run("DELETE /top?recursive=true");
+		assertThat(List.of(changes.next(), changes.next())).containsExactly("set /top/mine/a", "delete /top");
+	}
+
 	@Test
 	void writerCreatesTheParentsThatItMay() {
 		auth("role/add", "{'name':'db'}");
