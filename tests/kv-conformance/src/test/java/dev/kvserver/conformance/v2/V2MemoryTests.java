@@ -59,6 +59,8 @@ class V2MemoryTests {
 		for (String line : List.of("GET /d", WATCH)) {
 			flood(line, () -> getWithHttp2(line));
 		}
+		// What a refresh does, without a response that would have to wait for memory.
+		flood("ignore_value", () -> send("POST /v3/kv/put", "{\"key\":\"b2xkL2QvMg==\",\"ignore_value\":true}"));
 		// This takes the whole budget, so nothing has leaked.
 		put(8, 23);
 		try (InputStream body = URI.create("http://" + this.host + ":" + this.server.port() + "/v2/keys/d")

@@ -36,6 +36,9 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** Limits the memory of changes that are not written to the storage yet. */
 	private static final int CHANGES_PER_WRITE = 2_000;
 
+	/** A small request can write a large value, with {@code ignore_value}. */
+	private static final int BYTES_PER_WRITE = 1 << 20;
+
 	/** The steps of a removal between two batches while space is short. */
 	private static final int URGENT_STEPS = 32;
 
@@ -172,7 +175,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 			for (int i = 0; i < outcomes.length; i++) {
 				LogEntry entry = batch.get(i);
 				outcomes[i] = apply(entry);
-				if (i == outcomes.length - 1 || this.store.stagedChanges() >= CHANGES_PER_WRITE) {
+				if (i == outcomes.length - 1 || this.store.stagedChanges() >= CHANGES_PER_WRITE
+						|| this.store.stagedBytes() >= BYTES_PER_WRITE) {
 					publish(entry.index(), entry.term());
 				}
 			}

@@ -90,6 +90,8 @@ public final class MvccStore implements AutoCloseable {
 
 	private long liveStoredBytes;
 
+	private long stagedBytes;
+
 	private volatile HistorySize historySize;
 
 	private volatile StoreView view;
@@ -351,6 +353,11 @@ public final class MvccStore implements AutoCloseable {
 		return this.staged.size();
 	}
 
+	/** The size of the keys and values since the last commit. Apply thread. */
+	public long stagedBytes() {
+		return this.stagedBytes;
+	}
+
 	/**
 	 * Writes and publishes all changes since the last commit. Apply thread.
 	 * @param appliedIndex the last log entry applied
@@ -370,6 +377,7 @@ public final class MvccStore implements AutoCloseable {
 		this.view = next;
 		int changes = this.staged.size();
 		this.staged.clear();
+		this.stagedBytes = 0;
 		this.heapBytes = this.indexBytes + this.storage.heapBytes();
 		this.historySize = measureHistory();
 		this.cache.published(published, changes);
@@ -525,6 +533,7 @@ public final class MvccStore implements AutoCloseable {
 		this.indexBytes += after.heapBytes();
 		this.stagedHistoryBytes += after.latestStoredBytes();
 		this.writtenBytes += after.latestStoredBytes();
+		this.stagedBytes += after.latestStoredBytes();
 		this.liveIndexBytes += after.liveHeapBytes();
 		this.liveStoredBytes += after.liveStoredBytes();
 		if (before != null) {
