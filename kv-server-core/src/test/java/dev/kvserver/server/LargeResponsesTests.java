@@ -137,6 +137,21 @@ class LargeResponsesTests {
 		assertTooLarge(this.store.txn(txn));
 	}
 
+	/** Such a transaction would fill the heap again in each replay of the log. */
+	@Test
+	void valuesThatPutsKeepCountInEachBranch() {
+		TxnRequest.Builder txn = TxnRequest.newBuilder();
+		for (String key : List.of("keya", "keyb", "keyc", "keyd")) {
+			assertThat(get(this.store.txn(txn.build())).getSucceeded()).isTrue();
+			txn.addSuccessBuilder().getRequestPutBuilder().setKey(utf8(key)).setIgnoreValue(true);
+		}
+		assertTooLarge(this.store.txn(txn.build()));
+		assertTooLarge(this.store.txn(
+				TxnRequest.newBuilder().addSuccess(PUT).addFailure(RequestOp.newBuilder().setRequestTxn(txn)).build()));
+		assertThat(get(this.store.range(ALL.toBuilder().setCountOnly(true).build())).getHeader().getRevision())
+			.isEqualTo(KEYS + 4);
+	}
+
 	/** Each response needs most of the memory, so requests wait for each other. */
 	@Test
 	void concurrentLargeRequestsAllSucceed() {

@@ -11,8 +11,8 @@ import dev.kvserver.server.internal.store.mvcc.ReadCost;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 
 /**
- * Determines from the index how much a transaction reads for its response and deletes,
- * before it is applied. The number of keys is only 0 if it reads nothing.
+ * Determines from the index how much a transaction reads for its response, copies and
+ * deletes, before it is applied. The number of keys is only 0 if it reads nothing.
  */
 public final class TxnCost {
 
@@ -21,6 +21,9 @@ public final class TxnCost {
 	 * does not exist now.
 	 */
 	private static final ReadCost LOOK = new ReadCost(1, 0);
+
+	/** A put exists as a value, in its stored form, and in the buffers of its batch. */
+	private static final int VALUE_COPIES = 5;
 
 	private TxnCost() {
 	}
@@ -32,7 +35,7 @@ public final class TxnCost {
 	 * @return the cost
 	 */
 	public static ReadCost atMost(TxnRead txn, TxnRequest request) {
-		return of(txn, request.getSuccessList(), false).or(of(txn, request.getFailureList(), false));
+		return of(txn, request, false).plus(new ReadCost(0, copiedBytes(txn, request)));
 	}
 
 	/**
@@ -43,6 +46,40 @@ public final class TxnCost {
 	 * @return the cost
 	 */
 	public static ReadCost of(TxnRead txn, TxnRequest request) {
+		return of(txn, request, true).plus(new ReadCost(0, copiedBytes(txn, request)));
+	}
+
+	/**
+	 * Returns the memory for the values that puts with {@code ignore_value} store again.
+	 * Unlike a response, these cannot be left out if another branch is taken than
+	 * expected, so the more expensive one counts.
+	 * @param txn the state
+	 * @param request the transaction, which must be valid
+	 * @return bytes; only 0 if it has no such put
+	 */
+	public static long copiedBytes(TxnRead txn, TxnRequest request) {
+		return Math.max(copiedBytes(txn, request.getSuccessList()), copiedBytes(txn, request.getFailureList()));
+	}
+
+	private static long copiedBytes(TxnRead txn, List<RequestOp> ops) {
+		long bytes = 0;
+		for (int i = 0; i < ops.size(); i++) {
+			RequestOp op = ops.get(i);
+			if (op.getRequestPut().getIgnoreValue()) {
+				bytes += 1
+						+ VALUE_COPIES * txn.cost(KeyRange.of(op.getRequestPut().getKey(), ByteString.EMPTY)).bytes();
+			}
+			else if (op.hasRequestTxn()) {
+				bytes += copiedBytes(txn, op.getRequestTxn());
+			}
+		}
+		return bytes;
+	}
+
+	private static ReadCost of(TxnRead txn, TxnRequest request, boolean conditions) {
+		if (!conditions) {
+			return of(txn, request.getSuccessList(), false).or(of(txn, request.getFailureList(), false));
+		}
 		return of(txn,
 				TxnCompare.allHold(txn, request.getCompareList()) ? request.getSuccessList() : request.getFailureList(),
 				true);
@@ -66,8 +103,7 @@ public final class TxnCost {
 						cost = cost.plus(all(txn, delete.getKey(), delete.getRangeEnd()));
 					}
 				}
-				case REQUEST_TXN ->
-					cost = cost.plus(conditions ? of(txn, op.getRequestTxn()) : atMost(txn, op.getRequestTxn()));
+				case REQUEST_TXN -> cost = cost.plus(of(txn, op.getRequestTxn(), conditions));
 				case REQUEST_NOT_SET -> {
 				}
 			}

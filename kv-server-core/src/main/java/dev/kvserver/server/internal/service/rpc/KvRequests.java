@@ -352,8 +352,8 @@ public final class KvRequests {
 	}
 
 	/**
-	 * Proposes a request when there is enough memory for the keys that it deletes and for
-	 * its response.
+	 * Proposes a request when there is enough memory for the keys that it deletes or
+	 * copies, and for its response.
 	 */
 	private void proposeWithin(InternalRaftRequest.Builder entry, TxnRequest txn, Completion completion) {
 		ReadCost cost = costAtMost(txn);
@@ -361,14 +361,34 @@ public final class KvRequests {
 			propose(entry, completion);
 		}
 		else if (cost.bytes() <= ResponseMemory.FREE_BYTES) {
-			this.large.whenFree(cost.bytes(), completion, (counted) -> propose(entry, counted));
+			this.large.whenFree(cost.bytes(), completion, (counted) -> proposeIfFits(entry, txn, counted));
 		}
 		else {
 			// Checked before, since the size of the data must not be revealed.
 			this.access.checkWrite(this.credentials, txn);
 			Attempt.on(this.readers, completion,
-					() -> this.large.whenFree(bytes(txn), completion, (counted) -> propose(entry, counted)));
+					() -> this.large.whenFree(bytes(txn), completion, (counted) -> proposeIfFits(entry, txn, counted)));
 		}
+	}
+
+	/** Values can have grown while the request has waited, or this member was behind. */
+	private void proposeIfFits(InternalRaftRequest.Builder entry, TxnRequest txn, Completion completion) {
+		if (copiedBytes(txn) == 0) {
+			propose(entry, completion);
+			return;
+		}
+		this.barrier.await(Attempt.afterBarrier(completion, () -> {
+			long bytes = copiedBytes(txn);
+			if (bytes > ResponseMemory.FREE_BYTES) {
+				this.access.checkWrite(this.credentials, txn);
+				this.large.requireFit(bytes);
+			}
+			propose(entry, completion);
+		}));
+	}
+
+	private long copiedBytes(TxnRequest request) {
+		return requireNonNull(this.store.readInMemory((txn) -> TxnCost.copiedBytes(txn, request)));
 	}
 
 	private <T extends @Nullable Object> T noted(long begin, Supplier<T> read) {
