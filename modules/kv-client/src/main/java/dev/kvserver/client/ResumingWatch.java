@@ -195,7 +195,8 @@ final class ResumingWatch implements KvWatch {
 		subscribe();
 	}
 
-	private void take(WatchResponse response) {
+	/** Fragments are joined, since a listener gets complete revisions. */
+	private void take(WatchResponse response, List<Event> fragments) {
 		long revision = response.getHeader().getRevision();
 		if (response.getCreated() && !response.getCanceled()) {
 			created(revision);
@@ -212,8 +213,10 @@ final class ResumingWatch implements KvWatch {
 			this.revisionKnown = true;
 			this.next = Math.max(this.next, revision + 1);
 		}
-		if (response.getEventsCount() > 0) {
-			deliverNew(response.getEventsList());
+		fragments.addAll(response.getEventsList());
+		if (response.getEventsCount() > 0 && !response.getFragment()) {
+			deliverNew(fragments);
+			fragments.clear();
 		}
 	}
 
@@ -390,6 +393,8 @@ final class ResumingWatch implements KvWatch {
 
 		private final AtomicLong waitingBytes = new AtomicLong();
 
+		private final List<Event> fragments = new ArrayList<>();
+
 		private volatile boolean paused;
 
 		/** Whether events wait for {@link #compare}. */
@@ -407,7 +412,7 @@ final class ResumingWatch implements KvWatch {
 			this.waitingBytes.addAndGet(size);
 			ResumingWatch.this.serial.execute(() -> {
 				if (ResumingWatch.this.session == this) {
-					take(response);
+					take(response, this.fragments);
 				}
 				processed(size);
 			});

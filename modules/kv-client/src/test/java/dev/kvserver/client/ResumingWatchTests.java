@@ -4,21 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.proto.mvccpb.Event;
-import dev.kvserver.proto.mvccpb.KeyValue;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -30,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.proto.mvccpb.KeyValue;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -120,6 +123,28 @@ class ResumingWatchTests {
 		put("p/end", "end");
 		assertThat(this.log.next().text()).isEqualTo("end");
 		assertThat(this.log.compactions).isEmpty();
+	}
+
+	@Test
+	void fragmentsAreJoined() throws Exception {
+		KvStore splitting = new ForwardingStore(this.direct) {
+			@Override
+			public Watch watch(WatchCreateRequest request, WatchListener listener) {
+				return super.watch(request.toBuilder().setFragment(true).build(), listener);
+			}
+		};
+		for (int i = 0; i < 5; i++) {
+			put("p/" + i, "x".repeat(1 << 20));
+		}
+		BlockingQueue<Integer> calls = new LinkedBlockingQueue<>();
+		try (KvClient joining = KvClient.builder(splitting).build()) {
+			awaitStart(
+					joining.watch(KvWatchRequest.prefix("p/").previousValues(), (events) -> calls.add(events.size())));
+			joining.deleteAll("p/");
+			assertThat(EventLog.next(calls)).isEqualTo(5);
+			put("p/end", "");
+			assertThat(EventLog.next(calls)).isOne();
+		}
 	}
 
 	@Test
