@@ -47,7 +47,7 @@ final class ServerSimulation {
 
 	/** Small limits, so that all of them are reached. */
 	private static final WatchOptions OPTIONS = new WatchOptions(4, 2_000, 8, 4_000, 5, 6_000, 3_000, 600, 1 << 20,
-			Duration.ofMinutes(10).toNanos(), 1 << 20);
+			Duration.ofMinutes(10).toNanos(), 1 << 20, 1 << 20);
 
 	private final SplittableRandom random;
 

@@ -77,7 +77,7 @@ final class KeysEndpoint {
 
 	private HttpReply get(KeysRequest request, UserCalls caller, ServiceCalls calls) {
 		Lookup lookup = new Lookup(this.layout, caller, request.path, request.quorum);
-		Tree tree = lookup.list(request.recursive);
+		Tree tree = lookup.list(request.recursive, true);
 		Node node = tree.node(request.path);
 		if (node == null) {
 			throw lookup.notFound();

@@ -61,8 +61,8 @@ final class Lookup {
 	}
 
 	/** Reads the node with its children. Large subtrees are skipped if unwanted. */
-	Tree list(boolean recursive) {
-		Tree first = read(true);
+	Tree list(boolean recursive, boolean withValues) {
+		Tree first = read(withValues);
 		if (!first.hasKeysBelow(this.path)) {
 			return first;
 		}
@@ -84,7 +84,8 @@ final class Lookup {
 			}
 		}
 		ranges.add(children(start));
-		return read(ranges, true);
+		ranges.forEach((range) -> range.setKeysOnly(!withValues));
+		return read(ranges, withValues);
 	}
 
 	private RangeRequest.Builder children(String start) {

@@ -125,8 +125,8 @@ final class NodeWrite {
 	/** Returns {@code null} after a conflict. */
 	private @Nullable NodeChange attempt(String path, boolean exact) {
 		Lookup lookup = new Lookup(this.layout, this.caller, path, true);
-		Tree tree = (this.action == Action.DELETE && this.request.dir && !this.request.recursive) ? lookup.list(false)
-				: lookup.read(!this.request.prevValue.isEmpty());
+		Tree tree = (this.action == Action.DELETE && this.request.dir && !this.request.recursive)
+				? lookup.list(false, false) : lookup.read(!this.request.prevValue.isEmpty());
 		Node old = tree.node(path);
 		if (old == null) {
 			expectNothing(lookup, path);

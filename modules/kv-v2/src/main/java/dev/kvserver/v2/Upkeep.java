@@ -1,6 +1,7 @@
 package dev.kvserver.v2;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -71,16 +72,25 @@ final class Upkeep implements AutoCloseable {
 
 	/** Reads a directory without its children, at a revision or with 0 now. Blocks. */
 	Tree directory(String path, long revision) {
-		RangeRequest.Builder range = this.layout.described(path + '/').setRevision(revision);
+		return new Tree(this.layout, read(this.layout.described(path + '/'), revision).stream());
+	}
+
+	/** Reads the keys that describe the node to which a key belongs. Blocks. */
+	List<KeyValue> description(String key, long revision) {
+		String node = key.split("\0", 2)[0];
+		return read(this.layout.range(node + '\0', node + '\1'), revision);
+	}
+
+	private List<KeyValue> read(RangeRequest.Builder range, long revision) {
 		try {
-			return new Tree(this.layout, read(range.setSerializable(revision != 0)).getKvsList().stream());
+			return read(range.setRevision(revision).setSerializable(revision != 0)).getKvsList();
 		}
 		catch (EtcdException ex) {
 			if (ex.error() != EtcdError.FUTURE_REV) {
 				throw ex;
 			}
 			// A replica without data has asked a member that is behind.
-			return new Tree(this.layout, read(range.setSerializable(false)).getKvsList().stream());
+			return read(range.setSerializable(false)).getKvsList();
 		}
 	}
 

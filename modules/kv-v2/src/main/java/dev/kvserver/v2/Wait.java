@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.google.common.collect.Iterables;
 import io.grpc.Status;
@@ -44,6 +45,13 @@ final class Wait {
 	private long since;
 
 	private boolean compacted;
+
+	/**
+	 * The last deleted directory with a slash, whose content can be in later fragments.
+	 */
+	private String deleted = "";
+
+	private long deletedAt;
 
 	/** The response that has refused the watch. */
 	private volatile @Nullable WatchResponse refusal;
@@ -101,7 +109,7 @@ final class Wait {
 		List<NodeChange> lines = new ArrayList<>();
 		try {
 			for (List<Event> events : revisions.values()) {
-				for (NodeChange change : changes(events)) {
+				for (NodeChange change : changes(events, response.getFragment())) {
 					lines.add(change);
 					if (!this.request.stream) {
 						return part(lines, true);
@@ -120,12 +128,17 @@ final class Wait {
 	}
 
 	/** The changes of one revision. Only a v3 client can make several. */
-	private List<NodeChange> changes(List<Event> events) {
+	private List<NodeChange> changes(List<Event> events, boolean fragment) {
 		long index = events.get(0).getKv().getModRevision();
 		if (events.stream().anyMatch((event) -> event.getKv().getVersion() != 1 && !event.hasPrevKv())) {
 			throw EtcdError.COMPACTED.exception();
 		}
-		Tree before = new Tree(this.layout, events.stream().filter(Event::hasPrevKv).map(Event::getPrevKv));
+		// A fragment can end between a node and the keys that describe it.
+		List<KeyValue> rest = fragment
+				? this.upkeep.description(this.layout.key(events.get(events.size() - 1).getKv()), index - 1)
+				: List.of();
+		Tree before = new Tree(this.layout,
+				Stream.concat(events.stream().filter(Event::hasPrevKv).map(Event::getPrevKv), rest.stream()));
 		Tree after = new Tree(this.layout,
 				events.stream().filter((event) -> event.getType() == Event.EventType.PUT).map(Event::getKv));
 		List<NodeChange> changes = new ArrayList<>();
@@ -136,8 +149,10 @@ final class Wait {
 			.toList()) {
 			Node node = after.stored(path);
 			Node previous = before.stored(path);
-			if (node == null && previous != null && !isInDeleted(path, changes)) {
+			if (node == null && previous != null && !isInDeleted(path, index)) {
 				changes.add(deletion(previous, after, index));
+				this.deleted = changes.get(changes.size() - 1).node().path() + '/';
+				this.deletedAt = index;
 			}
 			else if (node != null && node.meta() != null && !node.meta().refresh()) {
 				changes.add(new NodeChange(node.meta().action(), index, node, previous, node.meta().time()));
@@ -162,9 +177,8 @@ final class Wait {
 	}
 
 	/** A directory is deleted just before its content. */
-	private static boolean isInDeleted(String path, List<NodeChange> changes) {
-		NodeChange last = changes.isEmpty() ? null : changes.get(changes.size() - 1);
-		return last != null && last.action().deletes() && path.startsWith(last.node().path() + '/');
+	private boolean isInDeleted(String path, long index) {
+		return index == this.deletedAt && path.startsWith(this.deleted);
 	}
 
 	private NodeChange deletion(Node node, Tree after, long index) {

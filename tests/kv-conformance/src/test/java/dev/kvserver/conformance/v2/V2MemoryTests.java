@@ -1,7 +1,9 @@
 package dev.kvserver.conformance.v2;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -63,9 +65,7 @@ class V2MemoryTests {
 		flood("ignore_value", () -> send("POST /v3/kv/put", "{\"key\":\"b2xkL2QvMg==\",\"ignore_value\":true}"));
 		// This takes the whole budget, so nothing has leaked.
 		put(8, 23);
-		try (InputStream body = URI.create("http://" + this.host + ":" + this.server.port() + "/v2/keys/d")
-			.toURL()
-			.openStream()) {
+		try (InputStream body = open("/d")) {
 			assertThat(body.transferTo(OutputStream.nullOutputStream())).isGreaterThan(23 * 6L * (1 << 20));
 		}
 		try (Socket stalled = send("GET /d", "")) {
@@ -76,6 +76,25 @@ class V2MemoryTests {
 		}
 		put(23, 30);
 		assertThat(status("GET /d", "")).isEqualTo("500");
+	}
+
+	@Test
+	void revisionLargerThanTheHeapReachesItsWatchers() throws IOException {
+		put(0, 200);
+		assertThat(status("DELETE /d?dir=true", "")).isEqualTo("403");
+		try (BufferedReader live = lines("/d?wait=true&recursive=true&stream=true")) {
+			assertThat(status("DELETE /d?recursive=true", "")).isEqualTo("200");
+			assertThat(status("PUT /d/next", "")).isEqualTo("201");
+			assertThat(live.readLine()).startsWith("{\"action\":\"delete\",\"node\":{\"key\":\"/d\",");
+			assertThat(live.readLine()).contains("/d/next");
+		}
+		String past = "/d?wait=true&recursive=true&waitIndex=202";
+		try (BufferedReader late = lines(past)) {
+			assertThat(late.readLine()).contains("delete");
+		}
+		flood(past, () -> send("GET " + past, ""));
+		flood("prev_kv", () -> send("POST /v3/watch", """
+				{"create_request":{"key":"AA==","range_end":"AA==","prev_kv":true,"start_revision":202}}"""));
 	}
 
 	@Test
@@ -90,6 +109,14 @@ class V2MemoryTests {
 		for (String line : List.of("GET /d?recursive=true", WATCH)) {
 			flood(line, () -> getWithHttp2(line));
 		}
+	}
+
+	private InputStream open(String path) throws IOException {
+		return URI.create("http://" + this.host + ":" + this.server.port() + "/v2/keys" + path).toURL().openStream();
+	}
+
+	private BufferedReader lines(String path) throws IOException {
+		return new BufferedReader(new InputStreamReader(open(path), UTF_8));
 	}
 
 	private void put(int first, int end) throws IOException {

@@ -69,8 +69,14 @@ final class CatchUp {
 		while (rounds < ROUNDS_PER_TURN && !this.waiting.isEmpty()) {
 			WatchStream stream = this.waiting.remove();
 			stream.setCatchingUp(false);
-			if (!stream.isEnded() && this.outbox.isOpen(stream)) {
-				round(stream, view);
+			if (!stream.isEnded() && this.outbox.isReady(stream)) {
+				LargeRevision large = stream.large();
+				if (large != null) {
+					sendFragment(large, view);
+				}
+				else {
+					round(stream, view);
+				}
 				enqueue(stream);
 				rounds++;
 			}
@@ -79,6 +85,28 @@ final class CatchUp {
 			this.stored.clear();
 		}
 		return rounds;
+	}
+
+	private void sendFragment(LargeRevision large, StoreView view) {
+		Watcher watcher = large.watcher();
+		WatchStream stream = watcher.stream();
+		List<WatchEvent> events = large.read(view, this.writer.fragmentBytesMax(large));
+		long compactRevision = this.loop.newest().compactRevision();
+		if (compactRevision > watcher.cursor() || events.isEmpty()) {
+			cancelCompacted(watcher, compactRevision);
+		}
+		else {
+			this.writer.fragment(large, events, view);
+			if (large.hasMore()) {
+				return;
+			}
+			watcher.advance(watcher.cursor() + 1);
+			stream.behind().remove(watcher);
+			proceed(watcher);
+		}
+		stream.setLarge(null);
+		// Its requests have waited.
+		stream.signal();
 	}
 
 	private void round(WatchStream stream, StoreView view) {
@@ -100,20 +128,16 @@ final class CatchUp {
 			stream.behind().addAll(chosen);
 			return;
 		}
-		long last = gather(chosen, chunk, from, bytesMax, view);
+		long last = gather(chosen, chunk, from, bytesMax);
 		for (int i = 0; i < chosen.size(); i++) {
 			deliver(chosen.get(i), last, view);
-		}
-		if (chosen.get(0).wantsPrevious()) {
-			this.history.measure(from, last);
 		}
 		this.matches = new RangeIndex<>();
 	}
 
 	/**
 	 * Removes the first watcher and similar ones from the queue: those with a similar
-	 * cursor that also want previous values or not. Others move to its end, and ended
-	 * ones are dropped.
+	 * cursor. Others move to its end, and ended ones are dropped.
 	 */
 	private List<Watcher> choose(WatchStream stream, StoreView view) {
 		List<Watcher> chosen = new ArrayList<>();
@@ -137,8 +161,7 @@ final class CatchUp {
 	}
 
 	private boolean isSimilar(Watcher watcher, Watcher other) {
-		return watcher.wantsPrevious() == other.wantsPrevious()
-				&& Math.abs(watcher.cursor() - other.cursor()) < this.options.chunkRevisionsMax();
+		return Math.abs(watcher.cursor() - other.cursor()) < this.options.chunkRevisionsMax();
 	}
 
 	/**
@@ -169,8 +192,7 @@ final class CatchUp {
 	 * Finds the matching events for each range in at least one revision. Returns the last
 	 * revision that was searched.
 	 */
-	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax, StoreView view) {
-		boolean previous = chosen.get(0).wantsPrevious();
+	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax) {
 		for (int i = 0; i < chosen.size(); i++) {
 			if (this.matches.get(chosen.get(i).range()) == null) {
 				this.matches.put(chosen.get(i).range(), new ArrayList<>());
@@ -185,21 +207,12 @@ final class CatchUp {
 				continue;
 			}
 			if (bytes > 0 && bytes + revision.sizeBytes() > bytesMax) {
-				if (previous) {
-					// Previous values can be much larger than the events.
-					this.stored.clear(revision.revision() - 1);
-				}
 				return revision.revision() - 1;
 			}
 			for (WatchEvent event : revision.events()) {
-				this.matches.match(event.key(), (found) -> {
-					found.add(event);
-					if (previous) {
-						event.encoded(true, view);
-					}
-				});
+				this.matches.match(event.key(), (found) -> found.add(event));
 			}
-			bytes += previous ? revision.measured().sizeBytes() : revision.sizeBytes();
+			bytes += revision.sizeBytes();
 		}
 		return Math.min(chunk.last(), this.loop.position());
 	}
@@ -212,12 +225,19 @@ final class CatchUp {
 			this.writer.events(watcher, rest.subList(0, count), watcher.cursor(), this.loop.position(), view);
 			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
 			rest = rest.subList(count, rest.size());
+			if (count == 0 && !rest.isEmpty()) {
+				stream.setLarge(new LargeRevision(watcher, this.loop.position()));
+			}
 		}
+		proceed(watcher);
+	}
+
+	private void proceed(Watcher watcher) {
 		if (watcher.cursor() > this.loop.position()) {
 			this.loop.synced(watcher);
 		}
 		else {
-			stream.behind().add(watcher);
+			watcher.stream().behind().add(watcher);
 		}
 	}
 

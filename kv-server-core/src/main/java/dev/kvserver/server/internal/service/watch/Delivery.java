@@ -61,7 +61,7 @@ final class Delivery {
 				this.writer.event(watcher, event, event.revision(), view);
 			}
 			else if (event.sizeBytes() <= SMALL_EVENT_BYTES && !watcher.wantsPrevious()
-					&& watcher.stream().sink().isDrained()) {
+					&& watcher.stream().large() == null && watcher.stream().sink().isDrained()) {
 				this.writer.event(watcher, event, event.revision(), view);
 				// At once, since a stream with a batch accepts responses of any size.
 				this.outbox.send(watcher.stream());
@@ -85,11 +85,14 @@ final class Delivery {
 			if (!takesAny(watcher, watchers.matches())) {
 				continue;
 			}
-			if (this.outbox.isOpen(watcher.stream())) {
-				this.writer.events(watcher, watchers.matches(), revision, revision, view);
+			if (!this.outbox.isOpen(watcher.stream())) {
+				this.loop.fallBehind(watcher, revision);
+			}
+			else if (this.writer.fitting(watcher, watchers.matches(), revision, view) == 0) {
+				this.loop.split(watcher, revision);
 			}
 			else {
-				this.loop.fallBehind(watcher, revision);
+				this.writer.events(watcher, watchers.matches(), revision, revision, view);
 			}
 		}
 	}

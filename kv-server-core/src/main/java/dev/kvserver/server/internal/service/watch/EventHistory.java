@@ -63,20 +63,6 @@ final class EventHistory {
 		}
 	}
 
-	/**
-	 * Measures revisions again, since their events may have got previous values. Ignores
-	 * those that are not available.
-	 */
-	void measure(long from, long to) {
-		for (long revision = Math.max(from, this.first); revision <= Math.min(to, this.last); revision++) {
-			RevisionEvents before = at(revision);
-			RevisionEvents now = before.measured();
-			this.ring[place(revision)] = now;
-			this.bytes += now.sizeBytes() - before.sizeBytes();
-		}
-		dropOldest();
-	}
-
 	/** Whether all revisions from this one to the newest are available. */
 	boolean contains(long revision) {
 		return this.first <= revision && revision <= this.last;

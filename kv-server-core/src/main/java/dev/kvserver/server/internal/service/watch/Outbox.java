@@ -33,11 +33,16 @@ final class Outbox {
 		this.metrics = metrics;
 	}
 
+	/** Whether a stream is ready, and not in the middle of a {@link LargeRevision}. */
+	boolean isOpen(WatchStream stream) {
+		return stream.large() == null && isReady(stream);
+	}
+
 	/**
 	 * Whether a stream accepts responses now. If not, its sink is checked again after it
 	 * has signalled that it is ready.
 	 */
-	boolean isOpen(WatchStream stream) {
+	boolean isReady(WatchStream stream) {
 		if (stream.isBlocked()) {
 			return false;
 		}

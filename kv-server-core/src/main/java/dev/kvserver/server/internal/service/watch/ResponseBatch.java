@@ -79,7 +79,7 @@ public final class ResponseBatch {
 		int start = Math.addExact(this.length, PREFIX_BYTES);
 		int end = Math.addExact(start, messageBytes);
 		if (end > this.bytes.length) {
-			this.bytes = Arrays.copyOf(this.bytes, Math.max(end, (int) Math.min(Integer.MAX_VALUE - 8L, 2L * end)));
+			this.bytes = Arrays.copyOf(this.bytes, end + Math.min(end, KEPT_BYTES_MAX));
 		}
 		if (this.count == this.ends.length) {
 			this.ends = Arrays.copyOf(this.ends, 2 * this.count);

@@ -24,13 +24,13 @@ final class ResponseWriter {
 	private static final int FRAGMENT_BYTES = 2;
 
 	/** Larger responses are always split, since no client can receive them. */
-	private static final int WHOLE_BYTES_MAX = 1 << 30;
+	static final int MESSAGE_BYTES_MAX = 1 << 30;
 
 	private final Supplier<ResponseHeader> prototype;
 
-	private final int responseBytesMax;
+	private final WatchOptions options;
 
-	private final int fragmentBytes;
+	private final EventEncoder encoder;
 
 	private final Outbox outbox;
 
@@ -47,12 +47,12 @@ final class ResponseWriter {
 
 	private long events;
 
-	ResponseWriter(Supplier<ResponseHeader> prototype, int responseBytesMax, int fragmentBytes, Outbox outbox,
+	ResponseWriter(Supplier<ResponseHeader> prototype, WatchOptions options, EventEncoder encoder, Outbox outbox,
 			WatchMetrics metrics) {
 		this.metrics = metrics;
 		this.prototype = prototype;
-		this.responseBytesMax = responseBytesMax;
-		this.fragmentBytes = fragmentBytes;
+		this.options = options;
+		this.encoder = encoder;
 		this.outbox = outbox;
 	}
 
@@ -88,7 +88,7 @@ final class ResponseWriter {
 	/** Sends one event. */
 	void event(Watcher watcher, WatchEvent event, long revision, StoreView view) {
 		prepareHeader(revision);
-		byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+		byte[] encoded = this.encoder.encode(watcher, event, view);
 		ResponseBatch batch = this.outbox.batch(watcher.stream());
 		int idBytes = idBytes(watcher.id());
 		int at = batch.append(this.header.length + idBytes + encoded.length);
@@ -100,36 +100,58 @@ final class ResponseWriter {
 		batch.noteEvents(1);
 		notePrevious(watcher, event);
 		watcher.noteSent();
+		this.encoder.trim();
 		finish(watcher.stream(), batch);
 	}
 
 	/**
-	 * The number of events that fit into one response to a watcher that is behind: all if
-	 * it accepts fragments, otherwise as many whole revisions as the limit allows, but at
-	 * least one.
+	 * The number of events that fit into one response: as many whole revisions as the
+	 * limit allows, but at least one. 0 if the first is a {@link LargeRevision}.
 	 * @param events at least one event, all in the range of the watcher
 	 * @param revision the revision for the header
 	 */
 	int fitting(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
-		if (watcher.wantsFragments()) {
-			return events.size();
-		}
 		prepareHeader(revision);
+		long bytesMax = watcher.wantsFragments() ? this.options.chunkBytesMax() : this.options.responseBytesMax();
+		// Without previous values, all of a revision is in memory anyway.
+		long revisionBytesMax = watcher.wantsPrevious() ? this.options.wholeBytesMax() : MESSAGE_BYTES_MAX;
 		long size = (long) this.header.length + idBytes(watcher.id());
+		long wholeSize = size;
 		int whole = 0;
 		for (int i = 0; i < events.size(); i++) {
 			WatchEvent event = events.get(i);
 			if (i > 0 && events.get(i - 1).revision() != event.revision()) {
 				whole = i;
+				wholeSize = size;
 			}
 			if (watcher.accepts(event)) {
-				size += event.encoded(watcher.wantsPrevious(), view).length;
+				size += this.encoder.encode(watcher, event, view).length;
 			}
-			if (size > this.responseBytesMax && whole > 0) {
+			if ((size > bytesMax && whole > 0) || size - wholeSize > revisionBytesMax) {
+				this.encoder.trim();
 				return whole;
 			}
 		}
 		return events.size();
+	}
+
+	/** The maximum size of the events in a fragment of a {@link LargeRevision}. */
+	long fragmentBytesMax(LargeRevision large) {
+		prepareHeader(large.headerRevision());
+		return Math.min(this.options.fragmentBytes(), this.options.wholeBytesMax()) - 1L - this.header.length
+				- idBytes(large.watcher().id()) - FRAGMENT_BYTES;
+	}
+
+	/** Sends the fragment that was read last. */
+	void fragment(LargeRevision large, List<WatchEvent> events, StoreView view) {
+		Watcher watcher = large.watcher();
+		prepareHeader(large.headerRevision());
+		int size = this.header.length + idBytes(watcher.id()) + (large.hasMore() ? FRAGMENT_BYTES : 0);
+		for (WatchEvent event : events) {
+			size += this.encoder.encode(watcher, event, view).length;
+		}
+		write(watcher, events, 0, large.hasMore(), size, view);
+		watcher.noteSent();
 	}
 
 	/**
@@ -146,20 +168,21 @@ final class ResponseWriter {
 			WatchEvent event = events.get(i);
 			if (event.revision() >= from && watcher.accepts(event)) {
 				count++;
-				size += event.encoded(watcher.wantsPrevious(), view).length;
+				size += this.encoder.encode(watcher, event, view).length;
 			}
 		}
 		if (count == 0) {
 			return;
 		}
 		prepareHeader(revision);
-		boolean split = count > 1 && this.header.length + idBytes(watcher.id())
-				+ size >= (watcher.wantsFragments() ? this.fragmentBytes : WHOLE_BYTES_MAX);
+		boolean split = count > 1 && watcher.wantsFragments()
+				&& this.header.length + idBytes(watcher.id()) + size >= this.options.fragmentBytes();
 		int next = 0;
 		while (next < events.size()) {
 			next = part(watcher, events, next, from, split, view);
 		}
 		watcher.noteSent();
+		this.encoder.trim();
 	}
 
 	/**
@@ -173,8 +196,8 @@ final class ResponseWriter {
 		for (; end < events.size(); end++) {
 			WatchEvent event = events.get(end);
 			if (event.revision() >= from && watcher.accepts(event)) {
-				int length = event.encoded(watcher.wantsPrevious(), view).length;
-				if (split && count > 0 && size + length >= this.fragmentBytes) {
+				int length = this.encoder.encode(watcher, event, view).length;
+				if (split && count > 0 && size + length >= this.options.fragmentBytes()) {
 					break;
 				}
 				size += length;
@@ -186,7 +209,6 @@ final class ResponseWriter {
 			size -= FRAGMENT_BYTES;
 		}
 		write(watcher, events.subList(begin, end), from, more, Math.toIntExact(size), view);
-		this.events += count;
 		return end;
 	}
 
@@ -211,13 +233,14 @@ final class ResponseWriter {
 		for (int i = 0; i < events.size(); i++) {
 			WatchEvent event = events.get(i);
 			if (event.revision() >= from && watcher.accepts(event)) {
-				byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+				byte[] encoded = this.encoder.encode(watcher, event, view);
 				System.arraycopy(encoded, 0, target, at, encoded.length);
 				at += encoded.length;
 				count++;
 				notePrevious(watcher, event);
 			}
 		}
+		this.events += count;
 		batch.noteEvents(count);
 		finish(watcher.stream(), batch);
 	}

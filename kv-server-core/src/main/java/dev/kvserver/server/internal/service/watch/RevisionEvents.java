@@ -28,11 +28,6 @@ record RevisionEvents(long revision, List<WatchEvent> events, long sizeBytes) {
 		return new RevisionEvents(batch.revision(), events);
 	}
 
-	/** The same changes, measured again, since they may have got previous values. */
-	RevisionEvents measured() {
-		return new RevisionEvents(this.revision, this.events);
-	}
-
 	private static long sizeOf(List<WatchEvent> events) {
 		long size = 0;
 		for (int i = 0; i < events.size(); i++) {

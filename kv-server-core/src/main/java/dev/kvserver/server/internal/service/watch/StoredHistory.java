@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import org.jspecify.annotations.Nullable;
 
@@ -37,21 +38,10 @@ final class StoredHistory {
 			return kept;
 		}
 		Reader reader = new Reader();
-		view.history(from, last, reader);
+		view.history(new Revision(from, 0), last, reader);
 		Chunk chunk = reader.chunk(from, last);
 		this.kept = chunk;
 		return chunk;
-	}
-
-	/**
-	 * Drops the revisions of the last chunk up to this one, with their previous values.
-	 */
-	void clear(long revision) {
-		Chunk kept = this.kept;
-		if (kept != null && kept.from() <= revision) {
-			this.kept = (kept.last() > revision) ? new Chunk(revision + 1, kept.last(),
-					kept.revisions().stream().filter((events) -> events.revision() > revision).toList()) : null;
-		}
 	}
 
 	/** Drops the last chunk. */
@@ -82,7 +72,8 @@ final class StoredHistory {
 		private long stoppedAt;
 
 		@Override
-		public boolean accept(long main, boolean delete, KeyValue stored) {
+		public boolean accept(Revision at, boolean delete, KeyValue stored) {
+			long main = at.main();
 			if (!this.events.isEmpty() && this.events.get(0).revision() != main) {
 				endRevision();
 				if (this.revisions.size() >= StoredHistory.this.revisionsMax

@@ -56,10 +56,19 @@ abstract class WatchEvent {
 		return this.delete;
 	}
 
-	/** The approximate memory use, including the encoded event. */
+	/** The approximate memory use, including the event encoded without previous value. */
 	int sizeBytes() {
-		byte[] withPrevious = this.encodedWithPrevious;
-		return 2 * (contentBytes() + ((withPrevious != null) ? withPrevious.length : 0)) + OVERHEAD_BYTES;
+		return 2 * contentBytes() + OVERHEAD_BYTES;
+	}
+
+	/** The approximate memory use if it is encoded with its previous value, or else 0. */
+	int bytesWithPrevious() {
+		byte[] made = this.encodedWithPrevious;
+		return (made != null) ? made.length + contentBytes() + OVERHEAD_BYTES : 0;
+	}
+
+	void dropPrevious() {
+		this.encodedWithPrevious = null;
 	}
 
 	/**

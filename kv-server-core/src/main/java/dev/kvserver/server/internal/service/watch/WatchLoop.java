@@ -56,6 +56,8 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final Outbox outbox;
 
+	private final EventEncoder encoder;
+
 	private final ResponseWriter writer;
 
 	private final WatcherGroup group = new WatcherGroup();
@@ -77,8 +79,6 @@ public final class WatchLoop implements Agent, EventSink {
 	private final Queue<SlowestQuery<?>> queries = new ConcurrentLinkedQueue<>();
 
 	private final long watchersBytesMax;
-
-	private final int chunkBytesMax;
 
 	private long position;
 
@@ -111,12 +111,11 @@ public final class WatchLoop implements Agent, EventSink {
 		this.clock = clock;
 		this.watchersBytesMax = options.watchersBytesMax();
 
-		this.chunkBytesMax = options.chunkBytesMax();
+		this.encoder = new EventEncoder(options.chunkBytesMax());
 		this.history = new EventHistory(options.historyEventsMax(), options.historyBytesMax());
 		this.stored = new StoredHistory(options.chunkRevisionsMax(), options.chunkBytesMax());
 		this.outbox = new Outbox(options.batchBytesMax(), this.metrics);
-		this.writer = new ResponseWriter(header, options.responseBytesMax(), options.fragmentBytes(), this.outbox,
-				this.metrics);
+		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
 		this.delivery = new Delivery(this, this.group, this.outbox, this.writer);
 		this.requests = new WatchRequests(this, this.outbox, this.writer);
 		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.history, this.stored, options);
@@ -323,7 +322,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private void deliver(RevisionEvents revision, StoreView view) {
 		this.delivery.deliver(revision, view);
-		this.history.append(revision.measured());
+		this.history.append(revision);
 		this.position = revision.revision();
 	}
 
@@ -344,15 +343,9 @@ public final class WatchLoop implements Agent, EventSink {
 			return false;
 		}
 		long end = Math.min(chunk.last(), last);
-		long previousBytes = 0;
 		for (RevisionEvents revision : chunk.revisions()) {
 			if (revision.revision() >= from && revision.revision() <= end) {
 				deliver(revision, view);
-				previousBytes += revision.measured().sizeBytes() - revision.sizeBytes();
-				if (previousBytes > this.chunkBytesMax) {
-					end = revision.revision();
-					this.stored.clear(end);
-				}
 			}
 		}
 		this.position = end;
@@ -427,6 +420,13 @@ public final class WatchLoop implements Agent, EventSink {
 		this.behind++;
 	}
 
+	/** Lets a synced watcher get a new revision in fragments. */
+	void split(Watcher watcher, long revision) {
+		fallBehind(watcher, revision);
+		watcher.stream().setLarge(new LargeRevision(watcher, revision));
+		this.catchUp.enqueue(watcher.stream());
+	}
+
 	/** Marks a watcher as synced. */
 	void synced(Watcher watcher) {
 		watcher.becomeSynced(watcher.cursor());
@@ -457,9 +457,9 @@ public final class WatchLoop implements Agent, EventSink {
 				this.writer.responseCount(), this.gapRevisions, this.position);
 	}
 
-	/** The number of events that are kept for watchers that are slightly behind. */
-	int historyEvents() {
-		return this.history.eventCount();
+	/** The number of events whose previous values are kept for further watchers. */
+	int previousValues() {
+		return this.encoder.keeping();
 	}
 
 	/** Whether no state of ended streams is left. */

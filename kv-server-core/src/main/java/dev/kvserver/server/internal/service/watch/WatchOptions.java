@@ -25,10 +25,13 @@ import java.util.concurrent.TimeUnit;
  * raised to 100 ms if lower
  * @param watchersBytesMax the maximum memory use of the watchers of a stream in bytes,
  * including their keys; further ones are rejected
+ * @param wholeBytesMax the maximum encoded size in bytes of a revision with previous
+ * values that is sent in one response; a larger one is split, whether or not the watcher
+ * has asked for fragments
  */
 public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int historyEventsMax, long historyBytesMax,
 		int chunkRevisionsMax, int chunkBytesMax, int responseBytesMax, int batchBytesMax, int fragmentBytes,
-		long progressIntervalNanos, long watchersBytesMax) {
+		long progressIntervalNanos, long watchersBytesMax, int wholeBytesMax) {
 
 	/** etcd adds this to its request limit for the overhead of gRPC. */
 	private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
@@ -46,21 +49,26 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	/**
 	 * The defaults, with etcd's maximum request size of 1.5 MiB. Events may take a
 	 * sixteenth of the heap in the queue and in the history, at most 32 MiB each, and the
-	 * watchers of a stream an eighth.
+	 * watchers of a stream an eighth. A response exists in several copies, so it may take
+	 * a 32nd.
 	 */
 	public static WatchOptions defaults() {
 		long heapBytes = Runtime.getRuntime().maxMemory();
 		long eventsBytes = Math.min(32 << 20, heapBytes / 16);
 		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
 				GRPC_MESSAGE_BYTES, 64 << 10, 1536 * 1024 + GRPC_OVERHEAD_BYTES, TimeUnit.MINUTES.toNanos(10),
-				heapBytes / 8);
+				heapBytes / 8,
+				(int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX, Math.max(GRPC_MESSAGE_BYTES, heapBytes / 32)));
 	}
 
 	/** Changes the maximum request size, on which the size of fragments depends. */
 	public WatchOptions withRequestBytesMax(int requestBytesMax) {
+		// The revision of one put is never split.
+		int wholeBytes = (int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX,
+				Math.max(this.wholeBytesMax, 2L * requestBytesMax + GRPC_OVERHEAD_BYTES));
 		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
 				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
-				requestBytesMax + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.watchersBytesMax);
+				requestBytesMax + GRPC_OVERHEAD_BYTES, this.progressIntervalNanos, this.watchersBytesMax, wholeBytes);
 	}
 
 	/**
@@ -71,7 +79,7 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	public WatchOptions withProgressInterval(long nanos) {
 		return new WatchOptions(this.queueRevisionsMax, this.queueBytesMax, this.historyEventsMax, this.historyBytesMax,
 				this.chunkRevisionsMax, this.chunkBytesMax, this.responseBytesMax, this.batchBytesMax,
-				this.fragmentBytes, nanos, this.watchersBytesMax);
+				this.fragmentBytes, nanos, this.watchersBytesMax, this.wholeBytesMax);
 	}
 
 }

@@ -64,6 +64,8 @@ public final class WatchStream {
 
 	private @Nullable ResponseBatch batch;
 
+	private @Nullable LargeRevision large;
+
 	private long progressInterval;
 
 	private long progressDeadline;
@@ -223,6 +225,7 @@ public final class WatchStream {
 		this.behind.clear();
 		discardRequests();
 		this.batch = null;
+		this.large = null;
 	}
 
 	/** Discards the requests of a stream that has ended. */
@@ -249,6 +252,15 @@ public final class WatchStream {
 
 	void setServing(boolean serving) {
 		this.serving = serving;
+	}
+
+	/** The revision whose fragments are being sent. */
+	@Nullable LargeRevision large() {
+		return this.large;
+	}
+
+	void setLarge(@Nullable LargeRevision large) {
+		this.large = large;
 	}
 
 	@Nullable ResponseBatch batch() {

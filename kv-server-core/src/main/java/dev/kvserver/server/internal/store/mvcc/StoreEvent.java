@@ -6,8 +6,7 @@ import dev.kvserver.server.internal.store.key.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change as watchers receive it. Its messages are built for the first watcher and
- * shared with all others. Used by one thread at a time.
+ * A change as watchers receive it. Immutable.
  */
 public final class StoreEvent {
 
@@ -20,10 +19,6 @@ public final class StoreEvent {
 	private final @Nullable KeyIndex previous;
 
 	private final byte @Nullable [] previousValue;
-
-	private @Nullable Event event;
-
-	private @Nullable Event eventWithPrevious;
 
 	StoreEvent(Values values, KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {
 		this.values = values;
@@ -63,30 +58,20 @@ public final class StoreEvent {
 
 	/**
 	 * The event without the previous key value.
-	 * @return the message, always the same instance
+	 * @return a new message
 	 */
 	public Event message() {
-		Event made = this.event;
-		if (made == null) {
-			made = newEvent().build();
-			this.event = made;
-		}
-		return made;
+		return newEvent().build();
 	}
 
 	/**
 	 * The event with the previous key value. It has none if the change created the key or
-	 * if the previous revision has been compacted. The first call may block on the disk.
-	 * @return the message, always the same instance
+	 * if the previous revision has been compacted. May block on the disk.
+	 * @return a new message
 	 */
 	public Event messageWithPrevious() {
-		Event made = this.eventWithPrevious;
-		if (made == null) {
-			KeyValue before = previousKeyValue();
-			made = (before != null) ? newEvent().setPrevKv(before).build() : message();
-			this.eventWithPrevious = made;
-		}
-		return made;
+		KeyValue before = previousKeyValue();
+		return (before != null) ? newEvent().setPrevKv(before).build() : message();
 	}
 
 	private Event.Builder newEvent() {

@@ -144,19 +144,19 @@ public final class StoreView {
 
 	/**
 	 * Reads the changes between two revisions in order. Blocks on the disk.
-	 * @param from the first main revision, at least the compact revision
+	 * @param from the first change, not below the compact revision
 	 * @param last the last main revision, inclusive
 	 * @param consumer receives each change; returns {@code false} to stop
 	 */
-	public void history(long from, long last, ChangeConsumer consumer) {
-		byte[] start = Revision.encode(from, 0, false);
+	public void history(Revision from, long last, ChangeConsumer consumer) {
+		byte[] start = Revision.encode(from.main(), from.sub(), false);
 		byte[] end = Revision.encode(last + 1, 0, false);
 		try (Storage.Scan scan = this.values.storage().scan(Bucket.KEY, start, end)) {
 			while (scan.next()) {
 				byte[] key = scan.key();
 				Revision at = Revision.decode(key);
 				KeyValue stored = KeyValues.decode(at.main(), at.sub(), scan.value());
-				if (!consumer.accept(at.main(), Revision.isTombstone(key), stored)) {
+				if (!consumer.accept(at, Revision.isTombstone(key), stored)) {
 					return;
 				}
 			}
@@ -188,12 +188,12 @@ public final class StoreView {
 
 		/**
 		 * Receives one change.
-		 * @param main its main revision
+		 * @param at its revision
 		 * @param delete whether it is a delete
 		 * @param stored the stored key value; a delete only has the key
 		 * @return whether to continue
 		 */
-		boolean accept(long main, boolean delete, KeyValue stored);
+		boolean accept(Revision at, boolean delete, KeyValue stored);
 
 	}
 

@@ -20,6 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Compares all responses of a stream with the {@link ModelHistory}. */
 final class ModelClient {
 
+	/** Less than two of the large values. */
+	static final int WHOLE_BYTES_MAX = 1_000;
+
 	final WatchFixture.Client client;
 
 	private final ModelHistory history;
@@ -30,6 +33,9 @@ final class ModelClient {
 
 	/** Cancelled watchers without a response yet. */
 	private final Map<Long, ModelWatcher> leaving = new HashMap<>();
+
+	/** The watcher whose last response was a fragment. */
+	private @Nullable Long unfinished;
 
 	private int progressCount;
 
@@ -55,6 +61,11 @@ final class ModelClient {
 	private void check(WatchResponse response) {
 		assertThat(response.getHeader().getClusterId()).isEqualTo(WatchFixture.HEADER.getClusterId());
 		assertThat(response.getHeader().getRevision()).isLessThanOrEqualTo(this.history.revision());
+		if (this.unfinished != null) {
+			assertThat(response.getWatchId()).as("between fragments").isEqualTo(this.unfinished);
+			assertThat(response.getEventsCount() > 0 || response.getCompactRevision() > 0).isTrue();
+		}
+		this.unfinished = response.getFragment() ? response.getWatchId() : null;
 		if (response.getCreated()) {
 			created(response);
 		}
@@ -189,7 +200,7 @@ final class ModelClient {
 			this.fragments.addAll(response.getEventsList());
 			this.fragmentRevision = response.getHeader().getRevision();
 			if (response.getFragment()) {
-				assertThat(this.request.getFragment()).isTrue();
+				assertThat(this.request.getFragment() || this.request.getPrevKv()).isTrue();
 				return;
 			}
 			whole(List.copyOf(this.fragments));
@@ -260,7 +271,9 @@ final class ModelClient {
 
 		void compacted(long compactRevision) {
 			assertThat(this.ended).isFalse();
-			assertThat(this.fragments).isEmpty();
+			assertThat(this.fragments)
+				.allMatch((event) -> this.request.getPrevKv() && event.getKv().getModRevision() < compactRevision);
+			this.fragments.clear();
 			assertThat(compactRevision).isLessThanOrEqualTo(this.history.compactRevision());
 			assertThat(Math.max(this.bookmark + 1, this.start)).isLessThan(compactRevision);
 			this.ended = true;

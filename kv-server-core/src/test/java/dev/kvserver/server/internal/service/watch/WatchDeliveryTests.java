@@ -1,6 +1,11 @@
 package dev.kvserver.server.internal.service.watch;
 
+import java.util.ArrayList;
 import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
@@ -8,9 +13,6 @@ import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.server.internal.service.watch.WatchFixture.bytes;
 import static dev.kvserver.server.internal.service.watch.WatchFixture.string;
@@ -167,9 +169,9 @@ class WatchDeliveryTests {
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void historyCountsPreviousValues(boolean live) {
-		WatchFixture other = new WatchFixture(
-				new WatchOptions(100, 1 << 20, 100, 50_000, 5, 6_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20));
+	void fewPreviousValuesAreKept(boolean live) {
+		WatchFixture other = new WatchFixture(new WatchOptions(100, 1 << 20, 100, 50_000, 5, 6_000, 3_000, 600, 4_000,
+				1_000_000_000L, 1 << 20, 1 << 20));
 		for (int i = 0; i < 10; i++) {
 			other.put("a" + i, "x".repeat(20_000));
 		}
@@ -180,11 +182,39 @@ class WatchDeliveryTests {
 		}
 		List<WatchResponse> responses = watching.run();
 		if (!live) {
-			assertThat(other.loop.historyEvents()).isEqualTo(10);
+			assertThat(other.loop.previousValues()).isZero();
 			responses = watching.create(watch("a", "b").setPrevKv(true).setStartRevision(12));
 		}
 		assertThat(events(responses)).hasSize(10).allMatch(Event::hasPrevKv);
-		assertThat(other.loop.historyEvents()).isBetween(1, 3);
+		assertThat(other.loop.previousValues()).isOne();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void largeRevisionIsReadAsFastAsTheClientReads(boolean live) {
+		WatchFixture small = new WatchFixture(WatchFixture.smallBounds(1_000));
+		List<String> keys = List.of("a0", "a1", "a2", "a3", "b");
+		keys.forEach((key) -> small.put(key, "x".repeat(700)));
+		Client watching = small.client();
+		watching.create(watch("a", "b").setPrevKv(true));
+		watching.create(watch("c"));
+		watching.unblock(live ? 1 : 0);
+		WriteTxn txn = small.store.begin();
+		keys.forEach((key) -> WatchFixture.delete(txn, key));
+		small.commit(txn);
+		small.put("c", "");
+		List<WatchResponse> responses = new ArrayList<>(watching.run());
+		while (responses.size() < 4) {
+			watching.unblock(1);
+			List<WatchResponse> next = watching.run();
+			assertThat(next).hasSize(1);
+			responses.addAll(next);
+		}
+		assertThat(responses).extracting(WatchResponse::getFragment).containsExactly(true, true, true, false);
+		assertThat(events(responses)).extracting((event) -> event.getPrevKv().getKey().toStringUtf8())
+			.isEqualTo(keys.subList(0, 4));
+		watching.unblock();
+		assertThat(revisions(watching.run())).containsExactly(8L);
 	}
 
 	@Test
@@ -287,7 +317,7 @@ class WatchDeliveryTests {
 	@Test
 	void backlogIsSplitBetweenRevisionsUnlessFragmentsAreWanted() {
 		WatchFixture small = new WatchFixture(
-				new WatchOptions(4, 2_000, 8, 4_000, 5, 20_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20));
+				new WatchOptions(4, 2_000, 8, 4_000, 5, 20_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20, 1 << 20));
 		for (int i = 0; i < 4; i++) {
 			small.put("a", "x".repeat(1_200));
 		}

@@ -47,7 +47,12 @@ final class WatchFixture {
 
 	/** Small limits, so that they are reached early. */
 	static WatchOptions smallBounds() {
-		return new WatchOptions(4, 2_000, 8, 4_000, 5, 6_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20);
+		return smallBounds(1 << 20);
+	}
+
+	static WatchOptions smallBounds(int wholeBytesMax) {
+		return new WatchOptions(4, 2_000, 8, 4_000, 5, 6_000, 3_000, 600, 4_000, 1_000_000_000L, 1 << 20,
+				wholeBytesMax);
 	}
 
 	/** Puts a key and returns its revision. Does not run the loop. */

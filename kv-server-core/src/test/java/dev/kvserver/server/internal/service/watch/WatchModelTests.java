@@ -54,8 +54,8 @@ class WatchModelTests {
 
 		Run(long seed) {
 			this.random = new SplittableRandom(seed);
-			this.fixture = new WatchFixture(
-					this.random.nextInt(4) == 0 ? WatchOptions.defaults() : WatchFixture.smallBounds());
+			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? WatchOptions.defaults()
+					: WatchFixture.smallBounds(ModelClient.WHOLE_BYTES_MAX));
 			this.history = new ModelHistory(this.fixture, this.random);
 		}
 

@@ -124,7 +124,8 @@ final class ModelChecks implements EventSink {
 		long last = this.random.nextLong(from, view.revision() + 2);
 		List<ReferenceStore.Change> found = new ArrayList<>();
 		Map<Long, Long> subs = new HashMap<>();
-		view.history(from, last, (main, delete, stored) -> {
+		view.history(new Revision(from, 0), last, (at, delete, stored) -> {
+			long main = at.main();
 			if (main > compacted) {
 				long sub = subs.merge(main, 1L, Long::sum) - 1;
 				found.add(new ReferenceStore.Change(main, sub, delete, stored));

@@ -376,7 +376,7 @@ class MvccStoreTests {
 
 	private int storedChanges() {
 		int[] count = new int[1];
-		this.store.view().history(0, this.store.revision(), (main, delete, stored) -> {
+		this.store.view().history(new Revision(0, 0), this.store.revision(), (at, delete, stored) -> {
 			count[0]++;
 			return true;
 		});

@@ -1,0 +1,51 @@
+package dev.kvserver.server.internal.service.watch;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+
+/**
+ * Encodes events for watchers, and limits how many of them keep their previous value for
+ * the next watcher. These values can be much larger than the events: a deletion has no
+ * value of its own. Loop thread.
+ */
+final class EventEncoder {
+
+	private final long bytesMax;
+
+	/** The events that keep a previous value, the oldest first. */
+	private final Deque<WatchEvent> keeping = new ArrayDeque<>();
+
+	private long bytes;
+
+	EventEncoder(long bytesMax) {
+		this.bytesMax = bytesMax;
+	}
+
+	/** See {@link WatchEvent#encoded}. The result stays the same until {@link #trim}. */
+	byte[] encode(Watcher watcher, WatchEvent event, StoreView view) {
+		int before = event.bytesWithPrevious();
+		byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
+		if (event.bytesWithPrevious() != before) {
+			this.keeping.add(event);
+			this.bytes += event.bytesWithPrevious();
+		}
+		return encoded;
+	}
+
+	/** Drops the oldest values above the limit. Not while a response is written. */
+	void trim() {
+		while (this.bytes > this.bytesMax && this.keeping.size() > 1) {
+			WatchEvent oldest = this.keeping.remove();
+			this.bytes -= oldest.bytesWithPrevious();
+			oldest.dropPrevious();
+		}
+	}
+
+	/** The number of events that keep a previous value. */
+	int keeping() {
+		return this.keeping.size();
+	}
+
+}
