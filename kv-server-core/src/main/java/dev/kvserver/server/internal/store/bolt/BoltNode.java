@@ -7,15 +7,16 @@ import java.util.List;
 /** A node that is being filled: a leaf with values, or a branch with child pages. */
 final class BoltNode {
 
-	private static final byte[] NONE = {};
-
 	private final int pageFlag;
 
 	private final int elementFlags;
 
 	private final List<byte[]> keys = new ArrayList<>();
 
-	private final List<byte[]> values = new ArrayList<>();
+	/** Each key, followed by its value. */
+	private ByteBuffer data = ByteBuffer.allocate(BoltFormat.PAGE_BYTES);
+
+	private final List<Integer> valueSizes = new ArrayList<>();
 
 	private final List<Long> children = new ArrayList<>();
 
@@ -36,21 +37,26 @@ final class BoltNode {
 	}
 
 	/** Whether another element fits into the last page, or too much of that is empty. */
-	boolean fits(byte[] key, byte[] value) {
+	boolean fits(byte[] key, int valueBytes) {
 		long free = (long) pages() * BoltFormat.PAGE_BYTES - this.sizeBytes;
-		return BoltFormat.ELEMENT_BYTES + key.length + (long) value.length <= free
+		return BoltFormat.ELEMENT_BYTES + key.length + (long) valueBytes <= free
 				|| (this.pageFlag == BoltFormat.FLAG_LEAF && free > this.sizeBytes / 16);
 	}
 
-	void add(byte[] key, byte[] value) {
+	void add(byte[] key, ByteBuffer value) {
+		int bytes = key.length + value.remaining();
+		if (bytes > this.data.remaining()) {
+			this.data = ByteBuffer.allocate(this.data.capacity() + bytes).put(this.data.flip());
+		}
 		this.keys.add(key);
-		this.values.add(value);
-		this.sizeBytes += BoltFormat.ELEMENT_BYTES + key.length + (long) value.length;
+		this.valueSizes.add(value.remaining());
+		this.data.put(key).put(value);
+		this.sizeBytes += BoltFormat.ELEMENT_BYTES + bytes;
 	}
 
 	void add(byte[] key, long child) {
 		this.children.add(child);
-		add(key, NONE);
+		add(key, ByteBuffer.allocate(0));
 	}
 
 	int count() {
@@ -79,18 +85,17 @@ final class BoltNode {
 				target.putInt(this.elementFlags)
 					.putInt(position)
 					.putInt(this.keys.get(i).length)
-					.putInt(this.values.get(i).length);
+					.putInt(this.valueSizes.get(i));
 			}
-			dataAt += this.keys.get(i).length + this.values.get(i).length;
+			dataAt += this.keys.get(i).length + this.valueSizes.get(i);
 		}
-		for (int i = 0; i < count(); i++) {
-			target.put(this.keys.get(i)).put(this.values.get(i));
-		}
+		target.put(this.data.array(), 0, this.data.position());
 	}
 
 	void clear() {
 		this.keys.clear();
-		this.values.clear();
+		this.valueSizes.clear();
+		this.data.clear();
 		this.children.clear();
 		this.sizeBytes = BoltFormat.PAGE_HEADER_BYTES;
 	}

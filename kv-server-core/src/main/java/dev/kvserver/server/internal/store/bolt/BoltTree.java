@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.store.bolt;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +26,6 @@ final class BoltTree {
 	/** Branches with a single element would add levels without end. */
 	private static final int BRANCH_ELEMENTS_MIN = 2;
 
-	private static final byte[] NONE = {};
-
 	private final BoltWriter writer;
 
 	private final List<BoltNode> levels = new ArrayList<>();
@@ -38,7 +37,7 @@ final class BoltTree {
 		this.levels.add(BoltNode.leaf(ofBuckets));
 	}
 
-	void put(byte[] key, byte[] value) {
+	void put(byte[] key, ByteBuffer value) {
 		if (!BoltWriter.isKey(key)) {
 			throw new IllegalArgumentException(
 					"key: " + key.length + " bytes (expected: 1 to " + BoltFormat.KEY_BYTES_MAX + ")");
@@ -49,7 +48,7 @@ final class BoltTree {
 		}
 		this.lastKey = key;
 		BoltNode leaf = this.levels.get(0);
-		if (leaf.count() > 0 && !leaf.fits(key, value)) {
+		if (leaf.count() > 0 && !leaf.fits(key, value.remaining())) {
 			flush(0);
 		}
 		leaf.add(key, value);
@@ -64,7 +63,7 @@ final class BoltTree {
 			this.levels.add(BoltNode.branch());
 		}
 		BoltNode parent = this.levels.get(level + 1);
-		if (parent.count() >= BRANCH_ELEMENTS_MIN && !parent.fits(firstKey, NONE)) {
+		if (parent.count() >= BRANCH_ELEMENTS_MIN && !parent.fits(firstKey, 0)) {
 			flush(level + 1);
 		}
 		parent.add(firstKey, page);

@@ -95,10 +95,15 @@ public final class BoltWriter {
 	 * Adds an entry to the current bucket.
 	 * @param key the key of 1 to 32,768 bytes, which must follow the previous one in
 	 * unsigned byte order; must not be changed after the call
-	 * @param value the value, may be empty; must not be changed after the call
+	 * @param value the value, may be empty
 	 * @throws IllegalArgumentException if the key is empty, too long or out of order
 	 */
 	public void put(byte[] key, byte[] value) {
+		put(key, ByteBuffer.wrap(value));
+	}
+
+	/** Adds an entry with the remaining bytes of a buffer, which are copied. */
+	public void put(byte[] key, ByteBuffer value) {
 		requireNonNull(this.bucket, "no bucket has begun").put(key, value);
 	}
 
@@ -128,7 +133,7 @@ public final class BoltWriter {
 			byte[] header = BoltFormat.allocate(BoltFormat.BUCKET_HEADER_BYTES)
 				.putLong(this.bucketRoots.get(i))
 				.array();
-			tree.put(this.bucketNames.get(i), header);
+			tree.put(this.bucketNames.get(i), ByteBuffer.wrap(header));
 		}
 		long root = tree.end();
 		BoltLayout written = new BoltLayout(this.nextPage, root);

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointWriter {
 
+	/** A sync of the log waits for that of another file on its disk. */
+	private static final int BYTES_PER_SYNC = 2 << 20;
+
 	private final CheckpointFile file;
 
 	private final Storage storage;
@@ -92,6 +95,9 @@ final class CheckpointWriter {
 	private static int write(DiskFile open, long position, ByteBuffer block) {
 		int size = block.remaining();
 		open.write(block, position);
+		if ((position + size) / BYTES_PER_SYNC > position / BYTES_PER_SYNC) {
+			open.force();
+		}
 		return size;
 	}
 

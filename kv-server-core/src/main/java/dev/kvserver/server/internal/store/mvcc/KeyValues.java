@@ -1,12 +1,14 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.key.Bytes;
@@ -107,7 +109,7 @@ final class KeyValues {
 	}
 
 	/** Decodes only the key, which is the first field; faster than {@link #decode}. */
-	static byte[] decodeKey(long main, long sub, byte[] stored) {
+	static byte[] decodeKey(long main, long sub, ByteBuffer stored) {
 		CodedInputStream in = CodedInputStream.newInstance(stored);
 		try {
 			return (in.readTag() == KEY_TAG) ? in.readByteArray() : new byte[0];

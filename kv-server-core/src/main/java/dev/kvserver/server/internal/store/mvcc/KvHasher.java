@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.store.mvcc;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
@@ -64,7 +65,7 @@ final class KvHasher {
 		try (Storage.Scan scan = this.view.values().storage().scan(Bucket.KEY, Revision.encode(0, 0, false), end)) {
 			while (scan.next()) {
 				byte[] key = scan.key();
-				byte[] value = scan.value();
+				ByteBuffer value = scan.borrowValue();
 				if (counts(key, value, keptAt)) {
 					this.crc.update(key);
 					this.crc.update(value);
@@ -80,7 +81,7 @@ final class KvHasher {
 		return (int) this.crc.getValue();
 	}
 
-	private boolean counts(byte[] key, byte[] value, long keptAt) {
+	private boolean counts(byte[] key, ByteBuffer value, long keptAt) {
 		Revision at = Revision.decode(key);
 		if (at.main() > this.compactRevision) {
 			return true;

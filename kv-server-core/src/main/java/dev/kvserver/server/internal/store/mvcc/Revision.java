@@ -56,7 +56,7 @@ public record Revision(long main, long sub) implements Comparable<Revision> {
 
 	/** Returns the key that the stored change at this revision is about. */
 	public byte[] keyOf(byte[] stored) {
-		return KeyValues.decodeKey(this.main, this.sub, stored);
+		return KeyValues.decodeKey(this.main, this.sub, ByteBuffer.wrap(stored));
 	}
 
 	@Override

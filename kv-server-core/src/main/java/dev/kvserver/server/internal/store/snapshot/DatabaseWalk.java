@@ -1,15 +1,17 @@
 package dev.kvserver.server.internal.store.snapshot;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import dev.kvserver.server.internal.store.bolt.BoltWriter;
-import dev.kvserver.server.internal.store.storage.Bucket;
-import dev.kvserver.server.internal.store.storage.Storage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.internal.store.bolt.BoltWriter;
+import dev.kvserver.server.internal.store.storage.Bucket;
+import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * Writes a pinned store as etcd's database, entry by entry. Most buckets are copied.
@@ -53,7 +55,7 @@ final class DatabaseWalk implements AutoCloseable {
 			return true;
 		}
 		if (this.scan.next()) {
-			put(this.scan.key(), this.scan.value());
+			put(this.scan.key(), this.scan.borrowValue());
 		}
 		else {
 			close();
@@ -67,7 +69,7 @@ final class DatabaseWalk implements AutoCloseable {
 		return this.scan != null && BUCKETS[this.bucket] == DatabaseBucket.KEY;
 	}
 
-	private void put(byte[] key, byte[] value) {
+	private void put(byte[] key, ByteBuffer value) {
 		if (BoltWriter.isKey(key)) {
 			this.writer.put(key, value);
 		}

@@ -16,6 +16,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.RateLimiter;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -34,6 +35,9 @@ final class RocksFiles implements AutoCloseable {
 	/** Most of the time of a scan is spent for each block, whatever its size. */
 	private static final int BLOCK_BYTES = 16 << 10;
 
+	/** With the default of 100 ms, a limited merge would write megabytes at once. */
+	private static final int REFILL_MICROS = 10_000;
+
 	/** Limits for RocksDB's own text log. */
 	private static final int INFO_LOG_FILES = 2;
 
@@ -43,12 +47,15 @@ final class RocksFiles implements AutoCloseable {
 
 	private final List<ColumnFamilyHandle> families = new ArrayList<>();
 
+	private final RateLimiter limiter;
+
 	private final RocksDB db;
 
 	private RocksFiles(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
 		try {
 			Cache cache = own(new LRUCache(options.blockCacheBytes()));
-			DBOptions dbOptions = own(dbOptions(options));
+			this.limiter = own(new RateLimiter(MergePace.UNLIMITED, REFILL_MICROS));
+			DBOptions dbOptions = own(dbOptions(options)).setRateLimiter(this.limiter);
 			ColumnFamilyOptions keyOptions = own(familyOptions(cache, options.writeBufferBytes()));
 			ColumnFamilyOptions metaOptions = own(familyOptions(cache, META_WRITE_BUFFER_BYTES));
 			List<ColumnFamilyDescriptor> descriptors = List.of(
@@ -121,6 +128,10 @@ final class RocksFiles implements AutoCloseable {
 
 	RocksDB db() {
 		return this.db;
+	}
+
+	RateLimiter limiter() {
+		return this.limiter;
 	}
 
 	ColumnFamilyHandle keyFamily() {

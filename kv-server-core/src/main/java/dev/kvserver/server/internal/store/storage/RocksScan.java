@@ -1,12 +1,16 @@
 package dev.kvserver.server.internal.store.storage;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.NoSuchElementException;
+import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import dev.kvserver.api.Clock;
+
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -37,6 +41,10 @@ final class RocksScan implements Storage.Scan {
 
 	private final RocksIterator iterator;
 
+	private ByteBuffer borrowed = ByteBuffer.allocate(0);
+
+	private final ScanPace pace;
+
 	private boolean started;
 
 	private boolean valid;
@@ -47,6 +55,7 @@ final class RocksScan implements Storage.Scan {
 	RocksScan(RocksStorage storage, RocksDB db, ColumnFamilyHandle family, Bucket bucket, byte[] from,
 			byte @Nullable [] end, @Nullable Snapshot snapshot) {
 		this.storage = storage;
+		this.pace = new ScanPace(storage::writes, Clock.system(), LockSupport::parkNanos);
 		this.from = RocksKeys.stored(bucket, from);
 		this.skipped = this.from.length - from.length;
 		byte[] storedEnd = RocksKeys.storedEnd(bucket, end);
@@ -107,6 +116,24 @@ final class RocksScan implements Storage.Scan {
 		try {
 			requireEntry();
 			return this.iterator.value();
+		}
+		finally {
+			this.storage.release(stamp);
+		}
+	}
+
+	@Override
+	public ByteBuffer borrowValue() {
+		this.pace.read(this.borrowed.limit());
+		long stamp = this.storage.holdOpen();
+		try {
+			requireEntry();
+			int length = this.iterator.value(this.borrowed.array());
+			if (length > this.borrowed.capacity()) {
+				this.borrowed = ByteBuffer.wrap(this.iterator.value());
+			}
+
+			return this.borrowed.clear().limit(length);
 		}
 		finally {
 			this.storage.release(stamp);

@@ -6,10 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 
-import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -18,8 +18,12 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import dev.kvserver.api.Clock;
+
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
+
+import dev.kvserver.server.failure.StorageException;
 
 /**
  * The durable store, in RocksDB without its write-ahead log: the server's log has the
@@ -60,6 +64,10 @@ public final class RocksStorage implements Storage {
 		.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kSkip)
 		.setExclusiveManualCompaction(false);
 
+	private final MergePace merges;
+
+	private final AtomicLong writes = new AtomicLong();
+
 	private volatile boolean ending;
 
 	/** Read-locked by calls, write-locked by {@link #close()}. */
@@ -79,6 +87,7 @@ public final class RocksStorage implements Storage {
 		this.keyFamily = files.keyFamily();
 		this.metaFamily = files.metaFamily();
 		this.metaFamilyId = this.metaFamily.getID();
+		this.merges = new MergePace(files.limiter()::setBytesPerSecond, this::newFiles, Clock.system());
 	}
 
 	/**
@@ -222,9 +231,11 @@ public final class RocksStorage implements Storage {
 		if (batch.count() == 0) {
 			return;
 		}
+		this.writes.incrementAndGet();
 		byte[] serialized = ((RocksWriteBatch) batch).serialized();
 		long stamp = holdOpen();
 		try (org.rocksdb.WriteBatch handedOver = new org.rocksdb.WriteBatch(serialized)) {
+			this.merges.writes(serialized.length);
 			this.db.write(this.withoutLog, handedOver);
 		}
 		catch (RocksDBException ex) {
@@ -306,6 +317,7 @@ public final class RocksStorage implements Storage {
 	public void defragment() {
 		long stamp = holdOpen();
 		try {
+			this.merges.beginDefragmentation();
 			this.db.compactRange(this.keyFamily, null, null, this.compactOptions);
 			this.db.compactRange(this.metaFamily, null, null, this.compactOptions);
 		}
@@ -315,6 +327,7 @@ public final class RocksStorage implements Storage {
 			}
 		}
 		finally {
+			this.merges.endDefragmentation();
 			release(stamp);
 		}
 	}
@@ -344,8 +357,25 @@ public final class RocksStorage implements Storage {
 		}
 	}
 
+	/** The most files in level 0 of a family. The store must be held open. */
+	private long newFiles() {
+		String name = "rocksdb.num-files-at-level0";
+		try {
+			return Math.max(Long.parseLong(this.db.getProperty(this.keyFamily, name)),
+					Long.parseLong(this.db.getProperty(this.metaFamily, name)));
+		}
+		catch (RocksDBException ex) {
+			throw failed("counting the files", ex);
+		}
+	}
+
 	private ColumnFamilyHandle family(Bucket bucket) {
 		return (bucket == Bucket.KEY) ? this.keyFamily : this.metaFamily;
+	}
+
+	/** The number of batches that were written. */
+	long writes() {
+		return this.writes.get();
 	}
 
 	/** Prevents the store from closing until the stamp is released. */

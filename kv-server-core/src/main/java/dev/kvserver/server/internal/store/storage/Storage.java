@@ -1,10 +1,12 @@
 package dev.kvserver.server.internal.store.storage;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.StorageException;
 
 /**
  * Ordered bytes in buckets, changed only by whole batches. Keys are ordered by unsigned
@@ -172,6 +174,17 @@ public interface Storage extends AutoCloseable {
 		 * change them
 		 */
 		byte[] value();
+
+		/**
+		 * The current value, for a scan of the whole store in the background. It needs no
+		 * array of its own, since collections pause all calls. May pause in favor of
+		 * writes.
+		 * @return a buffer over the beginning of an array; only valid until
+		 * {@link #next()}, and its bytes must not be changed
+		 */
+		default ByteBuffer borrowValue() {
+			return ByteBuffer.wrap(value());
+		}
 
 		@Override
 		void close();
