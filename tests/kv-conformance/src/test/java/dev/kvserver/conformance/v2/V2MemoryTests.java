@@ -97,6 +97,26 @@ class V2MemoryTests {
 				{"create_request":{"key":"AA==","range_end":"AA==","prev_kv":true,"start_revision":202}}"""));
 	}
 
+	/**
+	 * One pair of these files fills a fragment so far that the last metadata does not
+	 * fit.
+	 */
+	@Test
+	void deletedFilesKeepTheirMetadataAcrossFragments() throws IOException {
+		for (int i = 0; i < 25; i++) {
+			assertThat(status("PUT /d/%02d?ttl=999".formatted(i), "value=" + "x".repeat((1 << 20) - 10 * i)))
+				.isEqualTo("201");
+		}
+		try (BufferedReader live = lines("/d?wait=true&recursive=true&stream=true")) {
+			// From old/d/0 to old/d/9.
+			assertThat(status("POST /v3/kv/deleterange", "{\"key\":\"b2xkL2QvMA==\",\"range_end\":\"b2xkL2QvOQ==\"}"))
+				.isEqualTo("200");
+			for (int i = 0; i < 25; i++) {
+				assertThat(live.readLine().replace("xx", "")).contains("/d/%02d".formatted(i), "expiration");
+			}
+		}
+	}
+
 	@Test
 	void manySmallKeysNeverFillTheHeap() throws IOException {
 		for (int txn = 0; txn < 400; txn++) {

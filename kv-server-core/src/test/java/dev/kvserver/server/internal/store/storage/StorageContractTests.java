@@ -61,6 +61,20 @@ abstract class StorageContractTests {
 	}
 
 	@Test
+	void borrowedValuesHaveTheirOwnLengths() {
+		List<String> values = List.of("", "long", "s", "", "longer", "latest");
+		for (int i = 0; i < values.size(); i++) {
+			put(Bucket.KEY, "k" + i, values.get(i));
+		}
+		try (Storage.Scan scan = this.storage.scan(Bucket.KEY, bytes("k"), null)) {
+			for (String value : values) {
+				assertThat(scan.next()).isTrue();
+				assertThat(StandardCharsets.UTF_8.decode(scan.borrowValue()).toString()).isEqualTo(value);
+			}
+		}
+	}
+
+	@Test
 	void putOverwrites() {
 		put(Bucket.KEY, "a", "1");
 		put(Bucket.KEY, "a", "2");
