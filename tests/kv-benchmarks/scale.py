@@ -14,6 +14,8 @@ from members import Cluster
 
 ETCD_KEYS_MAX = 5_000_000  # about the 8 GB that etcd advises at most
 WINDOW_SECONDS = 10
+# From the sizing guide in docs/tuning.md.
+SHORT_PAUSES = '-XX:MaxGCPauseMillis=15 -XX:G1NewSizePercent=1 -XX:MaxTenuringThreshold=1 -XX:G1MixedGCCountTarget=96'
 
 
 def report(member, phase, **figures):
@@ -131,7 +133,7 @@ def run(given):
     needed = 5_000 * given.keys[-1]
     if shutil.disk_usage(TARGET).free < needed:
         sys.exit(f'{TARGET} needs {needed // 10 ** 9} GB of free space')
-    os.environ.setdefault('JAVA_OPTS', '-Xmx4g')
+    os.environ.setdefault('JAVA_OPTS', f'-Xmx4g {SHORT_PAUSES}')
     for name, program in servers(given):
         sizes = [keys for keys in given.keys if program != ETCD or keys <= ETCD_KEYS_MAX]
         with ThreadPoolExecutor(8) as pool, closing(Cluster(name, program, 1)) as cluster:

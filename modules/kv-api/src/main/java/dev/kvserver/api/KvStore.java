@@ -164,7 +164,9 @@ public interface KvStore {
 
 		/**
 		 * Called for each response of etcd. The first one has {@code created} set, and
-		 * one with {@code canceled} set is the last.
+		 * one with {@code canceled} set is the last. One with {@code fragment} set is
+		 * continued by the next. That also happens unasked, if a revision has many
+		 * megabytes of previous values.
 		 * @param response the response
 		 */
 		void onResponse(WatchResponse response);
