@@ -200,11 +200,22 @@ final class ModelClient {
 			this.fragments.addAll(response.getEventsList());
 			this.fragmentRevision = response.getHeader().getRevision();
 			if (response.getFragment()) {
-				assertThat(this.request.getFragment() || this.request.getPrevKv()).isTrue();
+				assertThat(this.request.getFragment() || this.fragments.stream().allMatch(this::isOfLargeRevision))
+					.isTrue();
 				return;
 			}
 			whole(List.copyOf(this.fragments));
 			this.fragments.clear();
+		}
+
+		/** Only such a revision is split unasked, or left incomplete by a compaction. */
+		private boolean isOfLargeRevision(Event event) {
+			List<Event> all = this.history.events()
+				.stream()
+				.filter((each) -> each.getKv().getModRevision() == event.getKv().getModRevision() && wants(each))
+				.toList();
+			int bytes = WatchResponse.newBuilder().addAllEvents(all).build().getSerializedSize();
+			return this.request.getPrevKv() && bytes > this.history.wholeBytesMax();
 		}
 
 		/** Checks a complete response: whole revisions without a gap. */
@@ -272,7 +283,7 @@ final class ModelClient {
 		void compacted(long compactRevision) {
 			assertThat(this.ended).isFalse();
 			assertThat(this.fragments)
-				.allMatch((event) -> this.request.getPrevKv() && event.getKv().getModRevision() < compactRevision);
+				.allMatch((event) -> isOfLargeRevision(event) && event.getKv().getModRevision() < compactRevision);
 			this.fragments.clear();
 			assertThat(compactRevision).isLessThanOrEqualTo(this.history.compactRevision());
 			assertThat(Math.max(this.bookmark + 1, this.start)).isLessThan(compactRevision);

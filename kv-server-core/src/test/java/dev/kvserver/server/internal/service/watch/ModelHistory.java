@@ -40,6 +40,10 @@ final class ModelHistory {
 		return this.events;
 	}
 
+	int wholeBytesMax() {
+		return this.fixture.options.wholeBytesMax();
+	}
+
 	long revision() {
 		return this.fixture.store.revision();
 	}

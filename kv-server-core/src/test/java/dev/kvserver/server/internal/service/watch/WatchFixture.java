@@ -35,6 +35,8 @@ final class WatchFixture {
 
 	final WatchLoop loop;
 
+	final WatchOptions options;
+
 	private long index;
 
 	WatchFixture() {
@@ -42,6 +44,7 @@ final class WatchFixture {
 	}
 
 	WatchFixture(WatchOptions options) {
+		this.options = options;
 		this.loop = new WatchLoop(this.store::view, () -> HEADER, options, this.clock, 42);
 	}
 
