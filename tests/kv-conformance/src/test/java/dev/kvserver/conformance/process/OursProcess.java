@@ -102,10 +102,11 @@ public final class OursProcess extends RestartableProcess {
 			command.addAll(List.of("sh", "-c", "ulimit -n " + this.filesMax + "; exec \"$0\" \"$@\""));
 		}
 		command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx" + this.heap,
-				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "-cp",
-				System.getProperty("java.class.path"), OursMain.class.getName(),
-				this.durable ? data.toString() : "memory", Long.toString(this.progressNotifyInterval.toMillis()),
-				this.authToken, Boolean.toString(this.tls), Boolean.toString(this.member)));
+				"-XX:MaxDirectMemorySize=" + this.heap, "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
+		command.addAll(MemberClasses.OPTIONS);
+		command.addAll(List.of(OursMain.class.getName(), this.durable ? data.toString() : "memory",
+				Long.toString(this.progressNotifyInterval.toMillis()), this.authToken, Boolean.toString(this.tls),
+				Boolean.toString(this.member)));
 		Matcher ready = run(command, READY, START_TIMEOUT);
 		servesOn(Integer.parseInt(ready.group(1)));
 		this.peerPort = this.member ? Integer.parseInt(ready.group(2)) : 0;

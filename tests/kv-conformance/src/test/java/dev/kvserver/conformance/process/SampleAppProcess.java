@@ -43,9 +43,10 @@ public final class SampleAppProcess extends RestartableProcess {
 	@Override
 	public void start() {
 		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", jar().toString(),
-						"--server.port=0", "--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.cors=*",
+				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--server.port=0",
+						"--kv.server.listen.addresses=127.0.0.1:0", "--kv.server.http.cors=*",
 						"--sample.coordination.enabled=false"));
+		command.addAll(1, classes());
 		command.addAll(this.arguments);
 		run(command, READY, START_TIMEOUT);
 		servesOn(output().stream()
@@ -54,6 +55,14 @@ public final class SampleAppProcess extends RestartableProcess {
 			.map((port) -> Integer.parseInt(port.group(1)))
 			.findFirst()
 			.orElseThrow());
+	}
+
+	/** The class archive of the profile "aot" halves the time of a start. */
+	private static List<String> classes() {
+		Path jar = jar();
+		Path archive = jar.resolveSibling("app").resolve("classes.jsa");
+		return (archive.toFile().lastModified() < jar.toFile().lastModified()) ? List.of("-jar", jar.toString()) : List
+			.of("-XX:SharedArchiveFile=" + archive, "-jar", archive.resolveSibling(jar.getFileName()).toString());
 	}
 
 	private static Path jar() {
