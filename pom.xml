@@ -61,15 +61,18 @@
 	<properties>
 		<java.version>17</java.version>
 		<maven.deploy.skip>false</maven.deploy.skip>
-		<!-- Tests that only pass the second time are reported as flakes. Four of them fail the module. -->
-		<surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-		<surefire.failOnFlakeCount>4</surefire.failOnFlakeCount>
+		<!-- The usual build only runs tests without a tag. See docs/CONTRIBUTING.md -->
+		<groups>none()</groups>
+		<maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+		<!-- The class archive of the command takes half a minute. -->
+		<class-archive.skip>true</class-archive.skip>
 
 		<archunit.version>1.4.1</archunit.version>
 		<aws-sdk.version>2.59.7</aws-sdk.version>
 		<bcrypt.version>0.10.2</bcrypt.version>
 		<disruptor.version>4.0.0</disruptor.version>
 		<errorprone.version>2.42.0</errorprone.version>
+		<jacoco.version>0.8.16</jacoco.version>
 		<jetcd.version>0.8.7</jetcd.version>
 		<jmh.version>1.37</jmh.version>
 		<jqwik.version>1.9.3</jqwik.version>
@@ -91,9 +94,8 @@
 
 		<!-- "processing" is left out: with Error Prone's processor path, javac warns about annotations without a processor. -->
 		<lint>-Xlint:all,-processing</lint>
-		<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
-		<!-- Replaces Error Prone for tests, unless the profile "check-tests" is active. -->
-		<error-prone.tests>-g</error-prone.tests>
+		<!-- An option without effect, in place of Error Prone. -->
+		<error-prone>-g</error-prone>
 	</properties>
 
 	<dependencyManagement>
@@ -200,21 +202,6 @@
 							</path>
 						</annotationProcessorPaths>
 					</configuration>
-					<executions>
-						<execution>
-							<id>default-testCompile</id>
-							<configuration>
-								<compilerArgs combine.self="override">
-									<arg>${lint}</arg>
-									<arg>-Werror</arg>
-									<arg>-XDcompilePolicy=simple</arg>
-									<arg>-XDstringConcat=inline</arg>
-									<arg>--should-stop=ifError=FLOW</arg>
-									<arg>${error-prone.tests}</arg>
-								</compilerArgs>
-							</configuration>
-						</execution>
-					</executions>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
@@ -222,6 +209,9 @@
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
 						<systemPropertyVariables>
+							<!-- For FailureOutput of kv-test-support. -->
+							<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+							<junit.jupiter.extensions.autodetection.include>dev.kvserver.*</junit.jupiter.extensions.autodetection.include>
 							<!-- Otherwise, encrypting the keys takes most of the time of TLS tests. -->
 							<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
 							<!-- The rules only need the names of dependencies. -->
@@ -410,14 +400,70 @@
 			</modules>
 		</profile>
 		<profile>
-			<!-- Error Prone and NullAway check the tests, too, which doubles the time to compile them. -->
-			<id>check-tests</id>
+			<!-- Adds the tests that take long or run on real time, but need only a JDK. -->
+			<id>integration</id>
 			<properties>
-				<error-prone.tests>${error-prone}</error-prone.tests>
+				<groups>none() | integration | stress | faults</groups>
+				<class-archive.skip>false</class-archive.skip>
 			</properties>
 		</profile>
 		<profile>
-			<!-- Builds the sample application faster, without Error Prone and the check of the format. -->
+			<!-- A test that is named with -Dtest runs whatever its tag is. -->
+			<id>named-tests</id>
+			<activation>
+				<property>
+					<name>test</name>
+				</property>
+			</activation>
+			<properties>
+				<groups/>
+			</properties>
+		</profile>
+		<profile>
+			<!-- What a build machine adds: Error Prone with NullAway, and all that later stages run. -->
+			<id>ci</id>
+			<activation>
+				<property>
+					<name>env.CI</name>
+				</property>
+			</activation>
+			<properties>
+				<error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvserver -XepOpt:NullAway:HandleTestAssertionLibraries=true</error-prone>
+				<class-archive.skip>false</class-archive.skip>
+			</properties>
+		</profile>
+		<profile>
+			<!-- Writes target/site/jacoco/index.html in each module. -->
+			<id>coverage</id>
+			<build>
+				<plugins>
+					<plugin>
+						<groupId>org.jacoco</groupId>
+						<artifactId>jacoco-maven-plugin</artifactId>
+						<version>${jacoco.version}</version>
+						<configuration>
+							<includes>
+								<include>dev/kvserver/**</include>
+							</includes>
+							<excludes>
+								<exclude>dev/kvserver/proto/**</exclude>
+								<exclude>dev/kvserver/shaded/**</exclude>
+							</excludes>
+						</configuration>
+						<executions>
+							<execution>
+								<goals>
+									<goal>prepare-agent</goal>
+									<goal>report</goal>
+								</goals>
+							</execution>
+						</executions>
+					</plugin>
+				</plugins>
+			</build>
+		</profile>
+		<profile>
+			<!-- Builds for users: without Error Prone and the check of the format, and with the class archive. -->
 			<id>without-tests</id>
 			<activation>
 				<property>
@@ -426,6 +472,7 @@
 			</activation>
 			<properties>
 				<error-prone>-g</error-prone>
+				<class-archive.skip>false</class-archive.skip>
 				<spring-javaformat.validate.skip>true</spring-javaformat.validate.skip>
 			</properties>
 		</profile>

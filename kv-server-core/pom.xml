@@ -10,12 +10,6 @@
 	<name>KV Server core</name>
 	<description>The server, on gRPC, protobuf and RocksDB</description>
 
-	<properties>
-		<!-- No failed test is run again: a race that is caught once is a finding. -->
-		<surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
-		<surefire.failOnFlakeCount>0</surefire.failOnFlakeCount>
-	</properties>
-
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -149,6 +149,11 @@
 		<profile>
 			<!-- Prepares the context and an archive of classes at build time: cd target/app && java @start -->
 			<id>aot</id>
+			<activation>
+				<property>
+					<name>env.CI</name>
+				</property>
+			</activation>
 			<build>
 				<plugins>
 					<plugin>

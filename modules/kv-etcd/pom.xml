@@ -236,7 +236,19 @@
 									<tarfileset dir="${distribution}" prefix="${project.build.finalName}" includes="bin/**" filemode="755" />
 								</tar>
 								<attachartifact file="${project.build.directory}/${project.build.finalName}.tar.gz" type="tar.gz" />
-								<!-- Creates the class archive, without which the command works, too. -->
+							</target>
+						</configuration>
+					</execution>
+					<execution>
+						<!-- The command works without it, too. -->
+						<id>class-archive</id>
+						<phase>package</phase>
+						<goals>
+							<goal>run</goal>
+						</goals>
+						<configuration>
+							<skip>${class-archive.skip}</skip>
+							<target>
 								<exec executable="${distribution}/bin/etcd">
 									<arg value="prepare" />
 								</exec>

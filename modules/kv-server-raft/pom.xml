@@ -11,12 +11,6 @@
 	<name>KV Server cluster</name>
 	<description>Clusters of several members, based on Raft with SOFAJRaft</description>
 
-	<properties>
-		<!-- No failed test is run again: a race that is caught once is a finding. -->
-		<surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
-		<surefire.failOnFlakeCount>0</surefire.failOnFlakeCount>
-	</properties>
-
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>

@@ -13,8 +13,6 @@
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
-		<!-- The build that checks the tests of the other modules does not have this one. -->
-		<error-prone.tests>${error-prone}</error-prone.tests>
 	</properties>
 
 	<dependencies>

@@ -36,5 +36,10 @@
 			<artifactId>spring-boot-starter-test</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 </project>

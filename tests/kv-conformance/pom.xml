@@ -13,9 +13,6 @@
 
 	<properties>
 		<maven.deploy.skip>true</maven.deploy.skip>
-		<!-- Tests that need installed programs or an idle machine are not part of the normal build. -->
-		<conformance.groups/>
-		<conformance.excluded-groups>real-etcd,check-perf,s3,v2</conformance.excluded-groups>
 	</properties>
 
 	<dependencies>
@@ -96,23 +93,10 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<groups>${conformance.groups}</groups>
-					<excludedGroups>${conformance.excluded-groups}</excludedGroups>
 					<!-- Most tests start a server and wait for it. -->
 					<forkCount>3</forkCount>
 				</configuration>
 			</plugin>
 		</plugins>
 	</build>
-
-	<profiles>
-		<profile>
-			<!-- Runs only the tests that need programs such as etcd and etcdctl. They fail if a program is missing. -->
-			<id>real</id>
-			<properties>
-				<conformance.groups>real-etcd</conformance.groups>
-				<conformance.excluded-groups/>
-			</properties>
-		</profile>
-	</profiles>
 </project>

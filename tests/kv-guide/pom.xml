@@ -31,5 +31,10 @@
 			<artifactId>spring-boot-starter-webmvc</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
 	</dependencies>
 </project>

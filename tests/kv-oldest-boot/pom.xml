@@ -171,10 +171,13 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<rerunFailingTestsCount>1</rerunFailingTestsCount>
-					<failOnFlakeCount>4</failOnFlakeCount>
-					<!-- Also if the tests of the other modules are skipped. -->
-					<skipTests>false</skipTests>
+					<redirectTestOutputToFile>true</redirectTestOutputToFile>
+					<systemPropertyVariables>
+						<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+						<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+					</systemPropertyVariables>
+					<!-- The others are about processes, load and time, and not about the version of Spring. -->
+					<groups>none()</groups>
 					<testClassesDirectory>../../kv-spring-boot-starter/target/test-classes</testClassesDirectory>
 					<!-- Some of them read the documentation by a relative path. -->
 					<workingDirectory>${project.basedir}/../../kv-spring-boot-starter</workingDirectory>
@@ -184,6 +187,9 @@
 						<exclude>dev/kvserver/docs/*.java</exclude>
 						<exclude>**/PropertiesPageTests.java</exclude>
 						<exclude>**/StarterArchitectureTests.java</exclude>
+						<!-- They do not use Spring Boot. -->
+						<exclude>**/FamilyMetersTests.java</exclude>
+						<exclude>**/KvListenerMethodTests.java</exclude>
 					</excludes>
 				</configuration>
 			</plugin>

@@ -69,10 +69,13 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-surefire-plugin</artifactId>
 				<configuration>
-					<rerunFailingTestsCount>1</rerunFailingTestsCount>
-					<failOnFlakeCount>4</failOnFlakeCount>
-					<!-- Also if the tests of the other modules are skipped. -->
-					<skipTests>false</skipTests>
+					<redirectTestOutputToFile>true</redirectTestOutputToFile>
+					<systemPropertyVariables>
+						<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+						<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+					</systemPropertyVariables>
+					<!-- The others are about processes, load and time, and not about the version of Spring. -->
+					<groups>none()</groups>
 					<testClassesDirectory>../../modules/kv-spring-cloud/target/test-classes</testClassesDirectory>
 					<forkCount>2</forkCount>
 				</configuration>

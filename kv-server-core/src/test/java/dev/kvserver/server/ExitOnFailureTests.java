@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * With {@link FailurePolicy.Action#EXIT}, a failure of the server ends the application,
  * and its shutdown hooks run.
  */
+@Tag("integration")
 class ExitOnFailureTests {
 
 	@Test

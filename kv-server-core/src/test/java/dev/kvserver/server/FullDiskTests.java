@@ -23,6 +23,7 @@ import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * disk is writable.
  */
 @Timeout(300)
+@Tag("integration")
 class FullDiskTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -27,6 +27,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -41,6 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * belongs to the call.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("integration")
 class LeavingCallersTests {
 
 	private static final ByteString NAME = ByteString.copyFromUtf8("n");

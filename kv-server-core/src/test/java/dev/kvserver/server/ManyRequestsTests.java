@@ -28,6 +28,7 @@ import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * disk, and none is rejected.
  */
 @Timeout(300)
+@Tag("integration")
 class ManyRequestsTests {
 
 	private static final int READS = 5_000;

@@ -50,8 +50,16 @@ public final class Simulations {
 		if (ONLY != null) {
 			return LongStream.of(ONLY);
 		}
-		long first = (TIMES == 1) ? 1 : ThreadLocalRandom.current().nextLong(1L << 40);
+		long first = seed();
 		return LongStream.range(first, first + (long) count * TIMES);
+	}
+
+	/**
+	 * Returns the seed of a test that only needs one.
+	 * @return the seed
+	 */
+	public static long seed() {
+		return (ONLY != null) ? ONLY : (TIMES == 1) ? 1 : ThreadLocalRandom.current().nextLong(1L << 40);
 	}
 
 }

@@ -21,6 +21,7 @@ import dev.kvserver.proto.etcdserverpb.SnapshotResponse;
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.snapshot.DatabaseContent;
 import dev.kvserver.server.options.KvServerOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +76,7 @@ class SnapshotTests {
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
+	@Tag("integration")
 	void snapshotIsConsistentDuringWrites(boolean durable) throws Exception {
 		try (KvServer server = open(durable)) {
 			for (int i = 0; i < 3_000; i++) {

@@ -19,6 +19,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * receive the event.
  */
 @Timeout(300)
+@Tag("integration")
 class WatchThenPutTests {
 
 	private static final int ROUNDS = 500 * Simulations.TIMES;

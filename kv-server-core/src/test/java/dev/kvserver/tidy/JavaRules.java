@@ -154,7 +154,8 @@ final class JavaRules extends TreeScanner<@Nullable Void, @Nullable Void> {
 	 * import of configuration runs before there is a log.
 	 */
 	private boolean mayPrint() {
-		return this.file.path().matches("tests/kv-(benchmarks|comparison)/src/main/.*|.*/EarlyServer\\.java");
+		return this.file.path()
+			.matches("tests/kv-(benchmarks|comparison)/src/main/.*|.*/(EarlyServer|FailureOutput)\\.java");
 	}
 
 	private void complain(Tree tree, String what) {

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 record SourceFile(String path, String text) {
 
 	private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".git", ".idea", ".settings",
-			"node_modules");
+			"node_modules", "bin");
 
 	private static final Set<String> TEXT_ENDINGS = Set.of("java", "proto", "xml", "yml", "yaml", "properties", "md",
 			"sh", "go", "mod", "txt", "json", "imports", "config", "js", "css");

@@ -3,6 +3,7 @@ package dev.kvserver.tidy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,17 @@ class TidyTests {
 			.filteredOn((path) -> path.endsWith("/pom.xml") && !path.matches("(modules|tests)/.*"))
 			.containsOnly("proto/pom.xml", "kv-server-core/pom.xml", "kv-spring-boot-starter/pom.xml",
 					"sample-app/pom.xml");
+	}
+
+	/** The usual build leaves out every test with a tag. */
+	@Test
+	void eachTagOfATestHasAStage() throws IOException {
+		List<SourceFile> files = SourceFile.ofRepository();
+		SourceFile script = files.stream().filter((file) -> file.path().equals(".ci/run")).findAny().orElseThrow();
+		Pattern tag = Pattern.compile("@Tag\\(\"(.+?)\"\\)");
+		assertThat(files.stream().flatMap((file) -> tag.matcher(file.text()).results()).map((found) -> found.group(1)))
+			.isNotEmpty()
+			.allMatch((name) -> script.text().contains("tagged " + name));
 	}
 
 	@Test

@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The alert rules of the documentation, with given values. */
+@Tag("spring")
 class AlertRulesTests {
 
 	private static final Path CASES = Path.of("src", "test", "resources", "alert-cases.yml");

@@ -33,6 +33,7 @@ import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Applications without a data directory that use the cluster of the member {@code a}. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("integration")
 class ClientReplicaTests {
 
 	private static final String KEY = "config/application/greeting";

@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
+@Tag("integration")
 class ClusterMemberTests {
 
 	private static final String MEMBERS = "kv.cluster.members=a=http://localhost:1,b=http://localhost:2";

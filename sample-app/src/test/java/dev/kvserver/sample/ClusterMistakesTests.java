@@ -16,6 +16,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
  * developer finds the reason. The cluster consists of {@code a} and {@code b}.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("integration")
 class ClusterMistakesTests {
 
 	/** A random part of the loopback network, so that no free ports are needed. */

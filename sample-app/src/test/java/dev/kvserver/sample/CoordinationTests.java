@@ -7,6 +7,7 @@ import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /** Leader election, locks, services and configuration of the application. */
 @SpringBootTest(properties = "kv.leader.identity=blue")
 @AutoConfigureTestKv
+@Tag("integration")
 class CoordinationTests {
 
 	@Autowired

@@ -7,6 +7,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Setting several flags over HTTP. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @AutoConfigureTestKv
+@Tag("integration")
 class FlagImportTests {
 
 	private final RestClient web;

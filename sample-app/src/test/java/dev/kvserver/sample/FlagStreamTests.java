@@ -22,6 +22,7 @@ import dev.kvserver.spring.boot.test.KvData;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The event stream for browsers. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
 @AutoConfigureTestKv
+@Tag("integration")
 class FlagStreamTests {
 
 	private static final int CHANGES = 300;

@@ -19,6 +19,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members whose global interceptor refuses every call. */
 @Timeout(180)
+@Tag("integration")
 class GuardedClusterTests {
 
 	private final String network = "127.%d.%d.".formatted(ThreadLocalRandom.current().nextInt(1, 255),

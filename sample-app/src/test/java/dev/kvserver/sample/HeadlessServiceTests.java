@@ -23,6 +23,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The pods of a StatefulSet, in a JVM that resolves their names with a file. */
+@Tag("integration")
 class HeadlessServiceTests {
 
 	private static final int PODS = 3;

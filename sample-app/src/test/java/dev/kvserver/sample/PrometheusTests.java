@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The alerts and the dashboard, with a Prometheus that scrapes three instances. */
+@Tag("spring")
 class PrometheusTests {
 
 	/** A name with an underscore that is not a function or a variable of Grafana. */

@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 		"kv.server.listen.addresses=127.0.0.1:0", "sample.coordination.enabled=false" })
 @ActiveProfiles("secure")
 @DirtiesContext
+@Tag("integration")
 class SecureProfileTests {
 
 	/** The key {@code flags/a}. */

@@ -32,6 +32,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +46,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * OutOfMemoryError would end its JVM, but its web server must continue to respond.
  */
 @Timeout(180)
+@Tag("integration")
 class SmallHeapTests {
 
 	private static final Pattern WEB = Pattern.compile("Tomcat started on port (\\d+)");

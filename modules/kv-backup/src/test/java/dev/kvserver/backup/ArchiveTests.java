@@ -17,6 +17,7 @@ import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
@@ -138,6 +139,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void aLocationThatHangsHoldsNeitherWritesNorCompactionsNorTheStop() {
 		KvServer server = startVerified("data");
 		CountDownLatch hanging = new CountDownLatch(1);
@@ -162,6 +164,7 @@ class ArchiveTests extends BackupFixture {
 	}
 
 	@Test
+	@Tag("integration")
 	void randomFailuresUnderLoadLoseNothingAndRaiseNoFalseAlarm() {
 		this.options = this.options.withSnapshotInterval(Duration.ofMillis(100))
 			.withVerifyInterval(Duration.ofMillis(50));

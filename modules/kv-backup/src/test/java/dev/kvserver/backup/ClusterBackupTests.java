@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.server.KvServer;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Three members with the autopilot. */
+@Tag("integration")
 class ClusterBackupTests extends BackupFixture {
 
 	private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -189,6 +190,7 @@ class KvElectionTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void leaderRemainsWhenTheServerIsRestarted(@TempDir Path data) throws Exception {
 		Duration ttl = Duration.ofMinutes(2);
 		TestServer before = new TestServer((options) -> options.dataDirectory(data));

@@ -16,6 +16,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +220,7 @@ class KvLocksTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void actionThatBlocksDoesNotBlockTheRelease() throws Exception {
 		CompletableFuture<Void> mayEnd = new CompletableFuture<Void>().orTimeout(30, TimeUnit.SECONDS);
 		try (KvClient client = this.server.client((builder) -> builder.requestTimeout(Duration.ofSeconds(3)))) {

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ class KvServicesTests {
 
 	/** Each instance notices the loss at the next renewal of its lease. */
 	@Test
+	@Tag("integration")
 	void instancesRemainWhileTheyRegisterAgainAfterLostData() {
 		TestServer first = new TestServer();
 		try (KvClient remote = first.client()) {

@@ -12,6 +12,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -110,6 +111,7 @@ class ServiceResolverTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void callsContinueWithoutTheRegistry() {
 		register(this.one);
 		assertThat(call(this.channel, false)).isEqualTo("one");

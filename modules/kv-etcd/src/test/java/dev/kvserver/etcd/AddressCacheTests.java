@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A host that gets another address, in a JVM that resolves names with a file. */
+@Tag("integration")
 class AddressCacheTests {
 
 	private static final String HOSTS_FILE = "jdk.net.hosts.file";

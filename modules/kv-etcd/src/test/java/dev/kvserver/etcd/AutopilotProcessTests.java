@@ -21,6 +21,7 @@ import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Replicas with the same flags, in this JVM. */
 @Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class AutopilotProcessTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

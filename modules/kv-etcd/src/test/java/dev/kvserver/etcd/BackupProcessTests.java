@@ -15,6 +15,7 @@ import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Servers that return from their backups, and processes that have to end. */
 @Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class BackupProcessTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

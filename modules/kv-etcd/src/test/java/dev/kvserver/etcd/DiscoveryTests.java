@@ -23,6 +23,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.DnsMembers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Members that find each other by DNS or in a discovery service. */
+@Tag("integration")
 class DiscoveryTests {
 
 	@TempDir

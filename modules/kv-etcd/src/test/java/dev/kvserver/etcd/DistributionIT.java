@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class DistributionIT {
 			+ "StsWebIdentityCredentialsProviderFactory";
 
 	@Test
+	@Tag("integration")
 	void noJarIsUnusedAndNoneIsMissing() throws IOException {
 		try (Stream<Path> files = Files.list(Path.of("target/etcd/lib")); URLClassLoader classPath = classPath()) {
 			assertThat(files.map((file) -> file.getFileName().toString()))
@@ -59,6 +61,7 @@ class DistributionIT {
 	}
 
 	@Test
+	@Tag("integration")
 	void aMovedDistributionStartsWithoutWritingAClassArchive(@TempDir Path moved) throws Exception {
 		assertThat(Path.of("target/etcd/lib/classes.jsa")).as("the archive of the build").isNotEmptyFile();
 		Process process = new ProcessBuilder("sh", "-c", "cp -Rp target/etcd/* \"$0\" && \"$0/bin/etcd\" --version",

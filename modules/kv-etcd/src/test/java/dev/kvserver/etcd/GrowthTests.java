@@ -15,6 +15,7 @@ import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Adds members to a running server that was started alone, as kubeadm does. */
+@Tag("integration")
 class GrowthTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -15,12 +15,14 @@ import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.HostNames;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Peer URLs of the same host, in a JVM that resolves names with a file. */
+@Tag("integration")
 class HostNamesTests {
 
 	private static final String RESULT = "result: ";

@@ -23,6 +23,7 @@ import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** The flags for certificates of members. */
+@Tag("integration")
 class PeerTlsTests {
 
 	private final FlagValues flags = new FlagValues();

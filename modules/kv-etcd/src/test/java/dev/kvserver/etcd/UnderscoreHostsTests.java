@@ -26,6 +26,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.tls.SelfSigned;
 import io.grpc.TlsChannelCredentials;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Members with the host names of Docker Compose, in a JVM that resolves them with a file.
  */
+@Tag("integration")
 class UnderscoreHostsTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

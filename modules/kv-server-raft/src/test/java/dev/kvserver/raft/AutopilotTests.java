@@ -17,6 +17,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Replicas that lose their data, change in number, and lose their majority. */
 @Timeout(600)
+@Tag("integration")
 class AutopilotTests {
 
 	@TempDir

@@ -20,12 +20,14 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.testing.Waiting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The metrics of etcd about other members, with the labels of etcd. */
+@Tag("integration")
 class ClusterMetricsTests {
 
 	@TempDir

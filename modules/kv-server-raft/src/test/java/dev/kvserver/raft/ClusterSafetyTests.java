@@ -52,6 +52,7 @@ import dev.kvserver.server.options.PortOptions;
 import io.grpc.ManagedChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Mistakes in operation that could lose data or split a cluster. */
+@Tag("integration")
 class ClusterSafetyTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.options.PeerOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A member with other data than the leader is detected, as by an etcd. */
+@Tag("integration")
 class CorruptionCheckTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

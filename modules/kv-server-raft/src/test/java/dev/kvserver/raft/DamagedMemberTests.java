@@ -24,6 +24,7 @@ import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvServerStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The files of the leader are damaged while another member is behind. */
+@Tag("integration")
 class DamagedMemberTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -14,6 +14,7 @@ import dev.kvserver.raft.ToyCluster.Answer;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.testing.Waiting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * of all members exactly once. {@code -Dfaults=COUNT} sets the number of faults, and
  * {@code -Dfaults.seed} their seed.
  */
+@Tag("integration")
 class FaultsTests {
 
 	private static final int WRITERS = 3;

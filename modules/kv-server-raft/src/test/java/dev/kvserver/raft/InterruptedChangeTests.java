@@ -14,6 +14,7 @@ import com.google.protobuf.Message;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A member dies during a change of the members. The build runs a few cases, and
  * {@code -Dkv.interruptions=N} runs N more, of about 900, in a random order.
  */
+@Tag("integration")
 class InterruptedChangeTests {
 
 	/** No change has more entries. As a step, it means after the response. */

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The errors that only differ in their texts, and the election timer. The nodes are real,
  * so these tests fail if SOFAJRaft changes a text.
  */
+@Tag("integration")
 class JRaftNodeTests {
 
 	@TempDir

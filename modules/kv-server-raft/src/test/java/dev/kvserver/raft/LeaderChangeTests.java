@@ -10,6 +10,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.raft.ToyCluster.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The end of the term of a leader. */
+@Tag("integration")
 class LeaderChangeTests {
 
 	@SuppressWarnings("NullAway.Init")

@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.StoreOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+@Tag("integration")
 class MemberQuotaTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(60);

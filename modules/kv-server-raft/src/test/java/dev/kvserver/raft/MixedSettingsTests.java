@@ -19,6 +19,7 @@ import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The states of a cluster while settings are changed for one member after the other. */
+@Tag("integration")
 class MixedSettingsTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

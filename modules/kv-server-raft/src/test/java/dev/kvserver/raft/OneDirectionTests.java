@@ -10,6 +10,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.TlsOptions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members of which only one can connect to the other. */
+@Tag("integration")
 class OneDirectionTests {
 
 	private final ProxiedCluster cluster;

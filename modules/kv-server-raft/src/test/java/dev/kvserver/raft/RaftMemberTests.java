@@ -25,6 +25,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Three members with a simple state in one JVM, over real connections. */
+@Tag("integration")
 class RaftMemberTests {
 
 	@TempDir

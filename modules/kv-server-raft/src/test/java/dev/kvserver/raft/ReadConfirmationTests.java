@@ -14,12 +14,14 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import dev.kvserver.raft.peer.MemberNames;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The heartbeats that confirm a read share one callback of SOFAJRaft. */
+@Tag("integration")
 class ReadConfirmationTests {
 
 	private static final int TIMEOUT_MILLIS = 60_000;

@@ -36,6 +36,7 @@ import io.grpc.Status;
 import io.grpc.stub.BlockingClientCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A member that was killed starts with a store that lacks its last writes. */
+@Tag("integration")
 class RestartedMemberTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

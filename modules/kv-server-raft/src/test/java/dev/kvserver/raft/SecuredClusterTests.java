@@ -16,6 +16,7 @@ import dev.kvserver.server.tls.ClientAuthentication;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Members with mutual TLS. */
+@Tag("integration")
 class SecuredClusterTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

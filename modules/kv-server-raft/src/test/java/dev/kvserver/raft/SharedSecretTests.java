@@ -14,6 +14,7 @@ import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ManagedChannel;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two members with {@code http} URLs and a secret. Each write needs both. */
+@Tag("integration")
 class SharedSecretTests {
 
 	private static final String OLD_TEXT = "0123456789abcdef0123456789abcdef";

@@ -5,12 +5,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import dev.kvserver.server.report.KvServerStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 
 /** Members that are far from each other. */
+@Tag("integration")
 class SlowNetworkTests {
 
 	/** A round trip takes more than half an election timeout. */

@@ -4,12 +4,14 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.server.report.KvServerStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 
 /** What the log says about a member that is down. */
+@Tag("integration")
 class UnreachableMemberTests {
 
 	@Test

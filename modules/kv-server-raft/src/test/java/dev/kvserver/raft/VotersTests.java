@@ -16,6 +16,7 @@ import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Changes of the voting members. */
+@Tag("integration")
 class VotersTests {
 
 	@TempDir

@@ -27,6 +27,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An application runs its own Raft node, and then starts a cluster of three servers. */
+@Tag("integration")
 class OwnJRaftTests {
 
 	private static final ByteString KEY = ByteString.copyFromUtf8("key");

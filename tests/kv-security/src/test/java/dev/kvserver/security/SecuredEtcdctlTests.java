@@ -10,6 +10,7 @@ import dev.kvserver.server.KvServer;
 import io.grpc.Metadata;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** etcdctl 3.6 or later against an application with Spring Security. */
 @EnabledIfSystemProperty(named = "kv.etcdctl", matches = ".+")
 @Timeout(120)
+@Tag("spring")
 class SecuredEtcdctlTests {
 
 	private static final String[] USERS = { "kv.server.auth.enabled=true", "kv.server.auth.users.root.password=other",

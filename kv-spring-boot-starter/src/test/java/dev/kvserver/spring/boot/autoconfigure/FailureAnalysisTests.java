@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -211,6 +212,7 @@ class FailureAnalysisTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void nativeLibraryThatCannotBeUnpackedIsReported(@TempDir Path directory) throws Exception {
 		// A library that was loaded before cannot be unloaded, so this needs another JVM.
 		String output = failInAnotherJvm(directory, directory.resolve("absent"), "127.0.0.1:0");
@@ -223,6 +225,7 @@ class FailureAnalysisTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void classesAreLoadedBeforeTheServerIsOpened(@TempDir Path directory) throws Exception {
 		String output = failInAnotherJvm(directory, directory, "192.0.2.1:0");
 		assertThat(output).containsSubsequence("Loaded the classes of the server", "APPLICATION FAILED TO START",

@@ -24,6 +24,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Calls of a server of grpc-java, which is strict about HTTP/2 and sends pings. */
 @Timeout(60)
+@Tag("integration")
 class PeerSocketTests {
 
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);

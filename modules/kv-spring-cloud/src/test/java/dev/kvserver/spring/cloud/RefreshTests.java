@@ -17,6 +17,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class RefreshTests {
 	private static final int REFRESHES = Integer.getInteger("kv.refreshes", 100);
 
 	@Test
+	@Tag("integration")
 	void changesAreCombinedAndNotMissed(@TempDir Path directory) throws Exception {
 		try (ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=kv:",
 				"kv.server.store.data-dir=" + directory, "kv.config.settle-time=2s", "raised=7")) {
@@ -78,6 +80,7 @@ class RefreshTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void refreshIsRepeatedUntilTheServerIsAvailable(@TempDir Path directory) throws Exception {
 		try (Outage outage = new Outage(directory);
 				ConfigurableApplicationContext context = CloudApplication.run("spring.config.import=kv:",

@@ -16,6 +16,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -25,6 +26,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three instances that are replaced one after the other while they are called. */
+@Tag("integration")
 class RollingRestartTests {
 
 	private static final Duration CALL_PAUSE = Duration.ofMillis(1);

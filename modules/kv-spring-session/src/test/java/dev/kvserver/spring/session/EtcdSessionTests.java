@@ -5,10 +5,12 @@ import java.util.List;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs the contract on the server at the address in {@code kv.endpoint}. */
 @EnabledIfSystemProperty(named = "kv.endpoint", matches = ".+")
+@Tag("spring")
 class EtcdSessionTests extends KvSessionContract {
 
 	@AutoClose

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.data.redis.connection.RedisConnection;
@@ -25,6 +26,7 @@ import org.springframework.session.data.redis.config.ConfigureNotifyKeyspaceEven
  * in {@code redis.port}. That shows that the contract asks for nothing else.
  */
 @EnabledIfSystemProperty(named = "redis.port", matches = ".+")
+@Tag("spring")
 class RedisSessionTests extends SessionContract<RedisIndexedSessionRepository.RedisSession> {
 
 	private static final LettuceConnectionFactory connections = new LettuceConnectionFactory("127.0.0.1",

@@ -40,6 +40,7 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.testing.Waiting;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +66,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
+@Tag("stress")
 class HoldingTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(HoldingTests.class);

@@ -7,20 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.conformance.grpc.Call;
-import dev.kvserver.conformance.grpc.Connection;
-import dev.kvserver.conformance.process.OursProcess;
-import dev.kvserver.conformance.watch.WatchConnection;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.proto.etcdserverpb.WatchGrpc;
-import dev.kvserver.proto.etcdserverpb.WatchRequest;
-import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.proto.v3electionpb.ElectionGrpc;
-import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -28,9 +14,23 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+
+import dev.kvserver.conformance.grpc.Call;
+import dev.kvserver.conformance.grpc.Connection;
+import dev.kvserver.conformance.process.OursProcess;
+import dev.kvserver.conformance.watch.WatchConnection;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("integration")
 class ManyStreamsTests {
 
 	private static final int MEGABYTE = 1 << 20;

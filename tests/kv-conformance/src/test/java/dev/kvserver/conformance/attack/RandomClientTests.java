@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.conformance.process.OursProcess;
 import io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * a run, but not its timing.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("stress")
 class RandomClientTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(RandomClientTests.class);

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersDecoder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code -Dkv.frames.seconds} sets the duration, {@code -Dkv.seed} the first connection.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("stress")
 class RandomFramesTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(RandomFramesTests.class);

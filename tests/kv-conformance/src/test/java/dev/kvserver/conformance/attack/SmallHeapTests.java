@@ -36,6 +36,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +52,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("integration")
 class SmallHeapTests {
 
 	private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";

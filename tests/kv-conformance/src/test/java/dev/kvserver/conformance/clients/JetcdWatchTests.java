@@ -10,6 +10,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Watches a key and immediately puts it, without waiting for the watch, as many tests
  * with jetcd do.
  */
+@Tag("stress")
 class JetcdWatchTests {
 
 	private static final int ROUNDS = Integer.getInteger("kv.rounds", 300);

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.conformance.process.MemberProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * {@code -Dkv.faults=KILL,KILL,HUNG_DISK} names other faults for each cluster.
  * {@code -Dkv.seed} repeats the choices of a run, but not its timing.
  */
+@Tag("faults")
 class ClusterFaultsTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(ClusterFaultsTests.class);

@@ -25,6 +25,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Set {@code -Dkv.holders.rounds} for more, and {@code -Dkv.seed} to repeat the choices
  * of a run.
  */
+@Tag("stress")
 class HolderProcessTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(HolderProcessTests.class);

@@ -24,6 +24,7 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.v3lockpb.LockResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Set {@code -Dkv.seed} to repeat the choices of a run, and {@code -Dkv.turns} for longer
  * ones.
  */
+@Tag("integration")
 class MutualExclusionTests {
 
 	private static final Logger LOGGER = LoggerFactory.getLogger(MutualExclusionTests.class);

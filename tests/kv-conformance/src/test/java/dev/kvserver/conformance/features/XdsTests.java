@@ -14,6 +14,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A client finds a server by xDS. The control plane is a service on the port of another
  * server.
  */
+@Tag("integration")
 class XdsTests {
 
 	private static final String BOOTSTRAP = "io.grpc.xds.bootstrapConfig";

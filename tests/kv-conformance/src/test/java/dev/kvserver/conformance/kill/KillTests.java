@@ -25,6 +25,7 @@ class KillTests {
 	private static final int ROUNDS = Integer.getInteger("kv.kill.rounds", 2);
 
 	@Test
+	@Tag("stress")
 	void oursKeepsWhatItHasAcknowledged() {
 		try (OursProcess ours = new OursProcess(true, Duration.ofMinutes(10), "simple")) {
 			kill(ours, ROUNDS);

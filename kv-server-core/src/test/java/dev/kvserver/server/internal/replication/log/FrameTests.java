@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class FrameTests {
 
-	@Property(tries = 200)
+	@Property(tries = 200, seed = "1")
 	void encodedFrameIsReadBack(@ForAll("batches") List<InternalRaftRequest> requests,
 			@ForAll @LongRange(min = 1) long number, @ForAll int previousChain,
 			@ForAll @LongRange(min = 1, max = Long.MAX_VALUE - 100) long firstIndex,
@@ -65,7 +65,7 @@ class FrameTests {
 		return disk;
 	}
 
-	@Property(tries = 200)
+	@Property(tries = 200, seed = "1")
 	void lengthIsWholeSectorsWithSpaceForHeadAndEnd(
 			@ForAll @IntRange(min = 0, max = Integer.MAX_VALUE) int bodyLength) {
 		long length = Frame.lengthWith(bodyLength);

@@ -36,6 +36,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,6 +115,7 @@ class SnapshotStreamTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void tooManyCallsAreRejected() throws Exception {
 		try (LocalServer server = open()) {
 			Call[] calls = new Call[Snapshots.CALLS_MAX];

@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * while there is work.
  */
 @Timeout(300)
+@Tag("integration")
 class WatchThreadsTests {
 
 	private static final int WRITES = 20_000;

@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Concurrent renewals, expiry and revocation. */
+@Tag("integration")
 class LeaseRaceTests {
 
 	private static final int LEASES = 200;

@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.support.memory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -125,9 +125,10 @@ class MemoryBudgetTests {
 		int rounds = 20_000;
 		CountDownLatch left = new CountDownLatch(threads * rounds);
 		for (int i = 0; i < threads; i++) {
+			SplittableRandom random = new SplittableRandom(i);
 			new Thread(() -> {
 				for (int round = 0; round < rounds; round++) {
-					int bytes = ThreadLocalRandom.current().nextInt(1, 80);
+					int bytes = random.nextInt(1, 80);
 					this.budget.whenFree(bytes, () -> {
 						this.budget.release(bytes);
 						left.countDown();

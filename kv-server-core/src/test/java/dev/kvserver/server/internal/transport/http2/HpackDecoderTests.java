@@ -19,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.kvserver.server.Simulations;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -74,7 +76,7 @@ class HpackDecoderTests {
 	@ParameterizedTest
 	@ValueSource(ints = { 0, 100, 1000, 4096 })
 	void blocksOfNettysEncoderAreDecoded(int tableBytes) throws Http2Exception {
-		long seed = System.nanoTime();
+		long seed = Simulations.seed();
 		SplittableRandom random = new SplittableRandom(seed);
 		DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder();
 		encoder.configuration().maxHeaderTableSize(tableBytes);

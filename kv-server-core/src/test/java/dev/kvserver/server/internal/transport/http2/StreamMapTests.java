@@ -6,6 +6,8 @@ import java.util.SplittableRandom;
 
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.server.Simulations;
+
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +15,7 @@ class StreamMapTests {
 
 	@Test
 	void behavesLikeAHashMap() {
-		long seed = System.nanoTime();
+		long seed = Simulations.seed();
 		SplittableRandom random = new SplittableRandom(seed);
 		StreamMap map = new StreamMap();
 		Map<Integer, Http2Stream> model = new HashMap<>();

@@ -4,10 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.junit.jupiter.api.Test;
+import dev.kvserver.server.Simulations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +17,7 @@ class RangePayloadTests {
 
 	@Test
 	void theBytesAreThoseOfTheWholeMessage() {
-		long seed = System.nanoTime();
+		long seed = Simulations.seed();
 		SplittableRandom random = new SplittableRandom(seed);
 		for (int i = 0; i < 300; i++) {
 			RangeResponse response = response(random);

@@ -29,6 +29,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.netty.pkitesting.X509Bundle;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -257,6 +258,7 @@ class TlsClientCertificateTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void connectionsAreRefusedIfTheListCannotBeReadInTime() throws Exception {
 		Path pipe = this.directory.resolve("pipe");
 		assumeThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();

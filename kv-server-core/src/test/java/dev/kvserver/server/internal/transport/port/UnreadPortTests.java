@@ -22,6 +22,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Clients that do not read large responses, and large requests, over real connections.
  */
+@Tag("integration")
 class UnreadPortTests {
 
 	private static final String RANGE = "/etcdserverpb.KV/Range";

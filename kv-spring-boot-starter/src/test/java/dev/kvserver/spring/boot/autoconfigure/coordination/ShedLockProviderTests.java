@@ -25,6 +25,7 @@ import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import net.javacrumbs.shedlock.test.support.FuzzTester;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  * ShedLock's own tests for providers, with a virtual clock. Set {@code -Dkv.endpoint} to
  * host and port of an etcd server to run them with it, in real time.
  */
+@Tag("integration")
 class ShedLockProviderTests extends AbstractExtensibleLockProviderIntegrationTest {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -24,6 +24,7 @@ import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -163,6 +164,7 @@ class KvRegistrationTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void rollingRestartFailsNoCall() throws Exception {
 		Deque<ConfigurableApplicationContext> instances = new ArrayDeque<>();
 		for (int i = 0; i < 3; i++) {

@@ -15,14 +15,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvInstance;
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServices;
-import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -35,10 +27,20 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientProperties;
 import org.springframework.mock.env.MockEnvironment;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServices;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -109,6 +111,7 @@ class ServiceChannelsTests {
 
 	/** gRPC's own outlier detection does not end some of these calls. */
 	@Test
+	@Tag("integration")
 	void callsSucceedWhileInstancesChange() throws Exception {
 		ManagedChannel channel = channel(null, 1);
 		KVGrpc.KVStub stub = KVGrpc.newStub(channel);

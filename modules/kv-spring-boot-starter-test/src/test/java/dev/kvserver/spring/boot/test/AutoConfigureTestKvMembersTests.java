@@ -4,6 +4,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -34,6 +35,7 @@ class AutoConfigureTestKvMembersTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void clientContinuesWhenTheLeaderStops() {
 		this.client.put("written", "1");
 		this.cluster.stop(this.cluster.leader());
@@ -42,6 +44,7 @@ class AutoConfigureTestKvMembersTests {
 	}
 
 	@Test
+	@Tag("integration")
 	void anotherMemberLeadsWhileTheLeaderIsIsolated() {
 		this.client.put("written", "1");
 		int first = this.cluster.leader();

@@ -5,6 +5,7 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @AutoConfigureTestKv(members = 3, reset = Reset.NEVER)
 @TestMethodOrder(OrderAnnotation.class)
 @DirtiesContext
+@Tag("integration")
 class ClusterBetweenTestsTests {
 
 	@Test

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -16,6 +17,7 @@ import org.springframework.context.event.EventListener;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("integration")
 class ClusterLeaderEventTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

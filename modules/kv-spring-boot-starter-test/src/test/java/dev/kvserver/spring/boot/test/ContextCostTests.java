@@ -18,6 +18,7 @@ import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import io.grpc.stub.StreamObserver;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * durations. Use {@code -Dkv.contexts=800} for meaningful results.
  */
 @Timeout(600)
+@Tag("integration")
 class ContextCostTests {
 
 	private static final Log logger = LogFactory.getLog(ContextCostTests.class);

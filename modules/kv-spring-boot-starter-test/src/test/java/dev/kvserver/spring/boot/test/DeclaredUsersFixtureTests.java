@@ -5,6 +5,7 @@ import java.util.List;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -45,6 +46,7 @@ class DeclaredUsersFixtureTests {
 	@Nested
 	@AutoConfigureTestKv(members = 2)
 	@DirtiesContext
+	@Tag("integration")
 	class SeveralMembers {
 
 		@Test

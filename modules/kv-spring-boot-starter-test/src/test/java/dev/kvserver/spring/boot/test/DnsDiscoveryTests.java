@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Instances of an application that find each other by DNS SRV records. */
+@Tag("integration")
 class DnsDiscoveryTests {
 
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);

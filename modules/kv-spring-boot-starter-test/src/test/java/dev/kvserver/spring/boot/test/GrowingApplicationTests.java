@@ -10,6 +10,7 @@ import java.util.List;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Adds an instance to a single one, which is not restarted. */
+@Tag("integration")
 class GrowingApplicationTests {
 
 	@TempDir

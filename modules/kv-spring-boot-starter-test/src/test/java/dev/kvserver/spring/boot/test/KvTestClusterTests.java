@@ -9,6 +9,7 @@ import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvHold;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+@Tag("integration")
 class KvTestClusterTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);

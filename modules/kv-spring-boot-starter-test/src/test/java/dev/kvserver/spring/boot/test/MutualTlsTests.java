@@ -12,6 +12,7 @@ import java.util.Set;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.tls.SelfSigned;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
  * Three instances of an application that verify each other's certificates, while clients
  * connect without TLS.
  */
+@Tag("integration")
 class MutualTlsTests {
 
 	private static final int INSTANCES = 3;

@@ -12,6 +12,7 @@ import java.util.Set;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.tls.SelfSigned;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
@@ -26,6 +27,7 @@ import static dev.kvserver.testing.Waiting.await;
  * Two instances of an application change from {@code http} to {@code https} and back, one
  * after the other. Each write needs both, and one without TLS has no certificates.
  */
+@Tag("integration")
 class RollingTlsTests {
 
 	@TempDir

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * They are replaced by a newer version one after the other while all of them write and
  * read.
  */
+@Tag("integration")
 class RollingUpdateTests {
 
 	private static final int INSTANCES = 3;
