@@ -417,6 +417,7 @@
 			</activation>
 			<properties>
 				<groups/>
+				<skipITs>true</skipITs>
 			</properties>
 		</profile>
 		<profile>

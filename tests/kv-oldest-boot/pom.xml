@@ -176,8 +176,6 @@
 						<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
 						<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
 					</systemPropertyVariables>
-					<!-- The others are about processes, load and time, and not about the version of Spring. -->
-					<groups>none()</groups>
 					<testClassesDirectory>../../kv-spring-boot-starter/target/test-classes</testClassesDirectory>
 					<!-- Some of them read the documentation by a relative path. -->
 					<workingDirectory>${project.basedir}/../../kv-spring-boot-starter</workingDirectory>
@@ -190,6 +188,7 @@
 						<!-- They do not use Spring Boot. -->
 						<exclude>**/FamilyMetersTests.java</exclude>
 						<exclude>**/KvListenerMethodTests.java</exclude>
+						<exclude>**/ShedLockProviderTests.java</exclude>
 					</excludes>
 				</configuration>
 			</plugin>

@@ -74,8 +74,10 @@
 						<junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
 						<keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
 					</systemPropertyVariables>
-					<!-- The others are about processes, load and time, and not about the version of Spring. -->
-					<groups>none()</groups>
+					<excludes>
+						<!-- It is about the timing of registrations under load. -->
+						<exclude>**/RollingRestartTests.java</exclude>
+					</excludes>
 					<testClassesDirectory>../../modules/kv-spring-cloud/target/test-classes</testClassesDirectory>
 					<forkCount>2</forkCount>
 				</configuration>

@@ -89,9 +89,9 @@ class ArchiveTests extends BackupFixture {
 		grant(first, 7);
 		StoreContent early = StoreContent.of(first);
 		put(first, "a", "2");
-		KvBackupStatus status = awaitStatus(first, (each) -> !each.problems().isEmpty() && !each.unarchived().isZero());
+		KvBackupStatus status = awaitStatus(first,
+				(each) -> !each.problems().isEmpty() && !each.unarchived().isZero() && each.failures() > 0);
 		assertThat(status.problems()).anyMatch((problem) -> problem.contains("The bucket does not respond"));
-		assertThat(status.failures()).isPositive();
 		first.close();
 		KvServer server = start("data");
 		for (int i = 0; i < 3; i++) {

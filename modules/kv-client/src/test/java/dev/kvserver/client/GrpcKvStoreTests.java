@@ -140,12 +140,8 @@ class GrpcKvStoreTests {
 
 	@Test
 	void unreachableEndpointsAreIgnoredIfAnotherOneIsReachable() throws Exception {
-		int dead;
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			dead = socket.getLocalPort();
-		}
 		try (TestServer server = new TestServer();
-				GrpcKvStore store = builder("127.0.0.1:" + dead, "unknown.invalid:1", server.endpoint()).build()) {
+				GrpcKvStore store = builder("127.0.0.1:1", "unknown.invalid:1", server.endpoint()).build()) {
 			for (int i = 0; i < 10; i++) {
 				assertThat(store.put("a", ByteString.EMPTY, TIMEOUT)).isPositive();
 			}

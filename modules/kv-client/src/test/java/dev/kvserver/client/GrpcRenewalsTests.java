@@ -132,12 +132,18 @@ class GrpcRenewalsTests {
 
 		@Override
 		public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
-			this.streams.add(responses);
 			return new StreamObserver<>() {
+
+				private boolean requested;
 
 				@Override
 				public void onNext(LeaseKeepAliveRequest request) {
-					// The test sends the response.
+					// The test sends the response, which must not come before the
+					// request.
+					if (!this.requested) {
+						this.requested = true;
+						Renewals.this.streams.add(responses);
+					}
 				}
 
 				@Override

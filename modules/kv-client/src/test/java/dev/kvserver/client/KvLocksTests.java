@@ -12,14 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+
+import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -119,7 +121,8 @@ class KvLocksTests {
 			CompletableFuture<KvHold> waiting = new KvLocks(last).acquireAsync("a");
 			first.close();
 			get(waiting);
-			assertThat(last.getAll("a/")).hasSize(1);
+			// The interrupted request can arrive late, and is undone then.
+			await().until(() -> last.getAll("a/").size() == 1);
 		}
 	}
 

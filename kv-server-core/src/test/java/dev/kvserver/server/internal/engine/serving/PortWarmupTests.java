@@ -2,13 +2,13 @@ package dev.kvserver.server.internal.engine.serving;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
+
+import org.junit.jupiter.api.Test;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
-import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,11 +30,7 @@ class PortWarmupTests {
 
 	@Test
 	void closedPortIsIgnored() throws Exception {
-		InetSocketAddress closed;
-		try (ServerSocket socket = new ServerSocket(0, 1, LOOPBACK)) {
-			closed = new InetSocketAddress(LOOPBACK, socket.getLocalPort());
-		}
-		assertThat(PortWarmup.ping(closed, 60_000)).isFalse();
+		assertThat(PortWarmup.ping(new InetSocketAddress(LOOPBACK, 1), 60_000)).isFalse();
 	}
 
 }

@@ -44,6 +44,7 @@ import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A service with three instances, one of which always fails. */
 class ServiceChannelsTests {
@@ -94,7 +95,9 @@ class ServiceChannelsTests {
 	@Test
 	void failingInstanceIsLeftOut() throws IOException {
 		ManagedChannel channel = channel(Status.INTERNAL, 1);
-		int failures = 0;
+		// The failing instance can be the last one that is connected.
+		await().untilAsserted(() -> assertThatExceptionOfType(StatusRuntimeException.class)
+			.isThrownBy(() -> NumberService.call(channel)));
 		for (int succeeded = 0; succeeded < 20;) {
 			try {
 				NumberService.call(channel);
@@ -102,10 +105,8 @@ class ServiceChannelsTests {
 			}
 			catch (StatusRuntimeException ex) {
 				succeeded = 0;
-				failures++;
 			}
 		}
-		assertThat(failures).isPositive();
 		channel.shutdownNow();
 	}
 
