@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -162,22 +163,24 @@ public final class Backups implements AutoCloseable {
 
 	/**
 	 * Gives the keys with a prefix in a running store the values that they had in a
-	 * state, and deletes those that did not exist. These are ordinary writes, one for
-	 * each key that differs, so watchers receive them. They begin when the whole state
-	 * was read and checked. If they fail half-way, the call can be repeated.
+	 * state, and deletes those that did not exist, except for the keys that
+	 * {@link dev.kvserver.server.backup.RestoreRule} leaves alone. These are ordinary
+	 * writes, one for each key that differs, so watchers receive them. They begin when
+	 * the whole state was read and checked. If they fail half-way, the call can be
+	 * repeated.
 	 * @param point the state
 	 * @param prefix the prefix, not empty
 	 * @param store the store
-	 * @param dryRun whether to write nothing, and only to count
+	 * @param options the choices, empty for none
 	 * @return what was done
 	 * @throws dev.kvserver.api.KvException if the store fails a call
 	 */
-	public RestoredPrefix restore(RestorePoint point, ByteString prefix, KvStore store, boolean dryRun) {
+	public RestoredPrefix restore(RestorePoint point, ByteString prefix, KvStore store, Set<PrefixOption> options) {
 		if (prefix.isEmpty()) {
 			throw BackupException.invalid("The prefix is empty. To replace all data, restore the whole cluster");
 		}
 		Timeline timeline = catalogFor(point).find(point);
-		PrefixRestore writer = new PrefixRestore(store, prefix, dryRun, this.progress);
+		PrefixRestore writer = new PrefixRestore(store, prefix, options, this.progress);
 		writer.requireAccess();
 		return inWorkspace(null, (workspace) -> {
 			Path file = workspace.newFile();

@@ -2,30 +2,42 @@ package dev.kvserver.backup;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
-import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 
 import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.KvSnapshotFiles;
+import dev.kvserver.server.backup.RestoreRule;
+import dev.kvserver.server.backup.SkipReason;
 
-/** Makes the keys with a prefix in a running store equal to those in a file. Blocks. */
+/**
+ * Returns the keys with a prefix in a running store to those in a file, as far as
+ * {@link RestoreRule} allows. A dry run takes the same steps, except for sending the
+ * writes. Blocks; one instance for each restore.
+ */
 final class PrefixRestore {
 
 	private static final int PAGE_KEYS = 64;
@@ -40,18 +52,33 @@ final class PrefixRestore {
 
 	private final boolean dryRun;
 
+	private final boolean onlyMissing;
+
 	private final BackupProgress progress;
 
-	private final Deque<CompletableFuture<?>> pending = new ArrayDeque<>();
+	private final Map<ByteString, KeyValue> earlier = new HashMap<>();
+
+	private final Map<ByteString, KeyValue> current = new HashMap<>();
+
+	private final Map<Long, Boolean> existingLeases = new HashMap<>();
+
+	private final Map<ByteString, SkipReason> skipped = new HashMap<>();
+
+	private final Deque<Pending> pending = new ArrayDeque<>();
 
 	private long doneBytes;
 
-	private long expired;
+	private long written;
 
-	PrefixRestore(KvStore store, ByteString prefix, boolean dryRun, BackupProgress progress) {
+	private long deleted;
+
+	private long unchanged;
+
+	PrefixRestore(KvStore store, ByteString prefix, Set<PrefixOption> options, BackupProgress progress) {
 		this.store = store;
 		this.prefix = prefix;
-		this.dryRun = dryRun;
+		this.dryRun = options.contains(PrefixOption.DRY_RUN);
+		this.onlyMissing = options.contains(PrefixOption.ONLY_MISSING);
 		this.progress = progress;
 	}
 
@@ -61,51 +88,42 @@ final class PrefixRestore {
 	}
 
 	RestoredPrefix restore(Path file, RestoredState state) {
-		Map<ByteString, HashCode> differing = new HashMap<>();
 		KvSnapshotFiles.readKeys(file, (key) -> {
 			if (key.getKey().startsWith(this.prefix)) {
-				differing.put(key.getKey(), hash(key));
+				this.earlier.put(key.getKey(), shrink(key));
 			}
 		});
-		int wanted = differing.size();
-		List<ByteString> surplus = compare(differing);
-		if (!this.dryRun) {
-			KvSnapshotFiles.readKeys(file, (key) -> {
-				if (differing.containsKey(key.getKey())) {
-					send(key.getSerializedSize(),
-							this.store.put(PutRequest.newBuilder()
-								.setKey(key.getKey())
-								.setValue(key.getValue())
-								.setLease(key.getLease())
-								.build()));
-				}
-			});
-			surplus.forEach((key) -> send(key.size(),
-					this.store.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build())));
-			awaitUntil(0);
-		}
-		return new RestoredPrefix(state, differing.size() - this.expired, surplus.size(),
-				(long) wanted - differing.size(), this.expired);
+		readCurrent();
+		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists, this.onlyMissing);
+		KvSnapshotFiles.readKeys(file, (key) -> {
+			if (key.getKey().startsWith(this.prefix)) {
+				follow(rule, key.getKey(), QueueKeys.put(key.getKey(), key.getValue(), key.getLease()));
+			}
+		});
+		this.current.keySet()
+			.stream()
+			.filter((key) -> !this.earlier.containsKey(key))
+			.sorted(ByteString.unsignedLexicographicalComparator())
+			.forEach((key) -> follow(rule, key, QueueKeys.delete(key)));
+		awaitUntil(0);
+		return new RestoredPrefix(state, this.written, this.deleted, this.unchanged, this.skipped);
 	}
 
-	/** Removes the keys that the store has, and returns those that it should not have. */
-	private List<ByteString> compare(Map<ByteString, HashCode> wanted) {
-		List<ByteString> surplus = new ArrayList<>();
+	private void readCurrent() {
 		ByteString from = this.prefix;
 		RangeResponse page;
 		do {
 			this.progress.update("Comparing the keys", 0, 0);
 			page = BlockingCall.await(this.store.range(range(from).setLimit(PAGE_KEYS).build()), TIMEOUT);
 			for (KeyValue key : page.getKvsList()) {
-				if (!wanted.containsKey(key.getKey())) {
-					surplus.add(key.getKey());
-				}
-				wanted.remove(key.getKey(), hash(key));
+				KeyValue found = shrink(key);
+				KeyValue wanted = this.earlier.getOrDefault(key.getKey(), found);
+				// Most keys are equal, and need their memory only once.
+				this.current.put(wanted.getKey(), wanted.equals(found) ? wanted : found);
 				from = key.getKey().concat(ByteString.copyFrom(new byte[1]));
 			}
 		}
 		while (page.getMore());
-		return surplus;
 	}
 
 	private RangeRequest.Builder range(ByteString from) {
@@ -118,33 +136,124 @@ final class PrefixRestore {
 		return RangeRequest.newBuilder().setKey(from).setRangeEnd(ByteString.copyFrom(end, 0, Math.max(1, length)));
 	}
 
-	private static HashCode hash(KeyValue key) {
-		return Hashing.sha256()
-			.newHasher()
-			.putLong(key.getLease())
-			.putBytes(key.getValue().asReadOnlyByteBuffer())
-			.hash();
+	/** Replaces a value by its hash where the rule allows it, to save memory. */
+	private static KeyValue shrink(KeyValue key) {
+		if (key.getValue().size() < RestoreRule.OPAQUE_VALUE_BYTES
+				|| Bytes.contains(key.getKey().toByteArray(), (byte) 0)) {
+			return key;
+		}
+		byte[] hash = Hashing.sha256().hashBytes(key.getValue().asReadOnlyByteBuffer()).asBytes();
+		return key.toBuilder().setValue(ByteString.copyFrom(hash)).build();
 	}
 
-	private void send(int bytes, CompletableFuture<?> write) {
-		this.pending.add(write);
-		this.doneBytes += bytes;
+	private boolean leaseExists(KeyValue key) {
+		return this.existingLeases.computeIfAbsent(key.getLease(), (lease) -> probeLease(key));
+	}
+
+	/**
+	 * A {@link KvStore} can only ask for a lease by renewing it, which would add time. So
+	 * this sends a transaction that is always refused as a whole: for its lease if that
+	 * is gone, and otherwise for reading a revision that does not exist.
+	 */
+	private boolean probeLease(KeyValue key) {
+		TxnRequest probe = TxnRequest.newBuilder()
+			.addSuccess(QueueKeys.put(key.getKey(), ByteString.EMPTY, key.getLease()))
+			.addSuccess(QueueKeys.get(QueueKeys.one(key.getKey()).toBuilder().setRevision(Long.MAX_VALUE).build()))
+			.build();
+		try {
+			BlockingCall.await(this.store.txn(probe), TIMEOUT);
+		}
+		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.LEASE_NOT_FOUND && ex.error() != EtcdError.FUTURE_REV) {
+				throw ex;
+			}
+			return ex.error() == EtcdError.FUTURE_REV;
+		}
+		throw new IllegalStateException("The store has read a revision that does not exist");
+	}
+
+	private void follow(RestoreRule rule, ByteString key, RequestOp operation) {
+		RestoreRule.Step step = rule.decide(key, Instant.now());
+		if (step instanceof RestoreRule.Write write) {
+			this.pending.add(new Pending(key,
+					this.dryRun ? CompletableFuture.completedFuture(true) : send(key, operation, write)));
+			awaitUntil(WRITES_PENDING_MAX);
+		}
+		else if (step instanceof RestoreRule.Skip skip) {
+			this.skipped.put(key, skip.reason());
+		}
+		else if (step == RestoreRule.Nothing.UNCHANGED) {
+			this.unchanged++;
+		}
+	}
+
+	private CompletableFuture<Boolean> send(ByteString key, RequestOp operation, RestoreRule.Write write) {
+		this.doneBytes += operation.getSerializedSize();
 		this.progress.update(BackupProgress.WRITING_KEYS, this.doneBytes, 0);
-		awaitUntil(WRITES_PENDING_MAX);
+		TxnRequest txn = TxnRequest.newBuilder()
+			.addCompare(Compare.newBuilder()
+				.setKey(key)
+				.setTarget(Compare.CompareTarget.MOD)
+				.setModRevision(this.current.getOrDefault(key, KeyValue.getDefaultInstance()).getModRevision()))
+			.addSuccess(operation)
+			.addAllSuccess(write.companions())
+			.build();
+		Instant deadline = write.deadline();
+		return (deadline == null) ? commit(txn) : recover(commit(txn), EtcdError.LEASE_NOT_FOUND,
+				() -> grant(write.lease(), deadline).thenCompose((granted) -> commit(txn)));
+	}
+
+	private CompletableFuture<Boolean> commit(TxnRequest txn) {
+		CompletableFuture<Boolean> succeeded = this.store.txn(txn).thenApply(TxnResponse::getSucceeded);
+		if (this.onlyMissing || txn.getSuccessCount() > 1 || !txn.getSuccess(0).hasRequestPut()) {
+			return succeeded;
+		}
+		// The largest values leave no room for the comparison.
+		return recover(succeeded, EtcdError.REQUEST_TOO_LARGE,
+				() -> this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true));
+	}
+
+	/** Keys share leases, so another write may have been faster. */
+	private CompletableFuture<Boolean> grant(long lease, Instant deadline) {
+		long seconds = Math.max(0, Duration.between(Instant.now(), deadline).toSeconds()) + 1;
+		LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();
+		return recover(this.store.leaseGrant(request).thenApply((response) -> true), EtcdError.LEASE_EXISTS,
+				() -> CompletableFuture.completedFuture(false));
+	}
+
+	private static CompletableFuture<Boolean> recover(CompletableFuture<Boolean> call, EtcdError error,
+			Supplier<CompletableFuture<Boolean>> next) {
+		return call.exceptionallyCompose((failure) -> {
+			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
+			return (cause instanceof EtcdException refusal && refusal.error() == error) ? next.get()
+					: CompletableFuture.failedFuture(failure);
+		});
 	}
 
 	private void awaitUntil(int left) {
 		while (this.pending.size() > left) {
+			Pending write = this.pending.remove();
 			try {
-				BlockingCall.await(this.pending.remove(), TIMEOUT);
+				if (!BlockingCall.await(write.succeeded(), TIMEOUT)) {
+					this.skipped.put(write.key(), SkipReason.CHANGED);
+				}
+				else if (this.earlier.containsKey(write.key())) {
+					this.written++;
+				}
+				else {
+					this.deleted++;
+				}
 			}
 			catch (EtcdException ex) {
 				if (ex.error() != EtcdError.LEASE_NOT_FOUND) {
 					throw ex;
 				}
-				this.expired++;
+				this.skipped.put(write.key(), SkipReason.EXPIRED);
 			}
 		}
+	}
+
+	private record Pending(ByteString key, CompletableFuture<Boolean> succeeded) {
 	}
 
 }

@@ -1,15 +1,30 @@
 package dev.kvserver.backup;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+import com.google.protobuf.ByteString;
+
+import dev.kvserver.server.backup.SkipReason;
+
 /**
  * The result of the restore of a prefix.
  *
  * @param state the state from which the keys were taken
- * @param written the number of keys that were missing or had another value
- * @param deleted the number of keys that did not exist in the state
+ * @param written the number of keys that have got their earlier value
+ * @param deleted the number of keys that were deleted, since the state does not have them
  * @param unchanged the number of keys that were equal
- * @param expired the number of keys that were left as they are, since their lease has
- * ended. A dry run counts them as written
+ * @param skipped the keys that were left alone, in ascending order, each with its reason
  */
-public record RestoredPrefix(RestoredState state, long written, long deleted, long unchanged, long expired) {
+public record RestoredPrefix(RestoredState state, long written, long deleted, long unchanged,
+		Map<ByteString, SkipReason> skipped) {
+
+	/** Copies and sorts the keys. */
+	public RestoredPrefix {
+		Map<ByteString, SkipReason> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+		sorted.putAll(skipped);
+		skipped = Collections.unmodifiableMap(sorted);
+	}
 
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -16,12 +17,14 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.backup.SkipReason;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.testing.Waiting;
 
@@ -106,13 +109,33 @@ class BackupsTests extends BackupFixture {
 		server.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()).join();
 		StoreContent before = StoreContent.of(server);
 		ByteString prefix = ByteString.copyFromUtf8("app/");
-		RestoredPrefix planned = backups().restore(point, prefix, server.store(), true);
-		assertThat(planned).isEqualTo(new RestoredPrefix(planned.state(), 3, 1, 198, 0));
+		RestoredPrefix planned = backups().restore(point, prefix, server.store(), Set.of(PrefixOption.DRY_RUN));
+		assertThat(planned).isEqualTo(new RestoredPrefix(planned.state(), 2, 1, 198,
+				Map.of(ByteString.copyFromUtf8("app/lock"), SkipReason.EXPIRED)));
 		assertThat(StoreContent.of(server)).isEqualTo(before);
-		RestoredPrefix done = backups().restore(point, prefix, server.store(), false);
-		assertThat(done).isEqualTo(new RestoredPrefix(done.state(), 2, 1, 198, 1));
+		RestoredPrefix done = backups().restore(point, prefix, server.store(), Set.of());
+		assertThat(done).isEqualTo(new RestoredPrefix(done.state(), 2, 1, 198, planned.skipped()));
 		assertThat(Stream.of("app/1", "app/2", "app/added", "app/lock", "app0").map((key) -> get(server, key)))
 			.containsExactly("old", "old", null, null, "new");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aKeyThatIsCreatedDuringTheRestoreOfItsPrefixStays(boolean onlyMissing) {
+		KvServer server = startVerified(null);
+		RestorePoint point = RestorePoint.at(archive(server, "a", "old"));
+		server.store().delete("a", TIMEOUT);
+		ByteString key = ByteString.copyFromUtf8("a");
+		try (Backups backups = new Backups(this.location, this.options.keys(), (step, done, total) -> {
+			if (step.equals(BackupProgress.WRITING_KEYS)) {
+				put(server, "a", "new");
+			}
+		})) {
+			RestoredPrefix done = backups.restore(point, key, server.store(),
+					onlyMissing ? Set.of(PrefixOption.ONLY_MISSING) : Set.of());
+			assertThat(done).isEqualTo(new RestoredPrefix(done.state(), 0, 0, 0, Map.of(key, SkipReason.CHANGED)));
+		}
+		assertThat(get(server, "a")).isEqualTo("new");
 	}
 
 	@Test

@@ -30,13 +30,13 @@ public record KvConsole(boolean readOnly) {
 
 	private static final Set<String> METHODS = Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn",
 			"etcdserverpb.KV/Compact", "etcdserverpb.KV/DeleteRange", "etcdserverpb.Watch/Watch",
-			"etcdserverpb.Lease/LeaseRevoke", "etcdserverpb.Lease/LeaseTimeToLive", "etcdserverpb.Auth/Authenticate",
-			"etcdserverpb.Auth/UserAdd", "etcdserverpb.Auth/UserGet", "etcdserverpb.Auth/UserList",
-			"etcdserverpb.Auth/UserDelete", "etcdserverpb.Auth/UserChangePassword", "etcdserverpb.Auth/UserGrantRole",
-			"etcdserverpb.Auth/UserRevokeRole", "etcdserverpb.Auth/RoleAdd", "etcdserverpb.Auth/RoleGet",
-			"etcdserverpb.Auth/RoleList", "etcdserverpb.Auth/RoleDelete", "etcdserverpb.Auth/RoleGrantPermission",
-			"etcdserverpb.Auth/RoleRevokePermission", "etcdserverpb.Cluster/MemberRemove",
-			"etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
+			"etcdserverpb.Lease/LeaseGrant", "etcdserverpb.Lease/LeaseRevoke", "etcdserverpb.Lease/LeaseTimeToLive",
+			"etcdserverpb.Auth/Authenticate", "etcdserverpb.Auth/UserAdd", "etcdserverpb.Auth/UserGet",
+			"etcdserverpb.Auth/UserList", "etcdserverpb.Auth/UserDelete", "etcdserverpb.Auth/UserChangePassword",
+			"etcdserverpb.Auth/UserGrantRole", "etcdserverpb.Auth/UserRevokeRole", "etcdserverpb.Auth/RoleAdd",
+			"etcdserverpb.Auth/RoleGet", "etcdserverpb.Auth/RoleList", "etcdserverpb.Auth/RoleDelete",
+			"etcdserverpb.Auth/RoleGrantPermission", "etcdserverpb.Auth/RoleRevokePermission",
+			"etcdserverpb.Cluster/MemberRemove", "etcdserverpb.Cluster/MemberPromote", "etcdserverpb.Maintenance/Alarm",
 			"etcdserverpb.Maintenance/Defragment", "etcdserverpb.Maintenance/Snapshot",
 			"etcdserverpb.Maintenance/MoveLeader", "inspectpb.Inspect/*");
 

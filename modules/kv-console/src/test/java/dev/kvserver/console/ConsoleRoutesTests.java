@@ -40,6 +40,7 @@ class ConsoleRoutesTests {
 			Compact              login  denied denied {"revision":1}
 			DeleteRange          login  denied denied {"key":"Yg=="}
 			Watch                login  denied ok     {"createRequest":{"key":"Yg=="}}
+			LeaseGrant           login  ok     denied {"TTL":60}
 			LeaseRevoke          login  denied denied {"ID":7}
 			LeaseTimeToLive      login  denied ok     {"ID":7,"keys":true}
 			Authenticate         ok     ok     ok     {"name":"alice","password":"secret"}
@@ -68,6 +69,7 @@ class ConsoleRoutesTests {
 			Search               login  ok     ok     {}
 			History              login  ok     ok     {}
 			Difference           login  ok     ok     {"from_revision":1}
+			Difference           login  ok     ok     {"from_revision":1,"undo":true}
 			Leases               login  ok     ok     {}
 			Queues               login  ok     ok     {}
 			Load                 login  denied ok     {}

@@ -50,7 +50,9 @@ final class BackupArguments {
 			  --data-dir DIR          A new or empty data directory, for a single server.
 
 			  --prefix PREFIX         The keys with this prefix in a running cluster. Newer keys there are deleted.
-			    --dry-run             Only count what would change.
+			                          Locks, elections and expired values are left alone and listed.
+			    --only-missing        Only create the keys that do not exist. Change and delete none.
+			    --dry-run             Only report what would happen.
 			    --endpoints URLS      The cluster, separated by commas. Default: $ETCDCTL_ENDPOINTS
 			    --user NAME:PASSWORD  The user. Default: $ETCDCTL_USER
 			    --password PASSWORD   The password, if --user is only a name. Default: $ETCDCTL_PASSWORD
@@ -65,9 +67,10 @@ final class BackupArguments {
 			"restore", Set.of("timeline", "revision", "time", "output", "data-dir", "prefix"));
 
 	private static final Map<String, Set<String>> OF_TARGET = Map.of("output", Set.of("keep-revision"), "data-dir",
-			Set.of(), "prefix", Set.of("dry-run", "endpoints", "user", "password", "cacert", "cert", "key"));
+			Set.of(), "prefix",
+			Set.of("dry-run", "only-missing", "endpoints", "user", "password", "cacert", "cert", "key"));
 
-	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run");
+	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing");
 
 	private final String command;
 

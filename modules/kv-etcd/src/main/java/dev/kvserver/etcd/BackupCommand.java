@@ -5,14 +5,17 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.Backups;
+import dev.kvserver.backup.PrefixOption;
 import dev.kvserver.backup.RestorePoint;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.GrpcKvStoreBuilder;
@@ -110,8 +113,15 @@ final class BackupCommand {
 		}
 		String prefix = this.arguments.text("prefix");
 		boolean dryRun = this.arguments.has("dry-run");
+		Set<PrefixOption> options = EnumSet.noneOf(PrefixOption.class);
+		if (dryRun) {
+			options.add(PrefixOption.DRY_RUN);
+		}
+		if (this.arguments.has("only-missing")) {
+			options.add(PrefixOption.ONLY_MISSING);
+		}
 		try (GrpcKvStore store = connect()) {
-			return BackupOutput.prefix(backups.restore(point, ByteString.copyFromUtf8(prefix), store, dryRun), prefix,
+			return BackupOutput.prefix(backups.restore(point, ByteString.copyFromUtf8(prefix), store, options), prefix,
 					dryRun);
 		}
 		catch (KvException ex) {

@@ -1,20 +1,27 @@
 package dev.kvserver.etcd;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
+import com.google.protobuf.ByteString;
 import dev.kvserver.backup.RestoredPrefix;
 import dev.kvserver.backup.RestoredState;
 import dev.kvserver.backup.TimelineSummary;
+import dev.kvserver.server.backup.SkipReason;
 import dev.kvserver.server.flags.GoText;
 
 /** The results of {@code etcd backup} as text. Times are valid for {@code --time}. */
 final class BackupOutput {
 
 	private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
+
+	private static final int LISTED_KEYS_MAX = 200;
 
 	private BackupOutput() {
 	}
@@ -74,9 +81,25 @@ final class BackupOutput {
 		return (dryRun ? "Dry run for the prefix " : "Restored the prefix ") + GoText.quote(prefix) + "\n"
 				+ origin(result.state()) + row(dryRun ? "To write" : "Written", result.written())
 				+ row(dryRun ? "To delete" : "Deleted", result.deleted()) + row("Unchanged", result.unchanged())
-				+ ((result.expired() > 0) ? row("Left out", result.expired() + ", whose leases have ended") : "")
+				+ skipped(result.skipped())
 				+ (dryRun ? "\nNothing was changed. To restore the keys, run the command without --dry-run.\n"
 						: "\nWatchers receive these changes as usual. Nothing needs a restart.\n");
+	}
+
+	private static String skipped(Map<ByteString, SkipReason> skipped) {
+		Map<SkipReason, List<ByteString>> groups = new EnumMap<>(SkipReason.class);
+		skipped.forEach((key, reason) -> groups.computeIfAbsent(reason, (absent) -> new ArrayList<>()).add(key));
+		StringBuilder text = new StringBuilder();
+		groups.forEach((reason, keys) -> {
+			text.append(row("Left alone", keys.size() + " (" + reason.text() + ")"));
+			keys.stream()
+				.limit(LISTED_KEYS_MAX)
+				.forEach((key) -> text.append("    " + GoText.quote(key.toStringUtf8()) + "\n"));
+			if (keys.size() > LISTED_KEYS_MAX) {
+				text.append("    and " + (keys.size() - LISTED_KEYS_MAX) + " more\n");
+			}
+		});
+		return text.toString();
 	}
 
 	private static String state(RestoredState state) {

@@ -22,7 +22,8 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * /a/\0.timer     on the lease of the directory, see {@link Upkeep}
  * /a/\0.last      the last name that POST has given in the directory
  * /a/\0.deleted   the Meta of its last deletion of a file, which a tombstone cannot hold
- * </pre> A key that a v3 client writes is a file, and implies its directories.
+ * </pre> A key that a v3 client writes is a file, and implies its directories. The core's
+ * {@code DescribedKey} reads Metas and timers, too, to restore times to live.
  */
 final class Layout {
 

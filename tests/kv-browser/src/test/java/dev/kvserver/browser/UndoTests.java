@@ -12,17 +12,29 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvLockListener;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvValues;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.testing.Waiting;
 
 import static dev.kvserver.browser.Tab.expect;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The history, undo, and the live view. */
 class UndoTests {
 
+	private static final Duration HOUR = Duration.ofHours(1);
+
 	@AutoClose
 	private final ConsoleServer kv = new ConsoleServer();
+
+	private final KvLocks locks = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
+	});
 
 	private final Tab tab = new Tab(this.kv.url());
 
@@ -32,11 +44,10 @@ class UndoTests {
 	}
 
 	@Test
-	void aDeletedPrefixReturnsWithoutItsLeasedKeys() {
+	void aDeletedPrefixReturnsWithoutItsLocks() throws InterruptedException {
 		IntStream.range(0, 1_200).forEach((i) -> this.kv.client.put("orders/" + i, Shop.order(i)));
 		Map<ByteString, ByteString> before = this.kv.all("orders/");
-		this.kv.client.put("orders/lock", ByteString.EMPTY, this.kv.client.lease(Duration.ofMinutes(1), (lost) -> {
-		}));
+		this.locks.acquire("lock");
 		this.tab.show("keys?prefix=orders/").loaded("keys").press("Delete");
 		expect(this.tab.dialog()).containsText("1,201 keys");
 		expect(this.tab.find("button.danger")).isDisabled();
@@ -50,6 +61,77 @@ class UndoTests {
 		expect(this.tab.dialog()).containsText("it is not atomic");
 		this.tab.agree("Undo");
 		assertThat(this.kv.all("orders/")).isEqualTo(before);
+	}
+
+	@Test
+	void expiringValuesReturnAndALockKeepsItsHolder() throws InterruptedException {
+		KvValues<String> orders = this.kv.client.values("orders/", KvCodec.text());
+		orders.put("deleted", "1", HOUR);
+		orders.put("revoked", "2", HOUR.multipliedBy(2));
+		for (String key : List.of("orders/plain", "orders/ended", "orders/ending")) {
+			this.kv.client.put(key, ByteString.EMPTY, this.kv.client.lease(HOUR, (lost) -> {
+			}));
+		}
+		List<String> returning = List.of("orders/deleted", "orders/revoked", "orders/plain");
+		List<Long> leases = returning.stream().map(this::lease).toList();
+		long ending = lease("orders/ending");
+		KvHold first = this.locks.acquire("lock");
+		first.close();
+		List.of("orders/revoked", "orders/ended").forEach((key) -> this.kv.client.revokeAsync(lease(key)).join());
+		this.kv.client.deleteAll("orders/");
+		KvHold second = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
+		}).acquire("lock");
+		this.tab.mayFail("kv/txn").show("keys?prefix=orders/&revision=" + first.token()).press("Return to this state");
+		expect(this.tab.dialog()).containsText("This creates 4 keys");
+		expect(this.tab.dialog().locator("summary small"))
+			.containsText(new String[] { "expired", "lock or election", "lock or election" });
+		this.kv.client.revokeAsync(ending).join();
+		this.tab.agree("Undo");
+		expect(this.tab.find(".toasts")).containsText("3 keys written. 1 key expired meanwhile.");
+		assertThat(returning.stream().map(this::lease)).isEqualTo(leases);
+		assertThat(this.kv.server.store().leaseKeepAlive(lease("orders/revoked")).join().getTTL()).isBetween(7_000L,
+				7_202L);
+		assertThat(this.kv.client.getAll("orders/lock/")).extracting(KvEntry::createRevision)
+			.containsExactly(second.token());
+	}
+
+	private long lease(String key) {
+		return requireNonNull(this.kv.client.get(key)).lease();
+	}
+
+	@Test
+	void onlyMissingKeysIsAChoice() {
+		this.kv.client.put("a", "old");
+		long revision = this.kv.client.put("b", "old");
+		this.kv.client.delete("a");
+		List.of("b", "c").forEach((key) -> this.kv.client.put(key, "new"));
+		this.tab.show("keys?revision=" + revision).press("Return to this state");
+		expect(this.tab.dialog()).containsText("deletes 1 key");
+		this.tab.field("Only missing keys").press("Enter");
+		this.tab.field("Only missing keys").check();
+		expect(this.tab.dialog()).containsText("It skips 2 keys");
+		this.tab.agree("Undo");
+		assertThat(Stream.of("a", "b", "c").map(this.kv::get)).containsExactly("old", "new", "new");
+	}
+
+	/** More than one page of values, and more than one transaction of operations. */
+	@Test
+	void keysOfTheV2ApiReturnInOneRevisionWithTheirDescriptions() {
+		this.kv.client.put("/v2/", "");
+		IntStream.range(0, 70)
+			.forEach((i) -> this.kv.client.txn(TxnRequest.newBuilder()
+				.addSuccess(Shop.put("/v2/" + i, "x".repeat(16_000)))
+				.addSuccess(Shop.put("/v2/" + i + "\0.meta", "{\"time\":1,\"ttl\":-1,\"refresh\":false}"))
+				.build()));
+		Map<ByteString, ByteString> before = this.kv.all("/v2/");
+		this.kv.client.deleteAll("/v2/");
+		this.tab.show("history").press(this.tab.row("more keys"), "Undo");
+		expect(this.tab.dialog()).containsText("This creates 71 keys");
+		this.tab.agree("Undo");
+		assertThat(this.kv.all("/v2/")).isEqualTo(before);
+		IntStream.range(0, 70)
+			.forEach((i) -> assertThat(requireNonNull(this.kv.client.get("/v2/" + i + "\0.meta")).modRevision())
+				.isEqualTo(requireNonNull(this.kv.client.get("/v2/" + i)).modRevision()));
 	}
 
 	@Test

@@ -35,6 +35,7 @@ import dev.kvserver.server.internal.store.mvcc.ChangeReader;
 import dev.kvserver.server.internal.store.mvcc.FolderReader;
 import dev.kvserver.server.internal.store.mvcc.KeySearch;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.UndoReader;
 import dev.kvserver.server.internal.store.mvcc.VisibleKeys;
 
 /**
@@ -63,7 +64,7 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 	 * @param store the keys
 	 * @param lessor the leases
 	 * @param times when revisions were applied
-	 * @param clock limits the duration of a search
+	 * @param clock limits the duration of a search, and says what has expired
 	 * @param member implements Overview and Load, which need all parts of the engine
 	 */
 	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock,
@@ -110,8 +111,13 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 
 	@Override
 	public void difference(DifferenceRequest request, StreamObserver<DifferenceResponse> observer) {
-		respond(InspectChecks.fault(request), observer,
-				(caller) -> new ChangeReader(visible(caller)).difference(request));
+		respond(InspectChecks.fault(request), observer, (caller) -> request.getUndo() ? undo(caller, request)
+				: new ChangeReader(visible(caller)).difference(request));
+	}
+
+	private DifferenceResponse undo(CallerRanges caller, DifferenceRequest request) {
+		return UndoReader.read(this.store, new KeyRanges(caller.readable()), request,
+				(key) -> this.lessor.find(key.getLease()) != null, this.clock.now());
 	}
 
 	@Override

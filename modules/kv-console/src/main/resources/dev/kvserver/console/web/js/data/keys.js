@@ -57,33 +57,42 @@ export function requireFit(bytes = 0) {
 /**
  * Writes changes in one transaction, unless someone else has changed one of the keys. A change has a key, the
  * KeyValue "before" that the user has seen, and the value "after". Either is undefined if there is no such key. A key
- * keeps its lease. Returns the new revision, or undefined if nothing was written.
+ * keeps its lease, unless the change has a "lease". The "undo" of a change can have further operations.
+ * Returns the new revision, or undefined if nothing was written.
  */
 export async function write(changes) {
 	const compare = changes.map(({ key, before }) => ({ key, target: 'MOD', mod_revision: before?.mod_revision ?? 0 }));
-	const success = changes.map(({ key, before, after }) => (after === undefined
-		? { request_delete_range: { key } }
-		: { request_put: { key, value: after, lease: before?.lease } }));
+	const success = changes.flatMap(operations);
 	const { succeeded, header } = await call('kv/txn', { compare, success });
 	return succeeded ? header.revision : undefined;
 }
 
-/** Splits changes into as few transactions as the limits of the server allow. */
-export function transactions(changes) {
-	return batches(changes, ({ key, after = '' }) => 2 * key.length + after.length, session.overview.max_request_bytes);
+function operations({ key, before, after, lease = before?.lease, undo }) {
+	const own = after === undefined ? { request_delete_range: { key } } : { request_put: { key, value: after, lease } };
+	return [own, ...(undo?.companions ?? [])];
 }
 
-function batches(items, bytesOf, bytesMax = BATCH_BYTES) {
+/** Splits changes into as few transactions as the limits of the server allow. */
+export function transactions(changes) {
+	const bytesOf = ({ key, after = '', undo }) => 2 * key.length + after.length
+		+ (undo?.companions ? JSON.stringify(undo.companions).length : 0);
+	return batches(changes, bytesOf, session.overview.max_request_bytes, (change) => operations(change).length);
+}
+
+function batches(items, bytesOf, bytesMax = BATCH_BYTES, countOf = () => 1) {
 	const all = [];
 	let bytes = Infinity;
+	let count = 0;
 	for (const item of items) {
 		const added = bytesOf(item) + OPERATION_BYTES;
-		if (bytes + added > bytesMax || all.at(-1).length === session.overview.max_txn_ops) {
+		if (bytes + added > bytesMax || count + countOf(item) > session.overview.max_txn_ops) {
 			all.push([]);
 			bytes = 0;
+			count = 0;
 		}
 		all.at(-1).push(item);
 		bytes += added;
+		count += countOf(item);
 	}
 	return all;
 }

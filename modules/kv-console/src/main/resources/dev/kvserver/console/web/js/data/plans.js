@@ -3,18 +3,22 @@
  * for write(). Those with a reason in "skipped" are only shown.
  */
 import { call } from '../core/api.js';
-import { readKeys, requireFit } from './keys.js';
+import { session } from '../core/session.js';
+import { readKeys, requireFit, write } from './keys.js';
 import { mayWrite, ofKey } from './ranges.js';
 
 /** What the page needs for a change besides its key and values. */
 const CHANGE_BYTES = 200;
 
+/** How often a transaction is repeated because one of its leases is gone. */
+const ATTEMPTS_MAX = 10;
+
 /**
  * Plans to undo what has happened to a prefix after the revision "from", up to the revision "to" or until now. With
- * "exact", the prefix is a single key.
+ * "exact", the prefix is a single key. The server decides what may return, by the rule of all restores.
  */
-export async function planUndo({ prefix, exact, from, to }, signal) {
-	const request = { prefix, exact, from_revision: from, to_revision: to };
+export async function planUndo({ prefix, exact, from, to, onlyMissing }, signal) {
+	const request = { prefix, exact, from_revision: from, to_revision: to, undo: true, only_missing: onlyMissing };
 	const differences = [];
 	let bytes = 0;
 	do {
@@ -32,32 +36,62 @@ export async function planUndo({ prefix, exact, from, to }, signal) {
 		.map((each) => ({ ...each[state], key: each.key }));
 	const earlier = await readKeys(existing('from'), from, signal);
 	const current = await readKeys(existing('current'), undefined, signal);
-	return differences
-		.map(({ key, to: undone }) => {
-			const change = plan(key, current.get(key), earlier.get(key));
-			const outdated = change.before?.mod_revision !== undone?.mod_revision;
-			return outdated ? { ...change, skipped: 'changed again later' } : change;
-		})
-		.filter(hasEffect);
+	return differences.map(({ key, to: undone, current: judged, undo }) => {
+		const [before, wanted] = [current.get(key), earlier.get(key)];
+		const outdated = [before, judged].some((state) => state?.mod_revision !== undone?.mod_revision);
+		const skipped = undo.skipped ?? (outdated ? 'changed again later' : undefined);
+		return { ...plan(key, before, wanted, skipped), lease: wanted?.lease ?? '0', undo };
+	});
 }
 
-/** Plans to set keys, given as { key, value, lease }. */
+/** Plans to set keys, given as { key, value, lease }. The leases of a file mean nothing in this store. */
 export async function planImport(entries, signal) {
 	const allowed = entries.filter(({ key }) => mayWrite(ofKey(key)));
 	const sizes = allowed.map(({ key, value }) => ({ key, value_bytes: value.length }));
 	const current = await readKeys(sizes, undefined, signal);
-	return entries.map((entry) => plan(entry.key, current.get(entry.key), entry)).filter(hasEffect);
+	return entries
+		.map((entry) => {
+			const before = current.get(entry.key);
+			return plan(entry.key, before, entry, before?.lease || entry.lease ? 'has a lease' : undefined);
+		})
+		.filter(({ before, after }) => before?.value !== after);
 }
 
-/** Keys with a lease belong to a client. A lock that returns without its holder would block its queue for ever. */
-function plan(key, before, wanted) {
-	const change = { key, before, after: wanted?.value };
-	if (!mayWrite(ofKey(key))) {
-		return { ...change, skipped: 'no permission' };
+function plan(key, before, wanted, skipped) {
+	return { key, before, after: wanted?.value, skipped: mayWrite(ofKey(key)) ? skipped : 'no permission' };
+}
+
+/** Writes one transaction of a plan, without the keys that have expired since the preview. Counts the others. */
+export async function writePlanned(changes, signal) {
+	for (let left = changes, attempts = 0; left.length > 0; left = await withLeases(left)) {
+		signal.throwIfAborted();
+		try {
+			if (!(await write(left))) {
+				throw new Error('Someone else has changed a key since this preview. Cancel, and start again.');
+			}
+			return left.length;
+		} catch (error) {
+			if (error.message !== 'etcdserver: requested lease not found' || ++attempts > ATTEMPTS_MAX) {
+				throw error;
+			}
+		}
 	}
-	return before?.lease || wanted?.lease ? { ...change, skipped: 'has a lease' } : change;
+	return 0;
 }
 
-function hasEffect({ before, after }) {
-	return before?.value !== after;
+/** Grants the leases that are gone before their deadline. Returns the changes that have their lease, or need none. */
+async function withLeases(changes) {
+	const deadlines = new Map(changes.map(({ undo }) => [undo.lease, undo.deadline_millis ?? 0]));
+	const ended = new Set();
+	for (const [ID, deadline] of deadlines) {
+		if (ID && !(await call('lease/timetolive', { ID })).grantedTTL) {
+			const TTL = Math.ceil((deadline - session.overview.now_millis) / 1000);
+			if (TTL > 0) {
+				await call('lease/grant', { ID, TTL });
+			} else {
+				ended.add(ID);
+			}
+		}
+	}
+	return changes.filter(({ undo }) => !ended.has(undo.lease));
 }

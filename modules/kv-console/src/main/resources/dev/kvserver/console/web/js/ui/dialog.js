@@ -8,7 +8,9 @@ const TOAST_MILLIS = 6000;
  * Shows what an action will do, and runs it when the user agrees. The options are:
  *
  *   title, action   the heading, and the label of the button
- *   load(signal)    optional: reads what the user has to see first
+ *   load(signal, chosen)
+ *                   optional: reads what the user has to see first
+ *   choice          optional: the label of a checkbox, each change of which loads again
  *   body(loaded)    the content; its inputs have names
  *   ready(loaded)   optional: whether there is anything to do
  *   run(fields, loaded, { signal, report })
@@ -21,9 +23,20 @@ export function confirm(options) {
 	const closed = new AbortController();
 	const state = { loading: Boolean(options.load), typed: '' };
 	const update = (changes) => render(content(options, Object.assign(state, changes), handlers), dialog);
+	let loads = 0;
+	const load = (chosen) => {
+		const own = ++loads;
+		const show = (changes) => own === loads && update(changes);
+		options.load?.(closed.signal, chosen)
+			.then((loaded) => show({ loaded, loading: false }), (error) => show({ error }));
+	};
 	const handlers = {
 		cancel: () => dialog.close(),
 		type: (event) => update({ typed: event.target.value }),
+		choose(event) {
+			update({ loading: true, error: undefined });
+			load(event.target.checked);
+		},
 		async submit(event) {
 			event.preventDefault();
 			const fields = Object.fromEntries(new FormData(event.target));
@@ -54,7 +67,7 @@ export function confirm(options) {
 	});
 	update({});
 	dialog.showModal();
-	options.load?.(closed.signal).then((loaded) => update({ loaded, loading: false }), (error) => update({ error }));
+	load(false);
 }
 
 function content(options, state, handlers) {
@@ -65,6 +78,7 @@ function content(options, state, handlers) {
 	return html`<form @submit=${handlers.submit}>
 		<h2>${options.title}</h2>
 		<div class="body">
+			${options.choice ? choiceField(options.choice, state.running, handlers.choose) : nothing}
 			${state.loading ? waiting : options.body(state.loaded)}
 			${ready && options.typed ? typedField(options.typed, handlers.type) : nothing}
 		</div>
@@ -75,6 +89,13 @@ function content(options, state, handlers) {
 			<button class=${options.danger ? 'danger' : 'primary'} ?disabled=${blocked}>${options.action}</button>
 		</footer>
 	</form>`;
+}
+
+function choiceField(label, disabled, onChange) {
+	// The checkbox has the focus when the dialog opens, and Enter must not agree by accident.
+	const ignoreEnter = (event) => event.key === 'Enter' && event.preventDefault();
+	return html`<label>
+		<input type="checkbox" ?disabled=${disabled} @change=${onChange} @keydown=${ignoreEnter}> ${label}</label>`;
 }
 
 function typedField(text, onInput) {

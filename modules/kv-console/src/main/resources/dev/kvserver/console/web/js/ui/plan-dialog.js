@@ -1,8 +1,8 @@
 /* The dialogs that show a plan, and then write it. */
 import { html, nothing } from 'lit';
 import { count, integer } from '../core/format.js';
-import { transactions, write } from '../data/keys.js';
-import { planUndo } from '../data/plans.js';
+import { transactions } from '../data/keys.js';
+import { planUndo, writePlanned } from '../data/plans.js';
 import { confirm } from './dialog.js';
 import './difference.js';
 import { badge, keyText, moreKeys, notice } from './parts.js';
@@ -21,12 +21,13 @@ const OPEN_MAX = 3;
 
 /** Offers to undo changes; see planUndo(). */
 export function confirmUndo(title, changes) {
-	confirmPlan({ title, action: 'Undo', load: (signal) => planUndo(changes, signal) });
+	const load = (signal, onlyMissing) => planUndo({ ...changes, onlyMissing }, signal);
+	confirmPlan({ title, action: 'Undo', load, choice: changes.exact ? undefined : 'Only missing keys' });
 }
 
 /** Offers to write the plan that "load" returns. */
-export function confirmPlan({ title, action, load }) {
-	confirm({ title, action, load, wide: true, body, run, ready: (plan) => wanted(plan).length > 0 });
+export function confirmPlan({ title, action, load, choice }) {
+	confirm({ title, action, load, choice, wide: true, body, run, ready: (plan) => wanted(plan).length > 0 });
 }
 
 function wanted(plan) {
@@ -81,11 +82,7 @@ async function run(fields, plan, { signal, report }) {
 	let written = 0;
 	try {
 		for (const transaction of transactions(changes)) {
-			signal.throwIfAborted();
-			if (!(await write(transaction))) {
-				throw new Error('Someone else has changed a key since this preview. Cancel, and start again.');
-			}
-			written += transaction.length;
+			written += await writePlanned(transaction, signal);
 			report(`${integer(written)} of ${count(changes.length, 'key')}`);
 		}
 	} catch (error) {
@@ -93,5 +90,6 @@ async function run(fields, plan, { signal, report }) {
 		const reason = signal.aborted ? 'The rest was canceled.' : error.message;
 		throw written > 0 ? new Error(`${done} ${reason}`) : error;
 	}
-	return `${count(written, 'key')} written.`;
+	const expired = written < changes.length ? ` ${count(changes.length - written, 'key')} expired meanwhile.` : '';
+	return `${count(written, 'key')} written.${expired}`;
 }

@@ -1,0 +1,189 @@
+package dev.kvserver.server.backup;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.mvccpb.KeyValue;
+
+/**
+ * Decides what happens to a key when a part of a running store returns to an earlier
+ * state. The restore of a prefix and the console's undo both ask this class. It writes
+ * nothing, and blocks only if its arguments do.
+ * <p>
+ * Clients do not go back in time with the keys. If the key of a holder were deleted, or
+ * that of an earlier one returned, a lock would have two holders. The store does not
+ * record what a key is for. Queues are recognized by their names, but a lock can also be
+ * any single key on a lease. So no key is taken from a lease that a client can renew.
+ */
+public final class RestoreRule {
+
+	/**
+	 * Values of this size and above are only compared, so a hash can stand for them,
+	 * except in keys with a null byte.
+	 */
+	public static final int OPAQUE_VALUE_BYTES = 32;
+
+	private static final ByteString SLASH = ByteString.copyFromUtf8("/");
+
+	private static final Pattern ENDS_WITH_LEASE = Pattern.compile("/[0-9a-f]{8,16}\\z");
+
+	private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
+
+	/** The v2 API has no deeper directories, even with the slashes of its prefix. */
+	private static final int DIRECTORIES_MAX = 100;
+
+	private final State earlier;
+
+	private final State current;
+
+	private final Predicate<KeyValue> leaseExists;
+
+	private final boolean onlyMissing;
+
+	/**
+	 * Creates the rule for two states.
+	 * @param earlier the state to return to
+	 * @param current the present state
+	 * @param leaseExists whether the lease of an earlier key still exists
+	 * @param onlyMissing whether no existing key is changed or deleted
+	 */
+	public RestoreRule(State earlier, State current, Predicate<KeyValue> leaseExists, boolean onlyMissing) {
+		this.earlier = earlier;
+		this.current = current;
+		this.leaseExists = leaseExists;
+		this.onlyMissing = onlyMissing;
+	}
+
+	/**
+	 * Decides about a key.
+	 * @param key the key
+	 * @param now the time of day
+	 * @return what to do
+	 */
+	public Step decide(ByteString key, Instant now) {
+		ByteString owner = DescribedKey.ownerOf(key);
+		if (owner != null && (this.earlier.get(owner) != null || this.current.get(owner) != null)) {
+			return Nothing.COMPANION;
+		}
+		DescribedKey wanted = DescribedKey.read(this.earlier, key);
+		DescribedKey found = DescribedKey.read(this.current, key);
+		if (isContender(wanted.stored()) || isContender(found.stored())) {
+			return new Skip(SkipReason.LOCK);
+		}
+		if (wanted.hasContentOf(found)) {
+			return Nothing.UNCHANGED;
+		}
+		if (this.onlyMissing && found.stored() != null) {
+			return new Skip(SkipReason.EXISTS);
+		}
+		if (isRenewable(found.lease()) && found.lease() != wanted.lease()) {
+			return new Skip(SkipReason.HELD);
+		}
+		if (wanted.stored() != null && (hasExpired(wanted, now) || isInExpiredDirectory(key, now))) {
+			return new Skip(SkipReason.EXPIRED);
+		}
+		return new Write(wanted.lease(), wanted.deadline(), wanted.companionsReplacing(found));
+	}
+
+	private static boolean isContender(@Nullable KeyValue key) {
+		if (key == null || key.getLease() == 0) {
+			return false;
+		}
+		return key.getKey().endsWith(QueueKeys.key(SLASH, key.getLease())) || isShedLock(key);
+	}
+
+	/** An extended lock keeps the name of its first lease. Its value is its end. */
+	private static boolean isShedLock(KeyValue key) {
+		return isRenewable(key.getLease()) && key.getValue().size() < OPAQUE_VALUE_BYTES
+				&& INSTANT.matcher(key.getValue().toStringUtf8()).matches()
+				&& ENDS_WITH_LEASE.matcher(key.getKey().toString(StandardCharsets.ISO_8859_1)).find();
+	}
+
+	private static boolean isRenewable(long lease) {
+		return lease != 0 && DeadlineLeases.deadline(lease) == null;
+	}
+
+	private boolean hasExpired(DescribedKey key, Instant now) {
+		Instant deadline = key.deadline();
+		if (deadline != null) {
+			return !now.isBefore(deadline);
+		}
+		KeyValue leased = key.leased();
+		return leased != null && !this.leaseExists.test(leased);
+	}
+
+	/** The content of a directory of the v2 API ends with it, but is not on its lease. */
+	private boolean isInExpiredDirectory(ByteString key, Instant now) {
+		int depth = 0;
+		for (int end = 1; end < key.size() && depth < DIRECTORIES_MAX; end++) {
+			if (key.byteAt(end - 1) == '/') {
+				depth++;
+				ByteString directory = key.substring(0, end);
+				Instant expiration = DescribedKey.read(this.earlier, directory).expiration();
+				if (expiration != null && !now.isBefore(expiration) && this.current.get(directory) == null) {
+					return true;
+				}
+			}
+		}
+		return false;
+	}
+
+	/** The keys at one time. */
+	@FunctionalInterface
+	public interface State {
+
+		/**
+		 * Reads a key.
+		 * @param key the key
+		 * @return its value, lease and revision, {@code null} if it does not exist
+		 */
+		@Nullable KeyValue get(ByteString key);
+
+	}
+
+	/** What to do with a key. */
+	public sealed interface Step permits Nothing, Skip, Write {
+
+	}
+
+	/** There is nothing to write and nothing to list. */
+	public enum Nothing implements Step {
+
+		/** The key is as it was. */
+		UNCHANGED,
+
+		/** The key only describes another one, and is part of that one's step. */
+		COMPANION
+
+	}
+
+	/**
+	 * The key is left as it is, and listed.
+	 *
+	 * @param reason why
+	 */
+	public record Skip(SkipReason reason) implements Step {
+	}
+
+	/**
+	 * The key gets its earlier value and lease, or is deleted if it did not exist. The
+	 * transaction must require that the key is still as in the present state.
+	 *
+	 * @param lease the lease that the transaction needs, 0 for none
+	 * @param deadline until when that lease is granted again if it is gone; {@code null}
+	 * if the key then counts as expired
+	 * @param companions further operations of the same transaction
+	 */
+	public record Write(long lease, @Nullable Instant deadline, List<RequestOp> companions) implements Step {
+	}
+
+}

@@ -1,0 +1,107 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+import java.time.Instant;
+import java.util.function.Predicate;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.inspectpb.DifferenceRequest;
+import dev.kvserver.proto.inspectpb.DifferenceResponse;
+import dev.kvserver.proto.inspectpb.KeyDifference;
+import dev.kvserver.proto.inspectpb.UndoStep;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.backup.RestoreRule;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.key.KeyPage;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.key.KeyRanges;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Adds to each difference what {@link RestoreRule} says about its key. That takes values
+ * from the disk, so their size limits a page, too. One instance for each page.
+ */
+public final class UndoReader {
+
+	private final VisibleKeys keys;
+
+	private final Values values;
+
+	/** What was read for the current key. */
+	private long readBytes;
+
+	private UndoReader(StoreView view, KeyRanges readable) {
+		this.keys = new VisibleKeys(view, readable);
+		this.values = view.values();
+	}
+
+	/**
+	 * Reads one page of the latest view. Blocks on the disk.
+	 * @param store the store
+	 * @param readable the keys that the caller may read
+	 * @param request the request
+	 * @param leaseExists whether the lease of a key exists
+	 * @param now the time of day
+	 * @return the page, without the keys for which there is nothing to do or to list
+	 * @throws dev.kvserver.api.EtcdException {@code FUTURE_REV} or {@code COMPACTED}
+	 */
+	public static DifferenceResponse read(MvccStore store, KeyRanges readable, DifferenceRequest request,
+			Predicate<KeyValue> leaseExists, Instant now) {
+		while (true) {
+			StoreView view = store.view();
+			try {
+				return new UndoReader(view, readable).page(request, leaseExists, now);
+			}
+			catch (StaleViewException ex) {
+				if (store.view() == view) {
+					throw new IllegalStateException("a value is missing at revision " + view.revision(), ex);
+				}
+			}
+		}
+	}
+
+	private DifferenceResponse page(DifferenceRequest request, Predicate<KeyValue> leaseExists, Instant now) {
+		DifferenceResponse all = new ChangeReader(this.keys).difference(request);
+		RestoreRule rule = new RestoreRule((key) -> get(key, request.getFromRevision()),
+				(key) -> get(key, this.keys.revision()), leaseExists, request.getOnlyMissing());
+		DifferenceResponse.Builder response = all.toBuilder().clearDifferences();
+		KeyPage page = new KeyPage(request.getLimit());
+		for (KeyDifference difference : all.getDifferencesList()) {
+			if (page.isFull()) {
+				return response.setNext(difference.getKey()).build();
+			}
+			this.readBytes = 0;
+			RestoreRule.Step step = rule.decide(difference.getKey(), now);
+			page.add(this.readBytes);
+			if (step instanceof RestoreRule.Skip skip) {
+				response.addDifferences(
+						difference.toBuilder().setUndo(UndoStep.newBuilder().setSkipped(skip.reason().text())));
+			}
+			else if (step instanceof RestoreRule.Write write) {
+				response.addDifferences(difference.toBuilder().setUndo(message(write)));
+			}
+		}
+		return response.build();
+	}
+
+	private @Nullable KeyValue get(ByteString key, long revision) {
+		KeyIndex index = this.keys.first(KeyRange.single(Bytes.of(key)), revision);
+		if (index == null) {
+			return null;
+		}
+		KeyValue stored = this.values.keyValue(requireNonNull(index.at(revision)));
+		this.readBytes += stored.getSerializedSize();
+		return stored;
+	}
+
+	private static UndoStep.Builder message(RestoreRule.Write write) {
+		Instant deadline = write.deadline();
+		return UndoStep.newBuilder()
+			.setLease(write.lease())
+			.setDeadlineMillis((deadline != null) ? deadline.toEpochMilli() : 0)
+			.addAllCompanions(write.companions());
+	}
+
+}

@@ -1,0 +1,12 @@
+package dev.kvserver.backup;
+
+/** A choice for the restore of a prefix. */
+public enum PrefixOption {
+
+	/** Changes nothing, and reports what a restore would do now. */
+	DRY_RUN,
+
+	/** Only creates keys that do not exist. Changes and deletes none. */
+	ONLY_MISSING
+
+}
