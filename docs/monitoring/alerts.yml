@@ -144,7 +144,9 @@ groups:
           severity: critical
         annotations:
           summary: Member {{ $labels.member }} of {{ $labels.job }} has the alarm {{ $labels.type }}.
-          description: The cluster refuses writes. Remove the cause, and then run 'etcdctl alarm disarm'.
+          description: >-
+            The cluster refuses writes. Remove the cause, and then run 'etcdctl alarm disarm'. With the autopilot, a
+            lack of space only stops writes if the member is 0, which means the cluster, and its alarm ends by itself.
 
       - alert: KvSlowSyncs
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(kv_log_syncs_buckets_total[5m]))) > 0.5

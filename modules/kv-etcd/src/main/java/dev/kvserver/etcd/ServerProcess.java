@@ -25,6 +25,7 @@ import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
@@ -156,9 +157,15 @@ final class ServerProcess {
 		}
 	}
 
-	/** Creates an exception with the message that etcd logs for all reasons. */
+	/**
+	 * Creates an exception with the message that etcd logs for all reasons. A restore has
+	 * its own, since etcd makes none at its start.
+	 */
 	private static FatalException failure(Exception reason, String withoutFile) {
 		for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
+			if (cause instanceof RestoreException) {
+				return new FatalException("restore failed", "error", String.valueOf(reason.getMessage()));
+			}
 			if (cause instanceof NoSuchFileException ex) {
 				return new FatalException(withoutFile, "error", GoFiles.cannotOpen(ex.getFile(), ex));
 			}

@@ -138,6 +138,15 @@ class ServerProcessTests {
 	}
 
 	@Test
+	void failedRestoreIsCalledSo() throws FlagException, IOException {
+		FlagValues flags = flags();
+		Path database = Files.createDirectories(this.directory.resolve("data/member/snap")).resolve("db");
+		Files.writeString(database, "no database");
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> new ServerProcess(flags, Map.of()).start())
+			.withMessage("restore failed");
+	}
+
+	@Test
 	void peerPortIsOpenedBeforeDataIsStored() throws FlagException, FatalException, IOException, InterruptedException {
 		FlagValues flags = flags();
 		try (KvServer server = new ServerProcess(flags, Map.of()).start()) {

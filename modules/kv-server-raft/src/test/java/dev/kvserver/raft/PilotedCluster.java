@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -61,6 +62,10 @@ final class PilotedCluster implements AutoCloseable {
 
 	KvServerExtensions extensions = KvServerExtensions.NONE;
 
+	/** Opens a replica, and can give it other options or another disk. */
+	BiFunction<Integer, KvServerOptions.Builder, KvServer> opener = (replica, options) -> KvServer
+		.open(options.build());
+
 	PilotedCluster(Path directory, int replicas, int size) {
 		this.directory = directory;
 		this.replicas = replicas;
@@ -85,13 +90,13 @@ final class PilotedCluster implements AutoCloseable {
 
 	void start(int... started) {
 		for (int replica : started) {
-			KvServer server = KvServer.open(options(replica));
+			KvServer server = this.opener.apply(replica, options(replica));
 			this.servers.put(replica, server);
 			server.listen(this.extensions);
 		}
 	}
 
-	private KvServerOptions options(int replica) {
+	private KvServerOptions.Builder options(int replica) {
 		Map<String, List<String>> voters = new TreeMap<>();
 		Map<String, List<String>> spares = new TreeMap<>();
 		for (int i = 0; i < this.replicas; i++) {
@@ -108,8 +113,7 @@ final class PilotedCluster implements AutoCloseable {
 			.restore((this.snapshot != null) ? new RestoreOptions(this.snapshot, 0) : null)
 			.port(this.clientPort.apply(port(replica, 0)).build())
 			.auth(this.auth)
-			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(TLS).build(), peers))
-			.build();
+			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(TLS).build(), peers));
 	}
 
 	private PortOptions.Builder port(int replica, int port) {

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
  * Rejects requests that need space while the disk is almost full, so that there is space
  * left for the log, the database and deletions. A single server reports a NOSPACE alarm,
  * which ends by itself. A member of a cluster also has to store the writes of the others,
- * so it raises the alarm for all. Used by one thread; blocks on the disk.
+ * so it raises the alarm for all, unless an autopilot decides that. Used by one thread;
+ * blocks on the disk.
  */
 public final class DiskAlarm {
 
@@ -23,6 +24,8 @@ public final class DiskAlarm {
 
 	private final Runnable outOfSpace;
 
+	private final boolean piloted;
+
 	private boolean raised;
 
 	/**
@@ -32,12 +35,14 @@ public final class DiskAlarm {
 	 * log segments can be deleted
 	 * @param quota rejects requests while the alarm is active
 	 * @param outOfSpace called repeatedly while the disk or the memory is almost full
+	 * @param piloted whether the cluster has an autopilot
 	 */
-	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace) {
+	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean piloted) {
 		this.freeSpace = freeSpace;
 		this.bytesMin = bytesMin;
 		this.quota = quota;
 		this.outOfSpace = outOfSpace;
+		this.piloted = piloted;
 	}
 
 	/** Checks the free space, and raises or ends the alarm. */
@@ -56,8 +61,10 @@ public final class DiskAlarm {
 		this.raised = full;
 		this.quota.setDiskFull(full);
 		if (full) {
-			logger.warn("The disk with the data has less than {} MB of free space. Writes that need space are rejected "
-					+ "until there is more", this.bytesMin >> 20);
+			logger.warn(
+					"The disk with the data has less than {} MB of free space. Writes that need space are rejected "
+							+ "until there is more{}",
+					this.bytesMin >> 20, this.piloted ? ", unless a majority of the members has space" : "");
 		}
 		else {
 			logger.info("The disk with the data has enough free space again. Writes are accepted");
@@ -70,6 +77,14 @@ public final class DiskAlarm {
 	 */
 	public boolean allowsOpening() {
 		return hasSpaceToOpen() && this.freeSpace.isWritable();
+	}
+
+	/**
+	 * Whether a failure of the disk was to be expected: with an autopilot, the others go
+	 * on writing until it is full.
+	 */
+	public boolean expectsFailure() {
+		return this.piloted && !hasSpaceToOpen();
 	}
 
 	public boolean hasSpaceToOpen() {

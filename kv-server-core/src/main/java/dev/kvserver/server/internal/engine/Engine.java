@@ -168,6 +168,10 @@ public final class Engine implements AutoCloseable {
 		LoopThread thread = resources.make("kv-watch", loop);
 		loop.onWork(thread::wakeUp);
 		thread.start();
+		if (options.cluster().autopilot() != null) {
+			// The others go on without a failed member, so its watchers have to move.
+			resources.failure().onDown(thread::close);
+		}
 		return loop;
 	}
 

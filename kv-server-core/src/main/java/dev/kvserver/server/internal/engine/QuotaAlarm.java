@@ -65,7 +65,7 @@ final class QuotaAlarm implements Runnable {
 			this.own = true;
 		}
 		if (this.alarms.isStored(AlarmType.NOSPACE)) {
-			logger.warn("The alarm NOSPACE is active. It ends when the member that has raised it has space again. "
+			logger.warn("The alarm NOSPACE is active. It ends when there is space again. "
 					+ "If it stays, delete keys or increase 'kv.server.store.quota', the heap or the disk, "
 					+ "and run 'etcdctl alarm disarm'");
 		}

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.engine;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 import dev.kvserver.server.internal.engine.startup.OpenedData;
@@ -23,8 +24,9 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 
 	/**
 	 * A single server only reports the alarm while its disk or heap is full. A member of
-	 * a cluster raises it for all. If history is compacted early, it makes room for
-	 * writes, so the quota does not count it.
+	 * a cluster raises it for all. With an autopilot, it only reports it, too, and the
+	 * leader decides for all. If history is compacted early, it makes room for writes, so
+	 * the quota does not count it.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
 			Consensus consensus, HeapQuota heap) {
@@ -32,14 +34,23 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : data.storage()::sizeBytes;
-		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, alarm, heap);
 		boolean alone = consensus.leadership().isAlone();
-		alarms.setTemporary(() -> (alone && quota.isOutOfSpace()) ? alarm.member() : null);
-		Runnable onFull = alone ? () -> {
-		} : alarm;
+		boolean piloted = options.cluster().autopilot() != null;
+		Runnable noAlarm = () -> {
+		};
+		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, piloted ? noAlarm : alarm, heap);
+		BooleanSupplier reported = piloted ? () -> !quota.shortage().isEmpty() : () -> alone && quota.isOutOfSpace();
+		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
 		FreeSpace freeSpace = data.freeSpace();
-		return new SpaceLimits(quota, alarm,
-				(freeSpace != null) ? new DiskAlarm(freeSpace, segmentBytes, quota, onFull) : null);
+		if (freeSpace == null) {
+			return new SpaceLimits(quota, alarm, null);
+		}
+		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || piloted) ? noAlarm : alarm, piloted);
+		if (piloted) {
+			// The leader must not count on a member that has not looked yet.
+			disk.check();
+		}
+		return new SpaceLimits(quota, alarm, disk);
 	}
 
 }

@@ -40,6 +40,7 @@ import static java.util.Objects.requireNonNull;
  * <ul>
  * <li>whether it runs a member itself ({@link Placement});
  * <li>on the leader, the next change of members ({@link Plan});
+ * <li>on the leader, whether there is space for writes ({@link SpaceRule});
  * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
  * <li>what the operator should know ({@link ClusterReport}).
  * </ul>
@@ -79,6 +80,9 @@ public final class Autopilot implements AutoCloseable {
 
 	/** Whether this member is going to be removed, and another one takes its calls. */
 	private volatile boolean leaving;
+
+	/** Whether the member that would take the calls of this one has space. */
+	private volatile boolean spaceElsewhere;
 
 	/** Blocks on the disk. */
 	public Autopilot(Server server, ConsensusProvider provider) {
@@ -183,17 +187,23 @@ public final class Autopilot implements AutoCloseable {
 
 	/** Returns the store for the next call of the application. */
 	public KvStore store() {
-		Engine engine = this.leaving ? null : this.own.serving();
+		Engine engine = local();
 		return (engine != null) ? engine.embedded() : this.routed;
 	}
 
 	/** Whether the next call of a client has to go to another member. */
 	public boolean forwards() {
-		if (!this.leaving && this.own.serving() != null) {
+		if (local() != null) {
 			return false;
 		}
 		Engine engine = this.server.engine();
 		return engine == null || engine.membership().isLearner() || this.routes.find(Routes.ANY) != null;
+	}
+
+	/** Returns the engine, unless another member serves the next call better. */
+	private @Nullable Engine local() {
+		Engine engine = this.leaving ? null : this.own.serving();
+		return (engine != null && this.spaceElsewhere && !engine.quota().shortage().isEmpty()) ? null : engine;
 	}
 
 	public Routes routes() {
@@ -268,6 +278,8 @@ public final class Autopilot implements AutoCloseable {
 
 		private final Notices notices = new Notices();
 
+		private final SpaceRule space = new SpaceRule();
+
 		private @Nullable Survey last;
 
 		private boolean settled;
@@ -287,7 +299,8 @@ public final class Autopilot implements AutoCloseable {
 				Survey survey = survey(false);
 				Autopilot.this.unseen.set(survey);
 				Autopilot.this.server.wakeUp();
-				changing = lead(survey) || survey.leader() == null
+				boolean scarce = this.space.enforce(survey, Autopilot.this.server.engine());
+				changing = lead(survey) || scarce || survey.leader() == null
 						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
 						|| (Survey.leads(survey.self()) && !this.settled);
 			}
@@ -329,8 +342,8 @@ public final class Autopilot implements AutoCloseable {
 			ClusterReport report = new ClusterReport(survey);
 			Placement place = Autopilot.this.placement;
 			this.settled = report.isSettled();
-			Autopilot.this.status = report
-				.status(List.of(place.problem(), place.force().warning(survey), this.refusal));
+			Autopilot.this.status = report.status(
+					List.of(place.problem(), place.force().warning(survey), this.refusal, SpaceRule.warning(survey)));
 			this.notices.update(Autopilot.this.status, System.nanoTime());
 			return survey;
 		}
@@ -355,7 +368,7 @@ public final class Autopilot implements AutoCloseable {
 		}
 
 		/**
-		 * Prefers members that stay, then those with a leader, then the leader itself.
+		 * Prefers members that stay, then those with space, then the leader itself.
 		 */
 		private void route(Survey survey) {
 			ReplicaState leader = survey.leader();
@@ -364,7 +377,10 @@ public final class Autopilot implements AutoCloseable {
 				.skip(1)
 				.filter((each) -> each.getServing() && survey.isRelated(each)
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
-				.sorted(Comparator.comparing(Survey::wantsToVote).thenComparing(Survey::leads).reversed())
+				.sorted(Comparator.comparing(Survey::wantsToVote)
+					.thenComparing(SpaceRule::hasSpace)
+					.thenComparing(Survey::leads)
+					.reversed())
 				.toList();
 			List<Routes.Target> targets = new ArrayList<>();
 			for (ReplicaState member : serving) {
@@ -374,6 +390,7 @@ public final class Autopilot implements AutoCloseable {
 				}
 			}
 			Autopilot.this.routes.update(targets);
+			Autopilot.this.spaceElsewhere = !serving.isEmpty() && SpaceRule.hasSpace(serving.get(0));
 			Autopilot.this.leaving = !Survey.wantsToVote(survey.self())
 					&& serving.stream().anyMatch(Survey::wantsToVote);
 		}

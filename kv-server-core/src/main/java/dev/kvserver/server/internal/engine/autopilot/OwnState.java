@@ -110,6 +110,7 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			.setHasData(state.getHasData() || leadership.hasLeader())
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())
+			.setShortage(engine.quota().shortage())
 			.setLeaderId(led ? leadership.leaderId() : Leadership.NO_LEADER)
 			.setTerm(leadership.term())
 			.setCommittedIndex(engine.consensus().committedIndex())

@@ -137,9 +137,10 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 		});
 		this.supervisor = new Supervisor(new SupervisedEngine(), policy.action(), this.liveness, Clock.system());
-		this.supervision = new LoopThread("kv-supervisor", new TurnAgent(this.supervisor, this.missingLeader),
-				(failure) -> {
-				});
+		TurnAgent warnings = new TurnAgent(this.missingLeader,
+				new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
+		this.supervision = new LoopThread("kv-supervisor", new TurnAgent(this.supervisor, warnings), (failure) -> {
+		});
 		try {
 			start((consensus != null) ? consensus.services() : List.of());
 			this.supervision.start();

@@ -47,7 +47,8 @@ final class Supervisor implements Agent {
 
 	/**
 	 * Whether the engine has to be replaced without a failure: the leader has sent a
-	 * snapshot, or another member joins a single server.
+	 * snapshot, or another member joins a single server. Also if it waits for space
+	 * instead of ending the process.
 	 */
 	private boolean planned;
 
@@ -91,7 +92,7 @@ final class Supervisor implements Agent {
 	}
 
 	/** Without memory, even logging can fail. The next turn tries again. */
-	private static void logFailure(Throwable ex) {
+	static void logFailure(Throwable ex) {
 		try {
 			logger.warn("The KV server could not be checked. This is tried again", ex);
 		}
@@ -169,6 +170,14 @@ final class Supervisor implements Agent {
 			this.dueNanos = this.clock.nanoTime();
 			return;
 		}
+		if (this.action == FailurePolicy.Action.EXIT && isFilledUp(engine)) {
+			// A new process could not start, and this one can pass its calls on.
+			logger.error("The disk of this member is full. It returns when there is space", failure.cause());
+			this.planned = true;
+			engine.shutDown();
+			this.dueNanos = this.clock.nanoTime() + PAUSE_MIN_NANOS;
+			return;
+		}
 		this.removed = failure.cause() instanceof MembershipException;
 		this.liveness.down();
 		engine.shutDown();
@@ -189,6 +198,11 @@ final class Supervisor implements Agent {
 			// As in etcd, a removed member exits with 0, so that it is not restarted.
 			exit((failure.cause() instanceof MembershipException left && left.isRemoval()) ? 0 : EXIT_CODE);
 		}
+	}
+
+	private static boolean isFilledUp(Engine engine) {
+		DiskAlarm disk = engine.diskAlarm();
+		return disk != null && !engine.failure().isBroken() && disk.expectsFailure();
 	}
 
 	private void grow() {

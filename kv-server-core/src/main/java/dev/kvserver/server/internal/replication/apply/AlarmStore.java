@@ -13,13 +13,17 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The active alarms (etcd-contract section 2.12). The apply thread changes them, any
  * thread can read them.
  */
 public final class AlarmStore {
+
+	private static final Logger logger = LimitedLogger.getLogger(AlarmStore.class);
 
 	private static final byte[] NO_VALUE = {};
 
@@ -132,6 +136,7 @@ public final class AlarmStore {
 					yield List.of();
 				}
 				if (!raised) {
+					logger.warn("The alarm {} was raised", describe(alarm));
 					batch.put(Bucket.ALARM, alarm.toByteArray(), NO_VALUE);
 					List<AlarmMember> more = new ArrayList<>(this.active);
 					more.add(alarm);
@@ -144,12 +149,18 @@ public final class AlarmStore {
 				if (!raised) {
 					yield List.of();
 				}
+				logger.info("The alarm {} was disarmed", describe(alarm));
 				batch.delete(Bucket.ALARM, alarm.toByteArray());
 				this.active = this.active.stream().filter((other) -> !other.equals(alarm)).toList();
 				yield List.of(alarm);
 			}
 			case UNRECOGNIZED -> List.of();
 		};
+	}
+
+	private static String describe(AlarmMember alarm) {
+		long id = alarm.getMemberID();
+		return alarm.getAlarm() + ((id == 0) ? " of the cluster" : " of member " + Long.toHexString(id));
 	}
 
 }

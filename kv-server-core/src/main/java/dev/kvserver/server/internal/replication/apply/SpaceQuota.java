@@ -26,6 +26,9 @@ public final class SpaceQuota {
 
 	private volatile boolean diskFull;
 
+	/** Whether the limit was reached, and no sixteenth of it was free since. */
+	private volatile boolean reached;
+
 	/**
 	 * Creates the quota.
 	 * @param bytesMax the limit; 0 for the default, negative for no limit
@@ -75,11 +78,32 @@ public final class SpaceQuota {
 	}
 
 	/**
+	 * Returns what was lacking at the last check. Fast enough for each call.
+	 * @return its name for users, empty if there is space
+	 */
+	public String shortage() {
+		if (this.diskFull) {
+			return "disk space";
+		}
+		if (this.memory.wasFull()) {
+			return "heap";
+		}
+		return this.reached ? "quota" : "";
+	}
+
+	/**
 	 * Reads the size of the storage again. It also grows by requests without a cost.
 	 */
 	public void refresh() {
 		if (this.bytesMax != Long.MAX_VALUE) {
-			this.estimate.set(this.sizeBytes.getAsLong());
+			long size = this.sizeBytes.getAsLong();
+			this.estimate.set(size);
+			if (size >= this.bytesMax) {
+				this.reached = true;
+			}
+			else if (size < this.bytesMax - this.bytesMax / 16) {
+				this.reached = false;
+			}
 		}
 	}
 
@@ -116,6 +140,7 @@ public final class SpaceQuota {
 		long size = this.sizeBytes.getAsLong() + unstoredBytes;
 		this.estimate.set(size);
 		if (size >= this.bytesMax) {
+			this.reached = true;
 			this.exceeded.run();
 		}
 		return size >= this.bytesMax;

@@ -81,6 +81,11 @@ public final class HeapQuota {
 		return now;
 	}
 
+	/** Returns the last result of {@link #isFull()}, which is faster. */
+	public boolean wasFull() {
+		return this.full.get();
+	}
+
 	private void log(boolean now, long used) {
 		if (now) {
 			logger.warn(

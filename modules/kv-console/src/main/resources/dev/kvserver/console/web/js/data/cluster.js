@@ -5,7 +5,8 @@ import { hex } from '../core/format.js';
 /** What each alarm means, and what to do. */
 export const ALARMS = {
 	NOSPACE: 'The quota or the disk is full, so only reads and deletions are accepted. Delete keys, compact, '
-		+ 'defragment each member, and then disarm the alarm.',
+		+ 'defragment each member, and then disarm the alarm. With the autopilot, writes go on while a majority has '
+		+ 'space, and the alarm ends by itself.',
 	CORRUPT: 'The data of this member differs from that of the others, so reads and writes are refused. Replace the '
 		+ 'member or restore a backup, and then disarm the alarm.',
 };
@@ -23,6 +24,11 @@ export function clusterState({ leader_id: leader, alarms, warnings, members = []
 export function membersByName({ members = [] }) {
 	const name = ({ member }) => member.name ?? '';
 	return members.toSorted((a, b) => name(a).localeCompare(name(b), 'en', { numeric: true }));
+}
+
+/** Whom an alarm is about. That of the autopilot has no member. */
+export function alarmOwner(overview, id) {
+	return id ? memberName(overview, id) : 'the cluster';
 }
 
 /** The name of a member, or its id if it has none. */

@@ -3,7 +3,7 @@ import { html, nothing } from 'lit';
 import { printableName } from '../core/bytes.js';
 import { count, hex, size } from '../core/format.js';
 import { session } from '../core/session.js';
-import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import { ALARMS, alarmOwner, membersByName } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import { Screen } from '../ui/component.js';
 import { ACTIONS, badge, card, empty, heading, notice, table } from '../ui/parts.js';
@@ -64,7 +64,7 @@ function button(label, action, enabled = true, kind = '') {
 }
 
 function alarmRow(alarm) {
-	return [badge('bad', alarm.alarm), memberName(session.overview, alarm.memberID), ALARMS[alarm.alarm],
+	return [badge('bad', alarm.alarm), alarmOwner(session.overview, alarm.memberID), ALARMS[alarm.alarm],
 		button('Disarm', () => dialogs.disarm(alarm))];
 }
 

@@ -3,7 +3,7 @@ import { printableName } from '../core/bytes.js';
 import { count, hex, integer, latency, period, short, size } from '../core/format.js';
 import { link } from '../core/route.js';
 import { session } from '../core/session.js';
-import { ALARMS, memberName, membersByName } from '../data/cluster.js';
+import { ALARMS, alarmOwner, memberName, membersByName } from '../data/cluster.js';
 import { backupCard, backupProblems } from '../ui/backup.js';
 import '../ui/chart.js';
 import { Screen } from '../ui/component.js';
@@ -47,7 +47,7 @@ class Overview extends Screen {
 }
 
 function alarm({ alarm: type, memberID }) {
-	return notice('bad', html`<strong>Alarm ${type} on ${memberName(session.overview, memberID)}.</strong>
+	return notice('bad', html`<strong>Alarm ${type} on ${alarmOwner(session.overview, memberID)}.</strong>
 		<span>${ALARMS[type]} <a href=${link('maintenance')}>Open Maintenance</a></span>`);
 }
 
