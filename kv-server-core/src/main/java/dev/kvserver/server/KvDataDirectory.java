@@ -1,15 +1,25 @@
 package dev.kvserver.server;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.OfflineSnapshot;
 import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.StoppedFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what kind of server has used a data directory, before a server opens it. All
- * methods block on the disk, and change nothing.
+ * Tells what kind of server has used a data directory, before a server opens it, and
+ * reads the data that no server uses. All methods block on the disk, and change nothing
+ * in the directory.
  *
  * @param dataDirectory the directory, which may not exist
  * @param walDirectory the directory of the log, {@code null} if it is in the data
@@ -47,6 +57,38 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	}
 
 	/**
+	 * Lists the data that the autopilot has set aside here. The server may be running.
+	 * @return the data, the oldest first
+	 * @throws StorageException if a directory cannot be read
+	 */
+	public List<SetAside> listSetAside() {
+		return files().listSetAside()
+			.entrySet()
+			.stream()
+			.map((each) -> SetAside.of(each.getKey(), each.getValue()))
+			.toList();
+	}
+
+	/**
+	 * Saves the data of a stopped server, or data that was set aside, as a snapshot. It
+	 * has all writes in the log, including those that no majority has confirmed. Uses no
+	 * network, and needs the space for a temporary copy of the data beside the file.
+	 * @param target the file, which must not exist; it is not created if saving fails
+	 * @return the snapshot, with its exact revision
+	 * @throws IOException if the data cannot be copied, or the file cannot be written
+	 * @throws StorageException if the data is in use, incomplete or damaged
+	 * @throws java.util.concurrent.CancellationException if the thread is interrupted
+	 */
+	public KvSnapshot saveSnapshot(Path target) throws IOException {
+		long revision = OfflineSnapshot.save(files(), target);
+		return new KvSnapshot(target, Files.size(target), revision);
+	}
+
+	private StoppedFiles files() {
+		return new StoppedFiles(this.dataDirectory.toAbsolutePath().normalize(), this.walDirectory);
+	}
+
+	/**
 	 * Counts the voting members of the cluster to which an etcd belongs.
 	 * @param database the file {@code member/snap/db} in the data directory of the etcd
 	 * @return the number, at least 1; also 1 if the file cannot be read
@@ -64,6 +106,28 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 */
 	public static boolean isOfRestoredCluster(Path database) {
 		return DatabaseImport.isOfRestoredCluster(database);
+	}
+
+	/**
+	 * The data of a member that was replaced.
+	 *
+	 * @param name the name of its directory
+	 * @param time when it was set aside
+	 * @param data where it is now
+	 * @param clusterId the id of its cluster, 0 if that cannot be read
+	 * @param memberId the id of the member, 0 if that cannot be read
+	 * @param sizeBytes the size of its files, including the log
+	 */
+	public record SetAside(String name, Instant time, KvDataDirectory data, long clusterId, long memberId,
+			long sizeBytes) {
+
+		private static SetAside of(Instant time, StoppedFiles files) {
+			MemberIdentity ids = Objects.requireNonNullElse(files.identity(), new MemberIdentity(0, 0));
+			return new SetAside(String.valueOf(files.directory().getFileName()), time,
+					new KvDataDirectory(files.directory(), files.walDirectory()), ids.clusterId(), ids.memberId(),
+					files.sizeBytes());
+		}
+
 	}
 
 }

@@ -24,6 +24,8 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MoveLeaderRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
+import dev.kvserver.proto.inspectpb.BackUpRequest;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
 import dev.kvserver.server.internal.engine.serving.OwnCalls;
 import dev.kvserver.server.report.KvMember;
@@ -37,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * {@link #members()} are logged.
  * <p>
  * A member is given by its name or its id in hexadecimal. In a cluster without autopilot,
- * only the leader can move the leadership, and a member only defragments itself.
+ * only the leader can move the leadership or back up, and a member only defragments
+ * itself.
  * <p>
  * Thread-safe. All methods block, and fail with a {@link KvException}: with etcd's errors
  * as an {@link EtcdException}, and with the code UNAVAILABLE without a majority.
@@ -179,6 +182,20 @@ public final class KvOperations {
 			}
 			return alarms;
 		});
+	}
+
+	/**
+	 * Makes the leader archive all acknowledged writes, and save a snapshot to the
+	 * location of the backups. Returns when both are there. Fails with the code
+	 * FAILED_PRECONDITION without a location, and with UNAVAILABLE if that does not work
+	 * or an earlier call is still running.
+	 * @return the newest revision that can be restored
+	 */
+	public long backUp() {
+		return logged("back up",
+				() -> this.calls
+					.call(leaderId(), InspectGrpc.getBackUpMethod(), BackUpRequest.getDefaultInstance(), LONG_TIMEOUT)
+					.getArchivedRevision());
 	}
 
 	private Member find(String member) {

@@ -1,6 +1,7 @@
 package dev.kvserver.server.backup;
 
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,14 @@ public interface KvBackup {
 		 * @return the state
 		 */
 		KvBackupStatus status();
+
+		/**
+		 * Archives the changes and takes a snapshot now. Only works on the leader, and
+		 * for one caller at a time. Does not block.
+		 * @return the state when both are in the location. Completes on a thread of the
+		 * backups, or fails with an exception whose message is for users
+		 */
+		CompletableFuture<KvBackupStatus> backUp();
 
 		/** Saves the last changes and stops. Blocks for 15 seconds at most. */
 		@Override

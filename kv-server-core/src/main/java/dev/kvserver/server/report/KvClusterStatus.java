@@ -50,9 +50,10 @@ public record KvClusterStatus(Role role, long clusterId, long leaderId, List<Mem
 	 * @param learner whether it does not vote yet
 	 * @param healthy whether it responds, and has caught up with the leader
 	 * @param appliedIndex the last entry that it has applied, 0 if it does not respond
+	 * @param revision the revision of its data, 0 if that is not known
 	 */
 	public record MemberStatus(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-			boolean healthy, long appliedIndex) {
+			boolean healthy, long appliedIndex, long revision) {
 
 		/**
 		 * Copies the lists.

@@ -3,11 +3,14 @@ package dev.kvserver.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +34,11 @@ final class BackupLoop {
 
 	private final Thread thread;
 
-	private final CountDownLatch closed = new CountDownLatch(1);
+	private final Semaphore wakeUps = new Semaphore(0);
+
+	private final AtomicReference<@Nullable Request> request = new AtomicReference<>();
+
+	private volatile boolean closed;
 
 	private volatile String problem = "";
 
@@ -61,14 +68,31 @@ final class BackupLoop {
 		return this.failures.get();
 	}
 
+	/**
+	 * Runs other work in place of the next attempt, without the pause before it. Takes
+	 * one request at a time.
+	 * @return its outcome; may never complete if the loop is closed
+	 */
+	CompletableFuture<Boolean> runNow(Task work) {
+		Request next = new Request(work, new CompletableFuture<>());
+		this.request.set(next);
+		this.wakeUps.release();
+		return next.outcome();
+	}
+
 	private void run() {
 		long pauseNanos = this.tickNanos;
 		try {
 			boolean last = false;
 			while (!last) {
-				last = this.closed.getCount() == 0;
+				last = this.closed;
 				pauseNanos = attempt(last) ? this.tickNanos : Math.min(this.pauseMaxNanos, 2 * pauseNanos);
-				this.closed.await(pauseNanos, TimeUnit.NANOSECONDS);
+				if (!this.closed) {
+					this.wakeUps.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS);
+				}
+				else if (Thread.interrupted()) {
+					return;
+				}
 			}
 		}
 		catch (InterruptedException ex) {
@@ -77,28 +101,37 @@ final class BackupLoop {
 	}
 
 	private boolean attempt(boolean last) {
+		Request asked = last ? null : this.request.getAndSet(null);
+		Request next = (asked != null) ? asked : new Request(this.task, new CompletableFuture<>());
 		try {
-			this.task.run(last, !this.problem.isEmpty());
+			next.work().run(last, !this.problem.isEmpty());
 			if (!this.problem.isEmpty()) {
 				logger.info("This problem has ended: {}", this.problem);
 				this.problem = "";
 			}
+			next.outcome().complete(true);
 		}
 		catch (CancellationException ex) {
 			logger.debug("A task of the backups was cancelled", ex);
+			next.fail("This member does not write to the location now");
 		}
 		catch (Throwable ex) {
 			if (!Thread.currentThread().isInterrupted()) {
 				report(ex);
 			}
+			next.fail(describe(ex));
 			return false;
 		}
 		return true;
 	}
 
+	private static String describe(Throwable failure) {
+		return String.valueOf((failure instanceof BackupException) ? failure.getMessage() : failure);
+	}
+
 	private void report(Throwable failure) {
 		boolean expected = failure instanceof BackupException || failure instanceof IOException;
-		String text = this.failurePrefix + ((failure instanceof BackupException) ? failure.getMessage() : failure);
+		String text = this.failurePrefix + describe(failure);
 		if (this.problem.isEmpty() || System.nanoTime() - this.loggedNanos > LOG_NANOS) {
 			this.loggedNanos = System.nanoTime();
 			logger.error(text, expected ? null : failure);
@@ -111,13 +144,22 @@ final class BackupLoop {
 	 * Lets the task run once more, and interrupts it if that takes longer than the grace.
 	 */
 	void close(Duration grace) {
-		this.closed.countDown();
+		this.closed = true;
+		this.wakeUps.release();
 		if (!grace.isZero()) {
 			Uninterruptibles.joinUninterruptibly(this.thread, grace);
 		}
 		this.thread.interrupt();
 		// A thread that hangs at the location holds nothing that the server needs.
 		Uninterruptibles.joinUninterruptibly(this.thread, Duration.ofSeconds(1));
+	}
+
+	private record Request(Task work, CompletableFuture<Boolean> outcome) {
+
+		void fail(String reason) {
+			this.outcome.completeExceptionally(new BackupException(BackupException.Kind.UNAVAILABLE, reason, null));
+		}
+
 	}
 
 	/** The work of a thread. */

@@ -55,7 +55,7 @@ final class Keeper {
 	/** Whether the damage still affects the newest snapshot or its segments. */
 	private boolean snapshotNeeded;
 
-	/** Whether the newest snapshot replaces one that is damaged or has an old key. */
+	/** Whether the newest snapshot was requested, or replaces an unusable one. */
 	private boolean verificationNeeded;
 
 	private boolean retentionDue = true;
@@ -99,6 +99,12 @@ final class Keeper {
 			this.retentionDue = false;
 			new Retention(this.repository, this.archiver, now(), this.options.retention()).apply(manifest);
 		}
+	}
+
+	/** Takes a snapshot although none is due. The next run verifies it. */
+	void snapshotNow(String timeline) throws IOException {
+		takeSnapshot(timeline);
+		this.verificationNeeded = true;
 	}
 
 	/**

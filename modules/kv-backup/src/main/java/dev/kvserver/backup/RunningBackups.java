@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +31,8 @@ final class RunningBackups implements KvBackup.Running {
 
 	private static final Duration LAST_UPLOAD = Duration.ofSeconds(3);
 
+	private static final String STOPPING = "The member is stopping";
+
 	private final BackupOptions options;
 
 	private final BackupSource source;
@@ -49,6 +53,12 @@ final class RunningBackups implements KvBackup.Running {
 
 	/** Whether the last round has left nothing to upload. */
 	private volatile boolean finished;
+
+	/** The last call of {@link #backUp}. Guarded by this. */
+	private @Nullable CompletableFuture<KvBackupStatus> requested;
+
+	/** Guarded by this. */
+	private boolean closed;
 
 	private RunningBackups(BackupOptions options, BackupSource source) {
 		Duration interval = options.interval();
@@ -132,6 +142,34 @@ final class RunningBackups implements KvBackup.Running {
 	}
 
 	@Override
+	public synchronized CompletableFuture<KvBackupStatus> backUp() {
+		if (this.closed || (this.requested != null && !this.requested.isDone())) {
+			return CompletableFuture
+				.failedFuture(BackupException.invalid(this.closed ? STOPPING : "An earlier request is still running"));
+		}
+		this.requested = this.archiving.runNow((last, retry) -> archive(false, true))
+			.thenCompose((archived) -> this.keeping.runNow((last, retry) -> snapshotNow()))
+			.thenApply((saved) -> status());
+		return this.requested.copy();
+	}
+
+	private void snapshotNow() throws IOException {
+		Parts open = this.parts;
+		Manifest manifest = (open != null) ? open.archiver().current() : null;
+		if (open == null || manifest == null) {
+			throw new CancellationException();
+		}
+		open.keeper().snapshotNow(manifest.name());
+	}
+
+	private synchronized void endRequests() {
+		this.closed = true;
+		if (this.requested != null) {
+			this.requested.completeExceptionally(BackupException.invalid(STOPPING));
+		}
+	}
+
+	@Override
 	public KvBackupStatus status() {
 		Parts open = this.parts;
 		Manifest manifest = (open != null) ? open.archiver().current() : null;
@@ -176,6 +214,7 @@ final class RunningBackups implements KvBackup.Running {
 
 	@Override
 	public void close() {
+		endRequests();
 		this.keeping.close(Duration.ZERO);
 		// No other member uploads what a single server leaves.
 		this.archiving.close(this.source.owner().single()

@@ -73,6 +73,7 @@ class ConsoleRoutesTests {
 			Leases               login  ok     ok     {}
 			Queues               login  ok     ok     {}
 			Load                 login  denied ok     {}
+			BackUp               login  denied denied {}
 			""".lines().map(Route::of).toList();
 
 	@AutoClose

@@ -3,24 +3,18 @@ package dev.kvserver.etcd;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
 import dev.kvserver.backup.RestorePoint;
-import dev.kvserver.etcd.flags.EtcdFlag;
-import dev.kvserver.server.flags.FlagException;
-import dev.kvserver.server.flags.GoText;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments after {@code etcd backup}. A flag that would have no effect is refused,
  * and so is an empty value: a restore must not do something else than was meant.
  */
-final class BackupArguments {
+final class BackupArguments extends SubcommandArguments {
 
 	static final String HELP = """
 			Usage:
@@ -72,46 +66,16 @@ final class BackupArguments {
 
 	private static final Set<String> WITHOUT_VALUE = Set.of("keep-revision", "dry-run", "only-missing");
 
-	private final String command;
-
-	private final Map<String, String> flags = new HashMap<>();
-
-	private final Map<String, String> environment;
-
 	BackupArguments(List<String> arguments, Map<String, String> environment) throws UsageException {
-		Iterator<String> rest = arguments.iterator();
-		this.command = rest.hasNext() ? rest.next() : "";
-		this.environment = environment;
-		Set<String> allowed = OF_COMMAND.get(this.command);
+		super("backup", arguments, environment);
+		Set<String> allowed = OF_COMMAND.get(command());
 		if (allowed == null) {
 			throw new UsageException("expected list, verify or restore after 'etcd backup'");
 		}
-		while (rest.hasNext()) {
-			read(rest, allowed);
-		}
-		if (this.command.equals("restore")) {
+		read((name) -> OF_ALL.contains(name) || allowed.contains(name) || allowed.contains(targetOf(name)),
+				WITHOUT_VALUE);
+		if (command().equals("restore")) {
 			checkTarget();
-		}
-	}
-
-	private void read(Iterator<String> rest, Set<String> allowed) throws UsageException {
-		String[] parts = rest.next().split("=", 2);
-		String name = parts[0].startsWith("-") ? parts[0].replaceFirst("--?", "") : "";
-		if (!OF_ALL.contains(name) && !allowed.contains(name) && !allowed.contains(targetOf(name))) {
-			throw new UsageException(GoText.quote(parts[0]) + " is not a flag of 'etcd backup " + this.command + "'");
-		}
-		String value = "";
-		if (!WITHOUT_VALUE.contains(name)) {
-			value = (parts.length > 1) ? parts[1] : rest.hasNext() ? rest.next() : "";
-			if (value.isEmpty() || (parts.length == 1 && value.startsWith("--"))) {
-				throw new UsageException("--" + name + " needs a value");
-			}
-		}
-		else if (parts.length > 1) {
-			throw new UsageException("--" + name + " takes no value");
-		}
-		if (this.flags.put(name, value) != null) {
-			throw new UsageException("--" + name + " is given twice");
 		}
 	}
 
@@ -129,40 +93,11 @@ final class BackupArguments {
 		if (OF_TARGET.keySet().stream().filter(this::has).count() != 1) {
 			throw new UsageException("expected exactly one of --output, --data-dir and --prefix");
 		}
-		for (String name : this.flags.keySet()) {
+		for (String name : given()) {
 			if (!targetOf(name).isEmpty() && !has(targetOf(name))) {
 				throw new UsageException("--" + name + " requires --" + targetOf(name));
 			}
 		}
-	}
-
-	String command() {
-		return this.command;
-	}
-
-	boolean has(String name) {
-		return this.flags.containsKey(name);
-	}
-
-	/** Returns the value of a flag, empty if it is not set. */
-	String text(String name) {
-		return this.flags.getOrDefault(name, "");
-	}
-
-	/** Returns the value of a flag of etcdctl or else of its variable, empty for none. */
-	String ofClient(String name) {
-		return orVariable(name, "ETCDCTL_" + name.toUpperCase(Locale.ROOT));
-	}
-
-	/** Returns the value of a flag, or else the one that a server would use. */
-	String ofServer(EtcdFlag flag) throws FlagException {
-		String file = orVariable("config-file", EtcdFlag.CONFIG_FILE.variable());
-		return (file.isEmpty() || has(flag.flagName())) ? orVariable(flag.flagName(), flag.variable())
-				: FileSettings.read(file).text(flag);
-	}
-
-	private String orVariable(String name, String variable) {
-		return this.flags.getOrDefault(name, this.environment.getOrDefault(variable, ""));
 	}
 
 	RestorePoint point() throws UsageException {
@@ -172,8 +107,8 @@ final class BackupArguments {
 		if (has("revision") && !text("revision").matches("[1-9][0-9]{0,17}")) {
 			throw new UsageException("--revision must be a number above 0");
 		}
-		return new RestorePoint(this.flags.get("timeline"), has("revision") ? Long.parseLong(text("revision")) : 0,
-				time());
+		return new RestorePoint(has("timeline") ? text("timeline") : null,
+				has("revision") ? Long.parseLong(text("revision")) : 0, time());
 	}
 
 	private @Nullable Instant time() throws UsageException {

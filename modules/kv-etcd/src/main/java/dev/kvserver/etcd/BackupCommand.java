@@ -2,16 +2,14 @@ package dev.kvserver.etcd;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.Backups;
@@ -20,8 +18,6 @@ import dev.kvserver.backup.RestorePoint;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.etcd.flags.EtcdFlag;
-import dev.kvserver.etcd.flags.FlagValues;
-import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.server.flags.FlagException;
 
 /**
@@ -41,45 +37,8 @@ final class BackupCommand {
 
 	/** Takes the arguments after {@code backup}, and returns the exit code. */
 	static int run(List<String> arguments, Map<String, String> environment, OutputStream output, OutputStream errors) {
-		PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
-		PrintStream err = new PrintStream(errors, true, StandardCharsets.UTF_8);
-		if (arguments.contains("--help") || arguments.contains("-h") || arguments.indexOf("help") == 0) {
-			out.print(BackupArguments.HELP);
-			return 0;
-		}
-		CommandProgress progress = CommandProgress.start(err);
-		try {
-			logOnlyWarnings();
-			out.print(new BackupCommand(new BackupArguments(arguments, environment), progress).result());
-			return 0;
-		}
-		catch (UsageException ex) {
-			err.println("Error: " + ex.getMessage() + "\nSee 'etcd backup --help'.");
-			return EtcdCommand.MISUSED;
-		}
-		catch (FlagException | RuntimeException ex) {
-			err.println("Error: "
-					+ (progress.isCancelled() ? "interrupted" : Objects.toString(ex.getMessage(), ex.toString())));
-			if (progress.hasWrittenKeys()) {
-				err.println("Some keys may have been restored. Run the command again to restore the others.");
-			}
-			return EtcdCommand.FAILED;
-		}
-		catch (ExceptionInInitializerError | UnsatisfiedLinkError ex) {
-			err.println("Error: " + ex + "\nA native library is unpacked into " + System.getProperty("java.io.tmpdir")
-					+ ". Set another directory with JAVA_OPTS=-Djava.io.tmpdir=DIR.");
-			return EtcdCommand.FAILED;
-		}
-		finally {
-			progress.end();
-		}
-	}
-
-	private static void logOnlyWarnings() throws FlagException {
-		FlagValues log = new FlagValues();
-		log.set(EtcdFlag.LOG_LEVEL, "warn");
-		log.set(EtcdFlag.LOG_FORMAT, "console");
-		LogOutputs.configure(log);
+		return new Subcommand("backup", BackupArguments.HELP).run(arguments, output, errors,
+				(progress) -> new BackupCommand(new BackupArguments(arguments, environment), progress).result());
 	}
 
 	private String result() throws UsageException, FlagException {

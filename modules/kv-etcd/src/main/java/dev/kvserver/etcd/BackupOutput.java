@@ -111,7 +111,7 @@ final class BackupOutput {
 				+ row("State", "revision " + state.revision() + " (" + state.time() + ")");
 	}
 
-	private static String row(String label, Object value) {
+	static String row(String label, Object value) {
 		return "  %-12s %s".formatted(label + ":", value) + "\n";
 	}
 

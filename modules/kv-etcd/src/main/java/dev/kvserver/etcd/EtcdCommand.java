@@ -71,6 +71,10 @@ final class EtcdCommand {
 			return BackupCommand.run(this.arguments.subList(1, this.arguments.size()), this.environment, this.out,
 					this.err);
 		}
+		if (this.arguments.indexOf("data") == 0) {
+			return DataCommand.run(this.arguments.subList(1, this.arguments.size()), this.environment, this.out,
+					this.err);
+		}
 		CommandArguments line;
 		try {
 			line = CommandArguments.parse(this.arguments, this.environment);

@@ -33,6 +33,9 @@ final class HelpText {
 				  etcd backup list | verify | restore
 				    Work with the backups in --backup-location. See etcd backup --help.
 
+				  etcd data list | snapshot
+				    Read data that was set aside, or that of a stopped server. See etcd data --help.
+
 				  etcd --config-file
 				    Start with a configuration file. All other flags and variables are then ignored. Durations in it are
 				    numbers of nanoseconds, such as 600000000000 for ten minutes.

@@ -15,7 +15,6 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.raft.peer.Peers;
 import dev.kvserver.server.failure.StorageException;
@@ -146,15 +145,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	private LogEntry entry(long index, long term, ByteBuffer data) {
 		LogEntry own = (LoggedRequest.incarnation(data) == this.incarnation)
 				? this.proposals.take(LoggedRequest.id(data), index, term) : null;
-		if (own != null) {
-			return own;
-		}
-		try {
-			return new LogEntry(index, term, LoggedRequest.request(data), null);
-		}
-		catch (InvalidProtocolBufferException ex) {
-			throw new StorageException("entry " + index + " of the log is not a request", ex);
-		}
+		return (own != null) ? own : LoggedRequest.entry(index, term, data);
 	}
 
 	/**

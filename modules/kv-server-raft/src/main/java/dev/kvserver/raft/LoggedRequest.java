@@ -8,6 +8,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.Nesting;
 
 /**
@@ -61,6 +63,16 @@ final class LoggedRequest {
 
 	static long id(ByteBuffer entry) {
 		return entry.getLong(entry.position() + Long.BYTES);
+	}
+
+	/** Parses an entry for which no caller waits. */
+	static LogEntry entry(long index, long term, ByteBuffer data) {
+		try {
+			return new LogEntry(index, term, request(data), null);
+		}
+		catch (InvalidProtocolBufferException ex) {
+			throw new StorageException("entry " + index + " of the log is not a request", ex);
+		}
 	}
 
 	static InternalRaftRequest request(ByteBuffer entry) throws InvalidProtocolBufferException {

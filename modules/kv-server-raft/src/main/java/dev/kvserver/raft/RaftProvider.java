@@ -17,6 +17,8 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.CommitSink;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
@@ -64,6 +66,14 @@ public final class RaftProvider implements ConsensusProvider {
 	@Override
 	public @Nullable Snapshot snapshot(Path directory) {
 		return ReceivedSnapshot.find(directory);
+	}
+
+	@Override
+	public void replay(Path directory, @Nullable MemberProgress progress, long appliedIndex, long appliedTerm,
+			CommitSink sink) {
+		try (StoppedLog log = new StoppedLog(MemberFiles.log(directory))) {
+			log.replay(progress, appliedIndex, appliedTerm, sink);
+		}
 	}
 
 	@Override

@@ -125,6 +125,29 @@ class OperationTests {
 	}
 
 	@Test
+	void backUpNowReportsAFailureAndThenReachesTheRevisionOfTheMember(@TempDir Path directory) throws IOException {
+		Path vault = directory.resolve("vault");
+		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + vault)).withInterval(Duration.ofHours(1));
+		try (ConsoleServer kv = new ConsoleServer(
+				ConsoleServer.withUsers().store(StoreOptions.DEFAULTS.withBackup(backup)), false);
+				Tab tab = new Tab(kv.url()).mayFail("inspect/backup")) {
+			expect(tab.logIn("root").find("dt:text('Last verified') + dd")).containsText("ago");
+			kv.client.put("a", "1");
+			expect(tab.row("this one").locator(".number").first()).hasText("2");
+			expect(tab.row("Backup").locator(".number").first()).hasText("1");
+
+			Path away = Files.move(vault, directory.resolve("away"));
+			tab.press("Back up now");
+			tab.press("Back up");
+			expect(tab.dialog()).containsText("backup has failed");
+			Files.move(away, vault);
+			tab.agree("Back up");
+			expect(tab.find(".toasts")).hasText("The backup reaches to revision 2.");
+			expect(tab.row("Backup").locator(".number").first()).hasText("2");
+		}
+	}
+
+	@Test
 	void anAlarmShowsItsRemedyAndMaintenanceEndsIt(@TempDir Path directory) {
 		try (ConsoleServer kv = new ConsoleServer(); Tab tab = new Tab(kv.url())) {
 			kv.client.put("a", "1");

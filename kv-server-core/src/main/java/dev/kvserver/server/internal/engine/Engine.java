@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedLeases;
@@ -213,6 +214,11 @@ public final class Engine implements AutoCloseable {
 	 */
 	public @Nullable KvBackupStatus backupStatus() {
 		return (this.backup != null) ? this.backup.status() : null;
+	}
+
+	/** Returns the backups, {@code null} if there are none. */
+	public KvBackup.@Nullable Running backups() {
+		return (this.backup != null) ? this.backup.running() : null;
 	}
 
 	public AlarmStore alarms() {

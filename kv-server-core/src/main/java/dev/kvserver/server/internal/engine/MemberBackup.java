@@ -63,6 +63,10 @@ final class MemberBackup implements AutoCloseable {
 		return (started != null) ? started.status() : null;
 	}
 
+	KvBackup.@Nullable Running running() {
+		return this.running;
+	}
+
 	@Override
 	public void close() {
 		KvBackup.Running started = this.running;

@@ -2,6 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -84,6 +85,13 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 	public KvBackupStatus status() {
 		Running started = this.running;
 		return (started != null) ? started.status() : WAITING;
+	}
+
+	@Override
+	public CompletableFuture<KvBackupStatus> backUp() {
+		Running started = this.running;
+		return (started != null) ? started.backUp()
+				: CompletableFuture.failedFuture(new IllegalStateException("The application is still starting"));
 	}
 
 	@Override

@@ -55,8 +55,8 @@ final class ClusterReport {
 	private MemberStatus status(Member member) {
 		ReplicaState replica = this.survey.running(member);
 		return new MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(), member.getClientURLsList(),
-				member.getIsLearner(), this.survey.isCurrent(member),
-				(replica != null) ? replica.getAppliedIndex() : 0);
+				member.getIsLearner(), this.survey.isCurrent(member), (replica != null) ? replica.getAppliedIndex() : 0,
+				this.survey.revision(member));
 	}
 
 	private Role role() {

@@ -115,6 +115,7 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			.setTerm(leadership.term())
 			.setCommittedIndex(engine.consensus().committedIndex())
 			.setAppliedIndex(appliedIndex(engine))
+			.setRevision(engine.store().view().revision())
 			.addAllMembers(engine.membership().members())
 			.addAllRemovedIds(engine.membership().removed());
 	}

@@ -103,6 +103,15 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 			.orElse(null);
 	}
 
+	/** Returns the revision of a member, whether it runs or not; 0 if it is not known. */
+	long revision(Member member) {
+		return this.replicas.stream()
+			.filter((each) -> each.getMemberId() == member.getID())
+			.mapToLong(ReplicaState::getRevision)
+			.max()
+			.orElse(0);
+	}
+
 	boolean isCurrent(Member member) {
 		ReplicaState replica = running(member);
 		return replica != null && replica.getCurrent();

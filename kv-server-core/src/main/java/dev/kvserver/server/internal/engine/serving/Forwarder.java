@@ -15,6 +15,7 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
+import dev.kvserver.server.internal.service.rpc.Changes;
 import dev.kvserver.server.internal.service.rpc.ClosedCalls;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
@@ -131,9 +132,18 @@ public final class Forwarder implements AutoCloseable {
 	private <Q, A> ServerCall.Listener<Q> divert(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
+		if (method.equals(Changes.BACK_UP) && isLedByOther()) {
+			// The routes prefer the leader.
+			return start(before, call, headers);
+		}
 		return (this.autopilot.forwards() && !method.startsWith("grpc.") && !OF_MEMBER.contains(method)
 				&& !method.startsWith(MaintenanceGrpc.SERVICE_NAME)) ? start(before, call, headers)
 						: next.startCall(call, headers);
+	}
+
+	private boolean isLedByOther() {
+		long leaderId = this.autopilot.status().leaderId();
+		return leaderId != 0 && this.autopilot.routes().find(leaderId) != null;
 	}
 
 	/** Passes a call through the interceptors to a member. */

@@ -8,11 +8,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.inspectpb.Activity;
+import dev.kvserver.proto.inspectpb.BackUpRequest;
 import dev.kvserver.proto.inspectpb.BackupState;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.inspectpb.Interval;
@@ -24,10 +28,14 @@ import dev.kvserver.proto.inspectpb.Resources;
 import dev.kvserver.proto.inspectpb.SlowRequest;
 import dev.kvserver.proto.inspectpb.Viewer;
 import dev.kvserver.proto.inspectpb.WatcherState;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.StatusReader;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.CallerRanges;
 import dev.kvserver.server.internal.service.rpc.LimitedReads;
+import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.rpc.TrafficReport;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyRange;
@@ -40,7 +48,7 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
 
 /**
- * The methods of the service Inspect that describe a member instead of keys. Each open
+ * The methods of the service Inspect that concern a member instead of keys. Each open
  * page repeats Overview once a second. It has its own thread, so that it does not wait
  * behind searches, and cannot keep the metrics from being scraped.
  */
@@ -84,6 +92,48 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 	@Override
 	public void load(LoadRequest request, StreamObserver<LoadResponse> observer) {
 		this.reads.respond(observer, (caller) -> load(request));
+	}
+
+	/**
+	 * The interceptor has checked that the caller has the role root. The barrier waits
+	 * for the writes that other members have acknowledged.
+	 */
+	@Override
+	public void backUp(BackUpRequest request, StreamObserver<BackupState> observer) {
+		KvBackup.Running backups = this.engine.backups();
+		if (backups == null) {
+			fail(observer, Status.FAILED_PRECONDITION,
+					"there is no location for backups. Set 'kv.backup.location' (etcd: --backup-location)");
+			return;
+		}
+		this.engine.barrier()
+			.await(ReadBarrier.Reader.of(() -> backUpAsLeader(backups, observer),
+					(failure) -> observer.onError(Statuses.of(failure))));
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
+	private void backUpAsLeader(KvBackup.Running backups, StreamObserver<BackupState> observer) {
+		Leadership leadership = this.engine.consensus().leadership();
+		if (!leadership.isLeading()) {
+			Member leader = this.engine.membership().member(leadership.leaderId());
+			fail(observer, Status.FAILED_PRECONDITION,
+					"only the leader makes backups" + ((leader != null) ? ". Ask " + leader.getName() : ""));
+			return;
+		}
+		backups.backUp().whenComplete((status, failure) -> {
+			if (failure != null) {
+				fail(observer, Status.UNAVAILABLE,
+						"the backup has failed. " + Throwables.getRootCause(failure).getMessage());
+			}
+			else {
+				observer.onNext(backup(status));
+				observer.onCompleted();
+			}
+		});
+	}
+
+	private static void fail(StreamObserver<?> observer, Status status, String reason) {
+		observer.onError(status.withDescription("kvserver: " + reason).asRuntimeException());
 	}
 
 	private OverviewResponse overview(CallerRanges caller) {

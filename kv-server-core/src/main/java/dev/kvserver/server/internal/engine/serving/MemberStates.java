@@ -24,7 +24,8 @@ final class MemberStates {
 	static void describe(KvServerStatus status, @Nullable KvClusterStatus piloted, OverviewResponse.Builder response) {
 		response.setClusterId(status.clusterId()).setLeaderId(status.leaderId()).setTerm(status.term());
 		for (Member member : status.members()) {
-			response.addMembers((piloted != null) ? surveyed(member, piloted) : known(member, status));
+			MemberState.Builder state = (piloted != null) ? surveyed(member, piloted) : known(member, status);
+			response.addMembers((member.getID() == status.memberId()) ? state.setRevision(status.revision()) : state);
 		}
 		if (status.leaderId() == 0) {
 			response.setFailuresTolerated(-1);
@@ -37,25 +38,25 @@ final class MemberStates {
 		}
 	}
 
-	private static MemberState surveyed(Member member, KvClusterStatus piloted) {
+	private static MemberState.Builder surveyed(Member member, KvClusterStatus piloted) {
 		MemberState.Builder state = MemberState.newBuilder().setMember(member);
 		MemberStatus found = find(member.getID(), piloted);
 		MemberStatus leader = find(piloted.leaderId(), piloted);
 		if (found != null) {
 			// The survey calls no member healthy without a leader, nor one that lags.
-			state.setHealthy(found.healthy() || found.appliedIndex() > 0);
+			state.setHealthy(found.healthy() || found.appliedIndex() > 0).setRevision(found.revision());
 		}
 		if (found != null && found.appliedIndex() > 0 && leader != null) {
 			state.setLag(Math.max(0, leader.appliedIndex() - found.appliedIndex()));
 		}
-		return state.build();
+		return state;
 	}
 
 	private static @Nullable MemberStatus find(long id, KvClusterStatus piloted) {
 		return piloted.members().stream().filter((member) -> member.id() == id).findFirst().orElse(null);
 	}
 
-	private static MemberState known(Member member, KvServerStatus status) {
+	private static MemberState.Builder known(Member member, KvServerStatus status) {
 		MemberState.Builder state = MemberState.newBuilder().setMember(member);
 		boolean self = member.getID() == status.memberId();
 		if (self || !status.responding().isEmpty()) {
@@ -65,7 +66,7 @@ final class MemberStates {
 		if (lag != null || self) {
 			state.setLag((lag != null) ? lag : 0);
 		}
-		return state.build();
+		return state;
 	}
 
 	private static int failuresTolerated(KvServerStatus status) {

@@ -106,27 +106,23 @@ public final class Services {
 			// No other server has replicas, and so need not load these classes.
 			offered.add(InspectGrpc.getServiceDescriptor());
 		}
-		return new AttachedServices(offered, (engine) -> onPeerPort(options, engine, clientUrls, cluster),
+		return new AttachedServices(offered, (engine) -> withoutPort(options, engine, clientUrls, cluster),
 				(engine) -> List.of(new OfReplicas(ofEmbedder(engine), ofForwarded(engine))), null);
-	}
-
-	private static Services onPeerPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
-			Supplier<@Nullable KvClusterStatus> cluster) {
-		Services services = withoutPort(options, engine, clientUrls);
-		services.others.add(services.inspect(cluster));
-		return services;
 	}
 
 	/** Returns the services with all permissions, including their interceptors. */
 	static List<ServerServiceDefinition> forEmbedder(KvServerOptions options, Engine engine,
 			Supplier<List<String>> clientUrls) {
-		return KvPort.intercept(withoutPort(options, engine, clientUrls).bind(), List.of(ofEmbedder(engine)));
+		return KvPort.intercept(withoutPort(options, engine, clientUrls, () -> null).bind(),
+				List.of(ofEmbedder(engine)));
 	}
 
 	/** Such services are not told when the client port opens. */
-	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls) {
+	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
+			Supplier<@Nullable KvClusterStatus> cluster) {
 		Services services = new Services(options, engine, clientUrls);
 		services.others.add(ReportedCaller.service(engine.auth().access()));
+		services.others.add(services.inspect(cluster));
 		services.cluster.advertise(clientUrls);
 		return services;
 	}

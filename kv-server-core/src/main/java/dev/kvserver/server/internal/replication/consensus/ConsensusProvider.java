@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
+import dev.kvserver.server.internal.replication.log.CommitSink;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,20 @@ public interface ConsensusProvider {
 	 * @throws dev.kvserver.server.failure.StorageException if the data cannot be used
 	 */
 	Consensus open(ClusterMember member, StateMachine state);
+
+	/**
+	 * Reads the log of a member that does not run, to its end: a write can be
+	 * acknowledged before this member learns that it is committed. Blocks on the disk.
+	 * @param directory a copy of {@link ClusterMember#directory()}, which can be changed
+	 * @param progress what the member has promised, {@code null} if that is not known
+	 * @param appliedIndex the index of the last entry that its store contains
+	 * @param appliedTerm the term of that entry
+	 * @param sink receives the later entries
+	 * @throws dev.kvserver.server.failure.StorageException if the log is damaged or
+	 * incomplete, or belongs to other data
+	 */
+	void replay(Path directory, @Nullable MemberProgress progress, long appliedIndex, long appliedTerm,
+			CommitSink sink);
 
 	/**
 	 * Creates a connection to another replica. Blocks to load the credentials.

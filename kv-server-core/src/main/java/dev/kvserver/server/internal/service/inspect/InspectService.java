@@ -9,6 +9,8 @@ import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.proto.inspectpb.BackUpRequest;
+import dev.kvserver.proto.inspectpb.BackupState;
 import dev.kvserver.proto.inspectpb.ChildrenRequest;
 import dev.kvserver.proto.inspectpb.ChildrenResponse;
 import dev.kvserver.proto.inspectpb.DifferenceRequest;
@@ -65,7 +67,7 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 	 * @param lessor the leases
 	 * @param times when revisions were applied
 	 * @param clock limits the duration of a search, and says what has expired
-	 * @param member implements Overview and Load, which need all parts of the engine
+	 * @param member implements Overview, Load and BackUp, which need the whole engine
 	 */
 	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock,
 			InspectGrpc.AsyncService member) {
@@ -87,6 +89,11 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 		if (accept(InspectChecks.fault(request), observer)) {
 			this.member.load(request, observer);
 		}
+	}
+
+	@Override
+	public void backUp(BackUpRequest request, StreamObserver<BackupState> observer) {
+		this.member.backUp(request, observer);
 	}
 
 	@Override

@@ -55,7 +55,8 @@ public final class CallRefusal implements KvServerInterceptor {
 	}
 
 	private static boolean showsKeys(String method) {
-		return method.startsWith(InspectGrpc.SERVICE_NAME + "/") && !method.endsWith("/Overview");
+		return method.startsWith(InspectGrpc.SERVICE_NAME + "/") && !method.endsWith("/Overview")
+				&& !method.equals(Changes.BACK_UP);
 	}
 
 	private static boolean contains(TxnRequest txn, Predicate<String> denied) {

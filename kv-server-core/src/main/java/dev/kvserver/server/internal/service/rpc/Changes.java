@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Knows which calls of etcd's services may change something. */
 public final class Changes {
 
+	/** The only method of the service Inspect that does more than read. */
+	public static final String BACK_UP = "inspectpb.Inspect/BackUp";
+
 	/** The services with methods that change something. */
 	private static final Set<String> SERVICES = Set.of("etcdserverpb.KV", "etcdserverpb.Lease", "etcdserverpb.Cluster",
 			"etcdserverpb.Maintenance", "etcdserverpb.Auth", "v3electionpb.Election", "v3lockpb.Lock");
@@ -29,7 +32,8 @@ public final class Changes {
 	/** Whether some requests of a method change something, or are sensitive. */
 	static boolean isAudited(String method) {
 		int slash = method.lastIndexOf('/');
-		return SERVICES.contains(method.substring(0, slash)) && !READS.contains(method.substring(slash + 1));
+		return method.equals(BACK_UP)
+				|| (SERVICES.contains(method.substring(0, slash)) && !READS.contains(method.substring(slash + 1)));
 	}
 
 	/** Whether some requests of a method change something. */

@@ -44,7 +44,7 @@ enum MethodRule {
 		rules("v3electionpb.Election", PER_REQUEST, "Campaign", "Proclaim", "Leader", "Observe", "Resign");
 		rules("v3lockpb.Lock", PER_REQUEST, "Lock", "Unlock");
 		rules("inspectpb.Inspect", USER, "Overview", "Children", "Search", "History", "Difference", "Leases", "Queues");
-		rules("inspectpb.Inspect", ADMIN, "Load");
+		rules("inspectpb.Inspect", ADMIN, "Load", "BackUp");
 		rules("replicapb.Callers", USER, "Identify");
 		rules("grpc.health.v1.Health", ANYONE, "Check", "List", "Watch");
 		rules("grpc.reflection.v1.ServerReflection", ANYONE, "ServerReflectionInfo");

@@ -46,6 +46,11 @@ public final class Damage {
 		return new StorageException(String.valueOf(cause.getMessage()), cause);
 	}
 
+	/** Returns the text of an error without the remedy for a server that should run. */
+	public static String problem(StorageException failure) {
+		return String.valueOf(inMember(failure).getMessage()).replace(". " + OF_MEMBER, "");
+	}
+
 	/**
 	 * Converts an error of code that does not know that its files belong to a member.
 	 * @return the error with the remedy for a member; other errors are not changed

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataDirectory implements AutoCloseable {
 
-	private static final String LOCK = "LOCK";
+	static final String LOCK = "LOCK";
 
 	private static final String META = "meta";
 

@@ -37,13 +37,13 @@ public final class MemberData {
 	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp",
 			BACKUP_WORK);
 
-	private static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "applied", "snapshot",
+	static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "applied", "snapshot",
 			"progress", "restore", "forced");
 
 	/** The files of the log, whose directory can have others, too. */
 	private static final Pattern OF_LOG = Pattern.compile("raft|spare\\.tmp|[0-9a-f]{16}-[0-9a-f]{16}\\.log");
 
-	private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
+	static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
 		.withZone(ZoneOffset.UTC);
 
 	private static final Disk DISK = new FileDisk();
@@ -125,7 +125,7 @@ public final class MemberData {
 		return Files.exists(moving(this.directory));
 	}
 
-	private static Path moving(Path root) {
+	static Path moving(Path root) {
 		return root.resolve("set-aside").resolve("moving");
 	}
 
@@ -156,7 +156,7 @@ public final class MemberData {
 		}
 	}
 
-	private static boolean isOfLog(Path file) {
+	static boolean isOfLog(Path file) {
 		return OF_LOG.matcher(name(file)).matches();
 	}
 

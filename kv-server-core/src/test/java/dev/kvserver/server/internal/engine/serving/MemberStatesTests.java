@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.proto.inspectpb.MemberState;
 import dev.kvserver.proto.inspectpb.OverviewResponse;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
@@ -41,6 +42,9 @@ class MemberStatesTests {
 				List.of(surveyed(1, false, 40), surveyed(2, true, 100), surveyed(3, false, 0)), 0, false, List.of());
 
 		assertThat(describe(status(2, Map.of(), Set.of()), piloted)).isEqualTo("0: true 60, true 0, false ?, ? ?");
+		OverviewResponse.Builder response = OverviewResponse.newBuilder();
+		MemberStates.describe(status(2, Map.of(), Set.of()), piloted, response);
+		assertThat(response.getMembersList()).extracting(MemberState::getRevision).containsExactly(1L, 50L, 0L, 0L);
 	}
 
 	/** The failures tolerated, then health and lag of each member. */
@@ -67,7 +71,7 @@ class MemberStatesTests {
 	}
 
 	private static MemberStatus surveyed(long id, boolean healthy, long appliedIndex) {
-		return new MemberStatus(id, "", List.of(), List.of(), false, healthy, appliedIndex);
+		return new MemberStatus(id, "", List.of(), List.of(), false, healthy, appliedIndex, appliedIndex / 2);
 	}
 
 }

@@ -47,7 +47,7 @@ public final class KvOperationsWebEndpoint {
 	/**
 	 * Runs an operation. Blocks until it is done.
 	 * @param operation {@code remove}, {@code promote}, {@code move-leader},
-	 * {@code compact}, {@code defragment} or {@code disarm}
+	 * {@code compact}, {@code defragment}, {@code disarm} or {@code backup}
 	 * @param member the name or id of a member, for operations that need one
 	 * @param revision the revision of a compaction, {@code null} for the current one
 	 * @return the result; status 404 for another operation
@@ -65,8 +65,9 @@ public final class KvOperationsWebEndpoint {
 			case "defragment" -> respond(() -> Map.of("defragmented", Long.toHexString(operations.defragment(named))));
 			case "disarm" -> respond(() -> Map.of("disarmed",
 					operations.disarm().stream().map(KvOperationsWebEndpoint::describe).toList()));
+			case "backup" -> respond(() -> Map.of("archivedRevision", operations.backUp()));
 			default -> error(WebEndpointResponse.STATUS_NOT_FOUND,
-					"The operations are remove, promote, move-leader, compact, defragment and disarm");
+					"The operations are remove, promote, move-leader, compact, defragment, disarm and backup");
 		};
 	}
 

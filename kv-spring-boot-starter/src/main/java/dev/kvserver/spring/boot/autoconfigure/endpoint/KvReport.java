@@ -137,9 +137,12 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 	 * member is the leader
 	 * @param healthy whether it responds to this replica, and has caught up with the
 	 * leader; {@code null} without autopilot
+	 * @param revision the revision of its data, {@code null} if this is not known:
+	 * without autopilot, a member only knows its own
 	 */
 	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
-			boolean leader, @Nullable Long lag, @Nullable Boolean responding, @Nullable Boolean healthy) {
+			boolean leader, @Nullable Long lag, @Nullable Boolean responding, @Nullable Boolean healthy,
+			@Nullable Long revision) {
 
 		static MemberRow of(Member member, KvServerStatus status, @Nullable KvClusterStatus cluster) {
 			Boolean healthy = (cluster != null)
@@ -148,12 +151,26 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 			return new MemberRow(Long.toHexString(member.getID()), member.getName(),
 					List.copyOf(member.getPeerURLsList()), List.copyOf(member.getClientURLsList()),
 					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()),
-					status.responding().isEmpty() ? null : status.responding().contains(member.getID()), healthy);
+					status.responding().isEmpty() ? null : status.responding().contains(member.getID()), healthy,
+					revisionOf(member.getID(), status, cluster));
 		}
 
 		static MemberRow of(MemberStatus member, long leaderId) {
 			return new MemberRow(Long.toHexString(member.id()), member.name(), member.peerUrls(), member.clientUrls(),
-					member.learner(), member.id() == leaderId, null, null, member.healthy());
+					member.learner(), member.id() == leaderId, null, null, member.healthy(), revisionOf(member));
+		}
+
+		private static @Nullable Long revisionOf(long id, KvServerStatus status, @Nullable KvClusterStatus cluster) {
+			if (id == status.memberId()) {
+				return status.revision();
+			}
+			List<MemberStatus> surveyed = (cluster != null) ? cluster.members() : List.of();
+			MemberStatus found = surveyed.stream().filter((each) -> each.id() == id).findFirst().orElse(null);
+			return (found != null) ? revisionOf(found) : null;
+		}
+
+		private static @Nullable Long revisionOf(MemberStatus member) {
+			return (member.revision() > 0) ? member.revision() : null;
 		}
 
 	}

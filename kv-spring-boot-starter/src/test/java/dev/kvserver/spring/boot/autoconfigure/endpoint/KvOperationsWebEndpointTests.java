@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 
 import com.google.protobuf.ByteString;
@@ -11,8 +12,10 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -47,13 +50,13 @@ class KvOperationsWebEndpointTests {
 	}
 
 	@Test
-	void operationsNeedNeitherAPortNorALogin(CapturedOutput output) throws Exception {
+	void operationsNeedNeitherAPortNorALogin(CapturedOutput output, @TempDir Path backups) throws Exception {
 		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.bannerMode(Banner.Mode.OFF)
 			.run("--server.port=0", "--server.address=127.0.0.1", "--kv.server.listen.enabled=false",
 					"--kv.server.store.type=memory", "--kv.server.name=one", "--kv.server.auth.enabled=true",
-					"--kv.server.auth.users.root.roles=root",
+					"--kv.server.auth.users.root.roles=root", "--kv.backup.location=file:" + backups,
 					"--management.endpoints.web.exposure.include=kvoperations",
 					"--management.endpoint.kvoperations.access=unrestricted", "--spring.grpc.server.enabled=false",
 					"--logging.level.dev.kvserver.server.KvOperations=info")) {
@@ -69,12 +72,22 @@ class KvOperationsWebEndpointTests {
 			assertThat(post("defragment", "{\"member\":\"one\"}")).isEqualTo("200 {\"defragmented\":\"" + ID + "\"}");
 			assertThat(post("move-leader", "{\"member\":\"" + ID + "\"}")).isEqualTo("200 {\"leader\":\"" + ID + "\"}");
 			assertThat(post("disarm", "")).isEqualTo("200 {\"disarmed\":[]}");
+			assertThat(post("backup", "")).isEqualTo("200 {\"archivedRevision\":3}");
 			assertRefusals();
 			server.close();
 			assertThat(post("disarm", "")).isEqualTo("503 {\"error\":\"etcdserver: server stopped\"}");
 		}
 		assertThat(output).contains("The operation 'defragment one' is done",
 				"The operation 'remove a?b' has failed: etcdserver: member not found");
+	}
+
+	@Test
+	void aBackupIsRefusedWithoutALocation() {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().build())) {
+			WebEndpointResponse<?> response = new KvOperationsWebEndpoint(server).run("backup", null, null);
+			assertThat(response.getStatus()).isEqualTo(400);
+			assertThat(String.valueOf(response.getBody())).contains("Set 'kv.backup.location'");
+		}
 	}
 
 	private void assertRefusals() throws Exception {

@@ -22,7 +22,7 @@ const LATENCIES = [
 	{ label: 'p99', color: '--series-2', dash: [3, 3], of: (sample) => sample.writeLatency?.p99_micros },
 ];
 
-const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Lag'), 'Clients', 'Id'];
+const MEMBER_COLUMNS = ['Name', 'Role', 'State', numeric('Revision'), numeric('Lag'), 'Clients', 'Id'];
 
 class Overview extends Screen {
 	render() {
@@ -39,7 +39,7 @@ class Overview extends Screen {
 				${card('Latency', html`<kv-chart .series=${LATENCIES} .format=${latency}></kv-chart>`)}
 			</div>` : nothing}
 			<div class=${overview.resources ? 'columns uneven' : ''}>
-				${card('Members', table(MEMBER_COLUMNS, membersByName(overview).map(memberRow)))}
+				${card('Members', table(MEMBER_COLUMNS, positions(overview)))}
 				${overview.resources ? card('Space', space(overview.resources)) : nothing}
 			</div>
 			${overview.backup ? backupCard(overview) : nothing}`;
@@ -89,7 +89,17 @@ function tile(label, value, note, screen) {
 		: html`<div class="card tile">${content}</div>`;
 }
 
-function memberRow({ member, lag, healthy }) {
+/** The backup is one more copy of the data, so its revision is shown below those of the members. */
+function positions(overview) {
+	return [...membersByName(overview).map(memberRow), ...(overview.backup ? [backupRow(overview.backup)] : [])];
+}
+
+function backupRow({ archived_revision: revision, problems }) {
+	const state = html`<span class="state bad"><i></i>failing</span>`;
+	return [html`<b>Backup</b>`, '', problems ? state : '', revision ? integer(revision) : '–', '', '', ''];
+}
+
+function memberRow({ member, revision, lag, healthy }) {
 	const { leader_id: leader, member_id: self } = session.overview;
 	const role = member.isLearner ? 'learner' : 'follower';
 	const state = html`<span class="state ${healthy ? 'good' : 'bad'}"><i></i>${healthy ? 'up' : 'down'}</span>`;
@@ -98,6 +108,7 @@ function memberRow({ member, lag, healthy }) {
 			${member.ID === self ? html`<small>this one</small>` : nothing}`,
 		member.ID === leader ? badge('info', 'leader') : badge('', role),
 		healthy === undefined ? '–' : state,
+		revision ? integer(revision) : '–',
 		lag === undefined ? '–' : integer(lag),
 		html`<span class="key">${printableName(member.clientURLs?.join(', '))}</span>`,
 		html`<code class="muted">${hex(member.ID)}</code>`,

@@ -1,6 +1,9 @@
 /* The state of the backups, which an overview only has for the role root. */
 import { html, nothing } from 'lit';
+import { call } from '../core/api.js';
 import { duration, integer } from '../core/format.js';
+import { session } from '../core/session.js';
+import { confirm } from './dialog.js';
 import { card, facts, notice } from './parts.js';
 
 export function backupProblems({ backup }) {
@@ -21,5 +24,18 @@ export function backupCard({ backup, now_millis: now }) {
 		'Last verified': ago(backup.verified_millis),
 		'Last snapshot': ago(backup.snapshot_millis),
 		'Location': html`<span class="key">${backup.location}</span>`,
-	}));
+	}), session.mayAdminister ? html`<button @click=${backUp}>Back up now</button>` : nothing);
+}
+
+function backUp() {
+	confirm({
+		title: 'Back up now',
+		action: 'Back up',
+		body: () => html`<p>The leader archives all changes, and saves a snapshot to the location of the backups. It
+			keeps serving, and continues if you close this dialog.</p>`,
+		run: async () => {
+			const { archived_revision: revision } = await call('inspect/backup');
+			return `The backup reaches to revision ${integer(revision)}.`;
+		},
+	});
 }

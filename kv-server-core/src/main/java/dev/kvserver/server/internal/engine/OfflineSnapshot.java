@@ -1,0 +1,130 @@
+package dev.kvserver.server.internal.engine;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
+import dev.kvserver.server.failure.MissingLibraryException;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.replication.apply.ApplyLoop;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
+import dev.kvserver.server.internal.replication.log.Log;
+import dev.kvserver.server.internal.replication.log.SegmentLog;
+import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.RocksOptions;
+import dev.kvserver.server.internal.store.storage.RocksStorage;
+import dev.kvserver.server.internal.store.storage.StoppedFiles;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
+import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.internal.support.loop.WorkerPool;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Saves the files of a server that does not run as a snapshot.
+ * <p>
+ * The obvious way is to open a copy as a forced member. But a member that was removed
+ * refuses to start, one that starts contacts the members in its log, and its leases
+ * expire. So only the state of a copy is loaded, and the log is applied to it.
+ */
+public final class OfflineSnapshot {
+
+	private OfflineSnapshot() {
+	}
+
+	/**
+	 * Saves the snapshot, with a temporary copy of the files beside it. Blocks.
+	 * @param source the files, with absolute paths
+	 * @param target the file, which must not exist
+	 * @return its revision
+	 * @throws StorageException if the files are in use, incomplete or damaged
+	 */
+	public static long save(StoppedFiles source, Path target) throws IOException {
+		MissingLibraryException.requireRocksDb();
+		if (Files.exists(target)) {
+			throw new FileAlreadyExistsException(target.toString(), null, "file exists");
+		}
+		Path copy = Files.createTempDirectory(requireNonNull(target.toAbsolutePath().getParent()).toRealPath(),
+				"unfinished-snapshot");
+		try {
+			source.copyTo(copy);
+			return saveCopy(copy, target);
+		}
+		catch (StorageException ex) {
+			String problem = Damage.problem(ex)
+				.replace(DataDirectory.logDirectory(copy, null).toString(), source.logDirectory().toString())
+				.replace(copy.toString(), source.directory().toString());
+			throw new StorageException("No snapshot can be made of " + source.directory() + ": " + problem, ex);
+		}
+		finally {
+			MoreFiles.deleteRecursively(copy, RecursiveDeleteOption.ALLOW_INSECURE);
+		}
+	}
+
+	private static long saveCopy(Path copy, Path target) throws IOException {
+		KvServerOptions options = KvServerOptions.builder().store(StoreOptions.DEFAULTS.withValueCacheBytes(0)).build();
+		EngineResources resources = new EngineResources(options, new EngineFailure(() -> {
+		}));
+		try {
+			OpenedData data = open(copy, resources.closer());
+			Executor background = resources.closer()
+				.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
+				.executor();
+			ReplicatedState state = new StateLoader(options, data, resources).load(background);
+			replay(data, state);
+			SnapshotMember member = new SnapshotMember(data.memberId(), options.name(), options.cluster().peerUrls(),
+					List.of(), state.membership().version().now().toString());
+			SnapshotSave.save(data.storage(), member, target, Thread.currentThread()::isInterrupted);
+			return state.store().view().revision();
+		}
+		finally {
+			resources.close();
+		}
+	}
+
+	private static OpenedData open(Path copy, Closer closer) {
+		Disk disk = new UnsyncedDisk(new FileDisk());
+		// The directory is not new, so it has its own ids.
+		DataDirectory directory = closer.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0)));
+		Storage storage = closer.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
+		Log log = DirectoryOpener.isOfMember(copy, null) ? null : closer.add(SegmentLog.open(disk,
+				directory.logDirectory(), SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
+		return new OpenedData(storage, log, directory.identity(), null, null, DirectoryOpener.ofCluster(copy, null),
+				null, closer.add(directory.progress(false)));
+	}
+
+	private static void replay(OpenedData data, ReplicatedState state) {
+		ApplyLoop apply = new ApplyLoop(state, data.clusterId(), data.memberId());
+		StoreView stored = state.store().view();
+		Log own = data.log();
+		if (own != null) {
+			own.replay(stored.appliedIndex(), apply::apply);
+		}
+		else {
+			ConsensusProvider.find()
+				.orElseThrow(MissingLibraryException::ofCluster)
+				.replay(requireNonNull(data.consensusDirectory()), requireNonNull(data.progress()).read(),
+						stored.appliedIndex(), stored.appliedTerm(), apply::apply);
+		}
+	}
+
+}

@@ -1,0 +1,88 @@
+package dev.kvserver.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+import io.grpc.Status;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.KvException;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.testing.Waiting;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Backups on request, with an interval in which nothing else is archived. */
+class BackUpNowTests extends BackupFixture {
+
+	@BeforeEach
+	void useALongInterval() {
+		this.options = this.options.withInterval(Duration.ofHours(1));
+	}
+
+	@Test
+	void changesAndASnapshotAreInTheLocationWhenItReturns() {
+		KvServer server = startVerified("a");
+		long first = put(server, "a", "1");
+		long second = put(server, "b", "2");
+		assertThat(server.operations().backUp()).isEqualTo(second);
+		assertThat(objects()).anyMatch((object) -> object.snapshot() && object.revision() == second);
+		assertThat(restored(RestorePoint.at(first)).keys()).containsOnlyKeys("a");
+
+		assertThat(server.operations().backUp()).isEqualTo(second);
+		Instant taken = requireNonNull(status(server).lastSnapshot());
+		awaitStatus(server, (status) -> !requireNonNull(status.lastVerified()).isBefore(taken));
+		assertThat(backups().verify(null).revision()).isEqualTo(second);
+	}
+
+	@Test
+	void aFailureOfEitherStepIsReportedAndCanBeRepeated() {
+		this.location.failAll();
+		KvServer server = start("a");
+		long revision = put(server, "a", "1");
+		assertFails(server, "The bucket does not respond");
+		beforeSnapshots(() -> {
+			throw BackupException.invalid("The object is too large");
+		});
+		assertFails(server, "The object is too large");
+		this.location.recover();
+		assertThat(server.operations().backUp()).isEqualTo(revision);
+		assertThat(status(server).problems()).isEmpty();
+	}
+
+	@Test
+	void aRequestThatHangsExcludesOthersAndEndsWithTheServer() {
+		KvServer server = startVerified("a");
+		CompletableFuture<Boolean> uploading = new CompletableFuture<>();
+		beforeSnapshots(() -> {
+			uploading.complete(true);
+			Waiting.pause(TIMEOUT);
+			throw FaultyLocation.outage();
+		});
+		CompletableFuture<Long> first = CompletableFuture.supplyAsync(server.operations()::backUp);
+		assertThat(uploading).succeedsWithin(TIMEOUT);
+		assertFails(server, "An earlier request is still running");
+		server.close();
+		assertThat(first).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("The member is stopping");
+	}
+
+	private void beforeSnapshots(Runnable fault) {
+		this.location.before = (operation, name) -> {
+			BackupObject object = BackupObject.parse(name);
+			if (operation.equals("put") && object != null && object.snapshot()) {
+				fault.run();
+			}
+		};
+	}
+
+	private static void assertFails(KvServer server, String reason) {
+		assertThatExceptionOfType(KvException.class).isThrownBy(server.operations()::backUp)
+			.withMessageContaining("the backup has failed. " + reason)
+			.returns(Status.Code.UNAVAILABLE, KvException::code);
+	}
+
+}
