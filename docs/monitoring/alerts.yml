@@ -43,6 +43,15 @@ groups:
           summary: Member {{ $labels.peer }} of {{ $labels.job }} is not running.
           description: Start it, or replace it. Until then, the cluster tolerates one failure less.
 
+      - alert: KvDecisionNeeded
+        expr: max by (job) (kv_cluster_decision_needed) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The autopilot of {{ $labels.job }} has stopped, since its next step could lose writes.
+          description: Delete no volume. The log and /actuator/kv say what you can choose.
+
       - alert: KvNoFailureTolerated
         expr: max by (job) (kv_cluster_failures_tolerated) == 0 and on (job) count by (job) (kv_member_id == 1) > 1
         for: 15m

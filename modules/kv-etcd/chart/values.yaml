@@ -13,6 +13,9 @@ replicas: 3
 # After the majority was lost: the name of the pod that continues.
 forceNewCluster: ""
 
+# Where two histories have met: the writes to give up, as the log names them.
+discardHistory: ""
+
 # Continuous backups. Their other flags, such as --backup-retention=720h, go into extraArgs.
 backup:
   # s3://bucket/prefix, with ?endpoint=URL&region=NAME if needed. With a volume, file:/var/lib/backups.

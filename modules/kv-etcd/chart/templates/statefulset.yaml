@@ -102,6 +102,9 @@ spec:
         - --trusted-ca-file=/etc/etcd/clients/ca.crt
         - --client-cert-auth
         {{- end }}
+        {{- with .Values.discardHistory }}
+        - --discard-history={{ . }}
+        {{- end }}
         {{- with .Values.forceNewCluster }}
         - --force-new-cluster={{ . }}
         {{- end }}

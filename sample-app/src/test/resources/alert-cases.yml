@@ -82,6 +82,17 @@ tests:
         exp_samples:
           - { labels: '{alertname="KvNoFailureTolerated", job="bad"}', value: 1 }
 
+  - name: a decision is needed, not for a moment
+    interval: 1m
+    input_series:
+      - { series: 'kv_cluster_decision_needed{job="bad", instance="a"}', values: '1x10' }
+      - { series: 'kv_cluster_decision_needed{job="moment", instance="a"}', values: '0x4 1 0x4' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="KvDecisionNeeded", job="bad"}', value: 1 }
+
   - name: a member is down, not a removed one
     interval: 1m
     input_series:

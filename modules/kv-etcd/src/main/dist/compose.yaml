@@ -14,6 +14,7 @@ x-member: &member
     ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
     ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
     ETCD_FORCE_NEW_CLUSTER:
+    ETCD_DISCARD_HISTORY:
   secrets: [peers]
   restart: unless-stopped
   stop_grace_period: 1m

@@ -7,14 +7,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.OfflineSnapshot;
-import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
-import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataLayout;
+import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.StoppedFiles;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells what kind of server has used a data directory, before a server opens it, and
@@ -32,7 +35,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code false} if it is new, or was used by a member of a cluster
 	 */
 	public boolean isOfSingleServer() {
-		return DataDirectory.isUsed(this.dataDirectory) && !isOfMember();
+		return kind() == DirectoryState.Kind.SINGLE;
 	}
 
 	/**
@@ -40,7 +43,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code true} if the initial members are not needed any more
 	 */
 	public boolean isOfCluster() {
-		return isOfMember() && !isWaiting();
+		return kind() == DirectoryState.Kind.MEMBER;
 	}
 
 	/**
@@ -49,11 +52,11 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	 * @return {@code true} if the initial members are still needed and can be changed
 	 */
 	public boolean isWaiting() {
-		return DirectoryOpener.isWaiting(this.dataDirectory, this.walDirectory);
+		return kind() == DirectoryState.Kind.WAITING;
 	}
 
-	private boolean isOfMember() {
-		return DirectoryOpener.isOfMember(this.dataDirectory, this.walDirectory);
+	private DirectoryState.Kind kind() {
+		return DataOpener.files(new FileDisk(), DataLayout.of(this.dataDirectory, this.walDirectory)).read().kind();
 	}
 
 	/**

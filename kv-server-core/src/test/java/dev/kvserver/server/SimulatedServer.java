@@ -8,6 +8,7 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
@@ -16,7 +17,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -117,7 +117,7 @@ final class SimulatedServer {
 		this.lessor.load(storage);
 		this.store.forEachAttached((key, lease) -> this.lessor.attach(lease, key));
 		this.lessor.publish();
-		this.apply = new ApplyLoop(new ReplicatedState(this.store, this.lessor, AlarmStore.load(storage),
+		this.apply = new ApplyLoop(ReplicatedState.load(storage, this.store, this.lessor,
 				Membership.load(storage, 2, List.of(), "3.7.0"), this.auth), 1, 2);
 		this.log.replay(this.store.view().appliedIndex(), this.apply::apply);
 		this.watches = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, options, clock, 3);

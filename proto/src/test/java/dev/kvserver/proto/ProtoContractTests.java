@@ -70,8 +70,9 @@ class ProtoContractTests {
 		assertThat(InternalRaftRequest.MEMBER_UPDATE_FIELD_NUMBER).isEqualTo(20002);
 		assertThat(InternalRaftRequest.MEMBER_ADD_FIELD_NUMBER).isEqualTo(20003);
 		assertThat(InternalRaftRequest.MEMBER_REMOVE_FIELD_NUMBER).isEqualTo(20004);
+		assertThat(InternalRaftRequest.RECOVERY_FIELD_NUMBER).isEqualTo(20005);
 		assertThat(InternalRaftRequest.getDescriptor().getFields()).filteredOn((field) -> field.getNumber() > 9900)
-			.hasSize(4);
+			.hasSize(5);
 	}
 
 	/** One line per method: name, request, response, routes. */

@@ -8,8 +8,6 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.failure.MembershipException;
-
 /**
  * The data of a running member, for its backups. The member keeps its changes until they
  * are {@linkplain #release released}, but only within limits: it never waits for a
@@ -33,11 +31,16 @@ public interface BackupSource {
 	@Nullable String restoredFrom();
 
 	/**
-	 * Returns a random number that all members have in common. It changes when data is
-	 * restored or lost, and when a new cluster is forced. Can block on the disk.
-	 * @return the number; 0 until the member has caught up with a leader
+	 * Returns the writes that this member has applied.
+	 * @return the history; {@code null} until the member serves
 	 */
-	long history();
+	@Nullable History history();
+
+	/**
+	 * Blocks until this member has all committed writes.
+	 * @throws java.util.concurrent.CancellationException if it has no majority
+	 */
+	void catchUp();
 
 	/**
 	 * Returns the term in which this member leads, as far as it knows.
@@ -57,14 +60,6 @@ public interface BackupSource {
 	 * @return the description, {@code null} if there are none
 	 */
 	@Nullable Backlog backlog(StorePosition after);
-
-	/**
-	 * Returns a checksum of the last change of a revision. It differs between copies of a
-	 * store that have continued separately. Blocks on the disk.
-	 * @param revision the revision
-	 * @return the checksum; 0 if the member does not have the revision
-	 */
-	int fingerprint(long revision);
 
 	/**
 	 * Opens the changes after a position. Blocks on the disk.
@@ -87,13 +82,6 @@ public interface BackupSource {
 	 * before
 	 */
 	State pin();
-
-	/**
-	 * Makes the server reject all calls until it is closed, like a member that was
-	 * removed.
-	 * @param reason what its users are told
-	 */
-	void stop(MembershipException reason);
 
 	/**
 	 * Changes that wait for a backup.

@@ -1,6 +1,7 @@
 package dev.kvserver.server.backup;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,27 @@ public interface KvBackup {
 	 * @return {@code true} if {@link #fetch} is to be called then
 	 */
 	boolean restoresIfEmpty();
+
+	/**
+	 * Whether the server only restores from the location. It then neither owns it, nor
+	 * compares its data with it.
+	 * @return {@code true} if only {@link #fetch} may be called
+	 */
+	boolean readOnly();
+
+	/**
+	 * Reads what the location has. Blocks, and can be interrupted.
+	 * @return no head if there is no backup, and several if histories have diverged
+	 * @throws RuntimeException if the location cannot be read
+	 */
+	List<TimelineHead> heads();
+
+	/**
+	 * Asks the owners of the location to show that they run. Blocks.
+	 * @param asking the server that asks
+	 * @throws RuntimeException if the location cannot be written
+	 */
+	void probe(BackupOwner asking);
 
 	/**
 	 * Turns the newest backup into a snapshot file. Blocks, and can be interrupted.

@@ -7,7 +7,14 @@ import java.time.Instant;
  *
  * @param position the position
  * @param time the time of the member, not before the last change up to the position
+ * @param exact whether the changes since the moment before were made in the last tenth of
+ * a second. Otherwise, they can be much older
  */
-public record StoreMoment(StorePosition position, Instant time) {
+public record StoreMoment(StorePosition position, Instant time, boolean exact) {
+
+	/** Creates an exact moment. */
+	public StoreMoment(StorePosition position, Instant time) {
+		this(position, time, true);
+	}
 
 }

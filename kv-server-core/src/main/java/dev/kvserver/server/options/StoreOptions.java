@@ -1,9 +1,11 @@
 package dev.kvserver.server.options;
 
 import java.nio.file.Path;
+import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.KvBackup;
 
 /**
@@ -21,16 +23,19 @@ import dev.kvserver.server.backup.KvBackup;
  * of the heap
  * @param blockCacheBytes memory of RocksDB's block cache. Default 64 MiB
  * @param backup makes the backups; {@code null}, the default, for none
+ * @param discardedBranches the writes that may be given up where two histories have met,
+ * by the names in the log. Default none
  */
 public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirectory, @Nullable RestoreOptions restore,
-		long quotaBytes, long valueCacheBytes, long blockCacheBytes, @Nullable KvBackup backup) {
+		long quotaBytes, long valueCacheBytes, long blockCacheBytes, @Nullable KvBackup backup,
+		List<String> discardedBranches) {
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
 
 	/** Keeps the data in memory. */
 	public static final StoreOptions DEFAULTS = new StoreOptions(null, null, null, QUOTA_BYTES_DEFAULT, -1,
-			64L * 1024 * 1024, null);
+			64L * 1024 * 1024, null, List.of());
 
 	/**
 	 * Checks every value.
@@ -43,6 +48,9 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 				"only together with dataDirectory");
 		Checks.require(valueCacheBytes >= -1, "valueCacheBytes", valueCacheBytes, "-1 or more");
 		Checks.notNegative(blockCacheBytes, "blockCacheBytes");
+		Checks.require(discardedBranches.stream().allMatch(History.BRANCH.asMatchPredicate()), "discardedBranches",
+				discardedBranches, "names from the log, such as 5f3a9c01d2e4b687-29");
+		discardedBranches = List.copyOf(discardedBranches);
 	}
 
 	/**
@@ -53,7 +61,7 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 */
 	public StoreOptions withDirectories(@Nullable Path data, @Nullable Path wal) {
 		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.valueCacheBytes, this.blockCacheBytes,
-				this.backup);
+				this.backup, this.discardedBranches);
 	}
 
 	/**
@@ -63,7 +71,7 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 */
 	public StoreOptions withRestore(@Nullable RestoreOptions value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, value, this.quotaBytes, this.valueCacheBytes,
-				this.blockCacheBytes, this.backup);
+				this.blockCacheBytes, this.backup, this.discardedBranches);
 	}
 
 	/**
@@ -73,25 +81,39 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 */
 	public StoreOptions withQuotaBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, value, this.valueCacheBytes,
-				this.blockCacheBytes, this.backup);
+				this.blockCacheBytes, this.backup, this.discardedBranches);
 	}
 
 	/** Returns a copy with another {@link #valueCacheBytes()}. */
 	public StoreOptions withValueCacheBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
-				this.blockCacheBytes, this.backup);
+				this.blockCacheBytes, this.backup, this.discardedBranches);
 	}
 
 	/** Returns a copy with another {@link #blockCacheBytes()}. */
 	public StoreOptions withBlockCacheBytes(long value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, value, this.backup);
+				this.valueCacheBytes, value, this.backup, this.discardedBranches);
 	}
 
 	/** Returns a copy with another {@link #backup()}. */
 	public StoreOptions withBackup(@Nullable KvBackup value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, this.blockCacheBytes, value);
+				this.valueCacheBytes, this.blockCacheBytes, value, this.discardedBranches);
+	}
+
+	/** Returns a copy with other {@link #discardedBranches()}. */
+	public StoreOptions withDiscardedBranches(List<String> value) {
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
+				this.valueCacheBytes, this.blockCacheBytes, this.backup, value);
+	}
+
+	/**
+	 * Whether a server without data starts with its newest backup.
+	 * @return {@code false} if it does not, or if a {@link #restore()} comes first
+	 */
+	public boolean restoresBackup() {
+		return this.backup != null && this.backup.restoresIfEmpty() && this.restore == null;
 	}
 
 }

@@ -13,10 +13,12 @@ import java.util.List;
  * lost; -1 without a majority
  * @param complete whether all replicas that should vote do so and have caught up, and no
  * other member is missing
+ * @param decisionNeeded whether the autopilot has stopped, since its next step could lose
+ * writes. The warnings say how to decide
  * @param warnings what needs attention, and what to do; empty if all is well
  */
 public record KvClusterStatus(Role role, long clusterId, long leaderId, List<MemberStatus> members,
-		int failuresTolerated, boolean complete, List<String> warnings) {
+		int failuresTolerated, boolean complete, boolean decisionNeeded, List<String> warnings) {
 
 	/**
 	 * Copies the lists.

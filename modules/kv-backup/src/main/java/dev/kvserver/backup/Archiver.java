@@ -1,15 +1,16 @@
 package dev.kvserver.backup;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import com.google.common.collect.Comparators;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.backup.TimelineHead;
 
 import static java.util.Objects.requireNonNull;
 
@@ -29,9 +32,9 @@ import static java.util.Objects.requireNonNull;
  * manifest, and let the member forget what it covers. The leader then uploads the rest.
  * So a new leader needs no hand-over.
  * <p>
- * A member only continues a timeline whose end is a part of its own history. In every
- * other case it begins a new one, and leaves that one alone: after a restore or a loss of
- * data, when it lacks the next changes, and when a copy of its data writes there, too.
+ * A member only continues a timeline whose end is a part of its own history. It begins a
+ * new one after a recovery, when it lacks the next changes, and when a copy of its data
+ * writes there, too. It never writes to a location that another history owned before.
  * <p>
  * Thread-safe. Methods other than accessors block.
  */
@@ -41,8 +44,10 @@ final class Archiver {
 
 	private static final long SEGMENT_BYTES_MAX = 64 << 20;
 
-	/** The time after which the manifests of other timelines are read again. */
-	private static final long OTHERS_NANOS = TimeUnit.MINUTES.toNanos(5);
+	/**
+	 * The number of rounds after which the manifests of other timelines are read again.
+	 */
+	private static final int OTHERS_ROUNDS = 30;
 
 	private final Repository repository;
 
@@ -51,15 +56,21 @@ final class Archiver {
 	/** The manifests that could be read, by name. */
 	private final NavigableMap<String, Manifest> known = new TreeMap<>();
 
-	private long knownNanos;
+	private int rounds;
+
+	private volatile long foundRevision;
+
+	/** See {@link TimelineHead#responseTime()}. */
+	private Duration responseTime;
+
+	private String answeredProbe = "";
 
 	private volatile @Nullable Manifest current;
 
-	private volatile @Nullable String rival;
+	private volatile String conflict = "";
 
-	private volatile boolean replaced;
-
-	Archiver(Repository repository, BackupSource source) {
+	Archiver(Repository repository, BackupSource source, Duration responseTime) {
+		this.responseTime = responseTime;
 		this.repository = repository;
 		this.source = source;
 	}
@@ -69,14 +80,9 @@ final class Archiver {
 		return this.current;
 	}
 
-	/** Returns the timeline of a cluster that a restore cannot tell from this one. */
-	@Nullable String rival() {
-		return this.rival;
-	}
-
-	/** Whether a successor has taken over, so that this server was stopped. */
-	boolean isReplaced() {
-		return this.replaced;
+	/** Describes another history at the location; empty if there is none. */
+	String conflict() {
+		return this.conflict;
 	}
 
 	/**
@@ -84,38 +90,81 @@ final class Archiver {
 	 * @param uploading whether this member leads, or did so until it was closed
 	 */
 	synchronized void run(boolean uploading) throws IOException {
-		readOthers();
-		if (stopIfReplaced()) {
-			return;
-		}
+		readOthers(this.rounds++ % OTHERS_ROUNDS == 0 || !this.conflict.isEmpty());
 		Manifest own = findOwn();
+		if (own == null && uploading) {
+			readOthers(true);
+			// The timeline can be ahead because another member leads now.
+			if (!this.source.owner().single()) {
+				this.source.catchUp();
+			}
+			own = findOwn();
+		}
 		if (own != null) {
 			adopt(own);
 		}
-		if (uploading) {
-			if (own == null) {
-				begin("no timeline ends in the history of this data");
+		if (uploading && own != null) {
+			upload();
+			Manifest last = requireNonNull(this.current);
+			Manifest.Writer written = last.writer();
+			if (!last.equals(this.known.get(last.name()))
+					|| !written.equals(writer(written.history(), written.sequence(), written.time()))) {
+				write(last);
 			}
-			else if (!own.equals(this.known.get(own.name()))
-					|| own.lastUse().isBefore(Manifest.start(this.known.lastKey()))
-					|| !own.writer()
-						.equals(Manifest.Writer.of(this.source.owner(), own.writer().sequence(),
-								own.writer().time()))) {
-				// This also shows that a newer timeline has not taken over.
-				write(own);
-			}
+		}
+		else if (uploading && mayBegin()) {
+			begin("the last timeline cannot be continued with this data");
 			upload();
 		}
-		this.rival = findRival();
+		String found = findConflict(uploading);
+		if (!found.isEmpty() && !found.equals(this.conflict)) {
+			logger.error(found);
+		}
+		this.conflict = found;
 	}
 
-	private void readOthers() {
+	/** Only reads the location, for a member that does not serve. */
+	synchronized void look() {
+		readOthers(true);
+		this.foundRevision = this.known.values()
+			.stream()
+			.mapToLong((each) -> each.head().position().revision())
+			.max()
+			.orElse(0);
+	}
+
+	/** Returns where the backups have ended at the last {@link #look()}, or 0. */
+	long foundRevision() {
+		return this.foundRevision;
+	}
+
+	/** Shows a starting server that this one runs, if it has asked. */
+	synchronized void answerProbe() throws IOException {
+		String probe = this.repository.readProbe();
+		if (!probe.equals(this.answeredProbe)) {
+			run(true);
+			if (this.current != null) {
+				write(this.current);
+			}
+			this.answeredProbe = probe;
+		}
+	}
+
+	/**
+	 * Makes the next round note that the owner has stopped, so that no successor waits.
+	 */
+	synchronized void resign() {
+		this.responseTime = Duration.ZERO;
+	}
+
+	private History history() {
+		return requireNonNull(this.source.history());
+	}
+
+	private void readOthers(boolean again) {
 		NavigableSet<String> names = this.repository.timelines();
-		long nowNanos = this.source.owner().clock().nanoTime();
-		boolean stale = this.known.isEmpty() || nowNanos - this.knownNanos > OTHERS_NANOS;
-		this.knownNanos = stale ? nowNanos : this.knownNanos;
 		this.known.keySet().retainAll(names);
-		names.stream().filter((name) -> stale || !this.known.containsKey(name)).forEach(this::read);
+		names.stream().filter((name) -> again || !this.known.containsKey(name)).forEach(this::read);
 	}
 
 	private @Nullable Manifest read(String name) {
@@ -129,32 +178,23 @@ final class Archiver {
 		return manifest;
 	}
 
-	/** A single server cannot know otherwise that it was replaced while it ran. */
-	private boolean stopIfReplaced() {
-		for (Manifest other : this.known.values()) {
-			Manifest parent = this.known.get(other.origin().parent());
-			if (!this.replaced && this.source.owner().single() && parent != null && other.replaces(parent)
-					&& parent.origin().history() == this.source.history()) {
-				this.replaced = true;
-				this.source.stop(new MembershipException(
-						"another server has restored the backup of this one at %s, and continues it as the timeline %s"
-							.formatted(this.repository.location(), other.name()),
-						"Only one of them may run. To use the data of the other one, start this server without data. "
-								+ "To keep the data of this one, stop the other, and change 'kv.backup.location' "
-								+ "(etcd: --backup-location)"));
-			}
+	/** A server that has started while the location was unreachable may not own it. */
+	private boolean mayBegin() {
+		if (this.current != null) {
+			return true;
 		}
-		return this.replaced;
+		List<TimelineHead> heads = Catalog.readHeads(this.repository);
+		return heads.isEmpty() || heads.stream().map(TimelineHead::history).anyMatch(history()::contains);
 	}
 
 	/** Returns the newest timeline that this member can continue. */
 	private @Nullable Manifest findOwn() {
 		Manifest mine = this.current;
 		for (Manifest cached : List.copyOf(this.known.descendingMap().values())) {
-			if (cached.origin().history() == this.source.history()
+			if (cached.history().id() == history().id()
 					&& (mine == null || cached.name().compareTo(mine.name()) >= 0)) {
 				Manifest found = read(cached.name());
-				if (found != null && isInHistory(found.head())) {
+				if (found != null && isInHistory(found)) {
 					boolean late = mine != null && mine.name().equals(found.name())
 							&& (found.writer().sequence() <= mine.writer().sequence()
 									|| found.head().position().index() < mine.head().position().index());
@@ -165,24 +205,37 @@ final class Archiver {
 		return null;
 	}
 
-	private boolean isInHistory(Manifest.Head head) {
-		StorePosition own = this.source.position();
-		if (head.position().index() > own.index() || head.position().revision() > own.revision()) {
-			return false;
-		}
-		int fingerprint = this.source.fingerprint(head.position().revision());
-		return fingerprint == head.fingerprint() || fingerprint == 0 || head.fingerprint() == 0;
+	/** An idle rival has nothing that this member lacks, but has named its timeline. */
+	private boolean isInHistory(Manifest manifest) {
+		return manifest.head().position().index() <= this.source.position().index()
+				&& history().continues(manifest.history())
+				&& manifest.writer()
+					.rivals()
+					.stream()
+					.map(this.known::get)
+					.noneMatch((rival) -> rival != null && history().continues(rival.history()));
 	}
 
-	private @Nullable String findRival() {
+	/** A follower can be behind its own timeline, so it only counts the heads. */
+	private String findConflict(boolean uploading) {
 		Manifest mine = this.current;
-		return this.known.values()
-			.stream()
-			.filter((other) -> mine != null && (other.writer().clusterId() == mine.writer().clusterId()
-					|| other.origin().parent().equals(mine.name())) && other.isRivalOf(mine))
-			.map(Manifest::name)
+		List<Manifest> heads = Manifest.heads(this.known.values());
+		Manifest rival = heads.stream()
+			.filter((each) -> mine == null || !each.name().equals(mine.name()))
 			.findFirst()
 			.orElse(null);
+		if (rival == null || (!uploading && (mine == null || heads.size() == 1))) {
+			return "";
+		}
+		String remedy = history().contains(rival.history()) ? "delete that timeline"
+				: "restart this server with 'kv.server.store.discard-history=%s' (etcd: --discard-history)"
+					.formatted(rival.history().branch(history()));
+		return ("Another cluster has written to %s, or this one has lost data: it does not continue the "
+				+ "timeline %s. %s. If that is the right history, stop this server. Otherwise, stop the other one "
+				+ "or give it another location, and %s")
+			.formatted(this.repository.location(), rival.name(),
+					(mine != null) ? "An automatic restore does not choose between them" : "Nothing is archived",
+					remedy);
 	}
 
 	private void begin(String reason) throws IOException {
@@ -190,15 +243,11 @@ final class Archiver {
 			// The timeline can be ahead because another member leads now.
 			throw new CancellationException();
 		}
-		long history = this.source.history();
-		String parent = this.known.descendingMap()
-			.values()
-			.stream()
-			.filter((each) -> each.origin().history() == history)
-			.map(Manifest::name)
-			.findFirst()
-			.orElse("");
-		String restored = parent.isEmpty() ? this.source.restoredFrom() : null;
+		History history = history();
+		Optional<String> continued = newest(
+				(each) -> !each.isBlank() ? history.continues(each) : each.id() == history.id());
+		String restored = (continued.isEmpty() && this.current == null) ? this.source.restoredFrom() : null;
+		String parent = (restored != null) ? restored : continued.or(() -> newest(history::contains)).orElse("");
 		StorePosition position = this.source.position();
 		StoreMoment now = BackupObject.inMillis(new StoreMoment(position, this.source.owner().clock().now()));
 		// The timeline comes after all others, even if the clocks of their writers were
@@ -207,19 +256,15 @@ final class Archiver {
 			.stream()
 			.map((each) -> each.lastUse().plusMillis(1))
 			.reduce(now.time(), Comparators::max);
-		Manifest next = new Manifest(Manifest.newName(start),
-				new Manifest.Origin(history,
-						(restored != null) ? restored : parent.isEmpty() ? restoredByHand(position) : parent,
-						restored != null, position.revision()),
-				Manifest.Writer.of(this.source.owner(), 0, start),
-				new Manifest.Head(now, this.source.fingerprint(position.revision()), 0), List.of(), null);
+		Manifest next = new Manifest(Manifest.newName(start), new Manifest.Origin(parent, restored != null),
+				writer(history, 0, start), new Manifest.Head(now, now.time(), 0), List.of(), null);
 		Manifest lost = this.current;
 		write(next);
-		if (parent.isEmpty() && lost != null) {
+		if (lost != null && !this.known.containsKey(lost.name())) {
 			logger.error("The timeline {} has vanished from {}, or is damaged. Backups begin again as {}", lost.name(),
 					this.repository.location(), next.name());
 		}
-		else if (parent.isEmpty()) {
+		else if (continued.isEmpty()) {
 			logger.info("Backups go to the new timeline {} at {}", next.name(), this.repository.location());
 		}
 		else {
@@ -230,19 +275,25 @@ final class Archiver {
 		}
 	}
 
-	/**
-	 * Returns the timeline whose place a restored file takes, or nothing. Such a file is
-	 * known by its revision.
-	 */
-	private String restoredByHand(StorePosition position) {
-		boolean shared = this.known.values().stream().map((each) -> each.writer().clusterId()).distinct().count() > 1;
-		return this.known.values()
+	private Optional<String> newest(Predicate<History> filter) {
+		return this.known.descendingMap()
+			.values()
 			.stream()
-			.filter((each) -> !shared || each.writer().clusterId() == this.source.owner().clusterId())
-			.max(Comparator.comparing(Manifest::lastUse))
-			.filter((last) -> position.revision() - last.head().position().revision() >= Catalog.BUMP_MIN)
+			.filter((each) -> filter.test(each.history()))
 			.map(Manifest::name)
-			.orElse("");
+			.findFirst();
+	}
+
+	private Manifest.Writer writer(History history, long sequence, Instant time) {
+		List<String> rivals = this.known.values()
+			.stream()
+			.filter((each) -> !history().contains(each.history()))
+			.map(Manifest::name)
+			.toList();
+		BackupOwner owner = this.source.owner();
+		return new Manifest.Writer(owner.clusterId(), Manifest.Writer.hash(owner.token()),
+				owner.single() ? Manifest.Writer.hash(owner.name()) : "", history, rivals, this.responseTime, sequence,
+				time);
 	}
 
 	private void upload() throws IOException {
@@ -255,9 +306,9 @@ final class Archiver {
 					begin("this member no longer has all changes that were not archived");
 					return;
 				}
-				int fingerprint = this.source.fingerprint(segment.object().revision());
+				historyFor(manifest);
 				this.repository.upload(segment);
-				write(manifest.with(new Manifest.Head(segment.object().end(), fingerprint,
+				write(manifest.with(new Manifest.Head(segment.object().end(), segment.object().end().time(),
 						manifest.head().bytesUntilSnapshot() - segment.sizeBytes())));
 			}
 			manifest = requireNonNull(this.current);
@@ -286,7 +337,7 @@ final class Archiver {
 			run(true);
 		}
 		Manifest manifest = this.current;
-		if (this.source.leadingTerm() == 0 || this.replaced || manifest == null || !manifest.name().equals(timeline)) {
+		if (this.source.leadingTerm() == 0 || manifest == null || !manifest.name().equals(timeline)) {
 			throw new CancellationException();
 		}
 		Manifest next = change.apply(manifest);
@@ -301,12 +352,25 @@ final class Archiver {
 			.stream()
 			.map((name) -> Manifest.start(name).plusMillis(1))
 			.reduce(this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS), Comparators::max);
-		Manifest next = manifest.with(Manifest.Writer.of(this.source.owner(), manifest.writer().sequence() + 1, time));
+		Instant now = this.source.owner().clock().now().truncatedTo(ChronoUnit.MILLIS);
+		Manifest.Head head = manifest.head();
+		boolean complete = this.source.backlog(head.position()) == null;
+		Manifest next = manifest.with(writer(historyFor(manifest), manifest.writer().sequence() + 1, time))
+			.with(complete ? new Manifest.Head(head.end(), now, head.bytesUntilSnapshot()) : head);
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			this.repository.write(next, workspace);
 		}
 		this.known.put(next.name(), next);
 		adopt(next);
+	}
+
+	/** Ends a round that a recovery has overtaken. The next one begins a timeline. */
+	private History historyFor(Manifest manifest) {
+		History history = history();
+		if (history.id() != manifest.history().id()) {
+			throw new CancellationException();
+		}
+		return history;
 	}
 
 	private void adopt(Manifest manifest) {

@@ -5,16 +5,20 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.KvSnapshotFiles;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.StateHash;
 import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
@@ -187,6 +191,11 @@ final class BackupChain {
 				this.reached = new StoreMoment(new StorePosition(moment.position().index(), point.revision()),
 						moment.time());
 			}
+			else if (!moment.exact() && moment.position().revision() > this.reached.position().revision()) {
+				throw BackupException.invalid(("No backup has %s: the revisions after %d up to %d were archived late, "
+						+ "so their times are not known. Use --revision")
+					.formatted(point, this.reached.position().revision(), moment.position().revision()));
+			}
 		}
 	}
 
@@ -206,6 +215,7 @@ final class BackupChain {
 			return;
 		}
 		if (position.index() >= end.index() && point.revision() == 0) {
+			requireArchived(point.time());
 			return;
 		}
 		if (position.index() >= end.index()) {
@@ -224,6 +234,18 @@ final class BackupChain {
 			.formatted(reason, position.revision(), this.reached.time(), later));
 	}
 
+	/** After its end, an archive that has broken off looks like that of an idle store. */
+	private void requireArchived(@Nullable Instant time) {
+		Manifest manifest = this.timeline.manifest();
+		Instant complete = (manifest != null) ? Comparators.max(manifest.head().complete(), this.reached.time())
+				: this.reached.time();
+		if (time != null && time.isAfter(complete)) {
+			throw BackupException.invalid(("No backup has the state at %s: the timeline %s is only known to be "
+					+ "complete up to %s. To restore its last state, use --revision=%d")
+				.formatted(time, this.timeline.name(), complete, this.reached.position().revision()));
+		}
+	}
+
 	/** Returns the state that was downloaded. */
 	StoreMoment reached() {
 		return this.reached;
@@ -234,7 +256,8 @@ final class BackupChain {
 	 * @param position the state, from that of the snapshot up to {@link #reached()}
 	 * @param newRevision the revision of the file
 	 */
-	StateHash restore(StorePosition position, long newRevision, Path target) throws IOException {
+	StateHash restore(StorePosition position, long newRevision, @Nullable History history, Path target)
+			throws IOException {
 		StorePosition start = this.snapshot.end().position();
 		long[] doneBytes = { 0 };
 		try {
@@ -246,7 +269,7 @@ final class BackupChain {
 						}
 					});
 				}
-			}, newRevision, target, (bytes) -> {
+			}, newRevision, history, target, (bytes) -> {
 				this.workspace.worked(bytes);
 				doneBytes[0] += bytes;
 				this.progress.update("Applying the changes", doneBytes[0],

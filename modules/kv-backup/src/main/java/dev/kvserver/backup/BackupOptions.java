@@ -1,12 +1,16 @@
 package dev.kvserver.backup;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.TimelineHead;
 
 /**
  * How a server makes backups. Pass it to {@code StoreOptions.withBackup}. Durations are
@@ -20,11 +24,10 @@ import dev.kvserver.server.backup.KvBackup;
  * @param verifyInterval the time between two verifications. Default 6 hours
  * @param retention how far back any moment can be restored. Default 7 days
  * @param keys the keys for encryption. Default none
- * @param restoresIfEmpty whether a server or cluster without data starts with its newest
- * backup. Default {@code false}
+ * @param restore when a server starts with the newest backup. Default never
  */
 public record BackupOptions(BackupLocation location, Duration interval, Duration snapshotInterval,
-		Duration verifyInterval, Duration retention, BackupKeys keys, boolean restoresIfEmpty) implements KvBackup {
+		Duration verifyInterval, Duration retention, BackupKeys keys, Restore restore) implements KvBackup {
 
 	/**
 	 * Checks every value.
@@ -50,41 +53,41 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	 */
 	public static BackupOptions of(BackupLocation location) {
 		return new BackupOptions(location, Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofHours(6),
-				Duration.ofDays(7), BackupKeys.NONE, false);
+				Duration.ofDays(7), BackupKeys.NONE, Restore.NEVER);
 	}
 
 	/** Returns a copy with another {@link #interval()}. */
 	public BackupOptions withInterval(Duration value) {
 		return new BackupOptions(this.location, value, this.snapshotInterval, this.verifyInterval, this.retention,
-				this.keys, this.restoresIfEmpty);
+				this.keys, this.restore);
 	}
 
 	/** Returns a copy with another {@link #snapshotInterval()}. */
 	public BackupOptions withSnapshotInterval(Duration value) {
 		return new BackupOptions(this.location, this.interval, value, this.verifyInterval, this.retention, this.keys,
-				this.restoresIfEmpty);
+				this.restore);
 	}
 
 	/** Returns a copy with another {@link #verifyInterval()}. */
 	public BackupOptions withVerifyInterval(Duration value) {
 		return new BackupOptions(this.location, this.interval, this.snapshotInterval, value, this.retention, this.keys,
-				this.restoresIfEmpty);
+				this.restore);
 	}
 
 	/** Returns a copy with another {@link #retention()}. */
 	public BackupOptions withRetention(Duration value) {
 		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval, value,
-				this.keys, this.restoresIfEmpty);
+				this.keys, this.restore);
 	}
 
 	/** Returns a copy with another {@link #keys()}. */
 	public BackupOptions withKeys(BackupKeys value) {
 		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
-				this.retention, value, this.restoresIfEmpty);
+				this.retention, value, this.restore);
 	}
 
-	/** Returns a copy with another {@link #restoresIfEmpty()}. */
-	public BackupOptions withRestoresIfEmpty(boolean value) {
+	/** Returns a copy with another {@link #restore()}. */
+	public BackupOptions withRestore(Restore value) {
 		return new BackupOptions(this.location, this.interval, this.snapshotInterval, this.verifyInterval,
 				this.retention, this.keys, value);
 	}
@@ -97,6 +100,50 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 	@Override
 	public Running start(BackupSource source) {
 		return RunningBackups.start(this, source);
+	}
+
+	@Override
+	public boolean restoresIfEmpty() {
+		return this.restore != Restore.NEVER;
+	}
+
+	@Override
+	public boolean readOnly() {
+		return this.restore == Restore.READ_ONLY;
+	}
+
+	@Override
+	public List<TimelineHead> heads() {
+		try (Repository repository = new Repository(this.location, this.keys)) {
+			return Catalog.readHeads(repository);
+		}
+	}
+
+	@Override
+	public void probe(BackupOwner asking) {
+		try (Repository repository = new Repository(this.location, this.keys);
+				Workspace workspace = new Workspace(asking.workDirectory(), 0)) {
+			repository.writeProbe(workspace);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	/** When a server starts with the newest backup. */
+	public enum Restore {
+
+		/** Backups are only restored by hand. */
+		NEVER,
+
+		/** If it has no data, or no member of its cluster has any. */
+		IF_EMPTY,
+
+		/**
+		 * The same, but it writes nothing to the location, which another server can own.
+		 */
+		READ_ONLY
+
 	}
 
 }

@@ -65,7 +65,7 @@ public final class Backups implements AutoCloseable {
 			if (!faults.isEmpty()) {
 				throw BackupException.damaged(String.join(". ", faults) + ". " + describeNewest(found, workspace));
 			}
-			return restore(found, RestorePoint.LATEST, 0, workspace.newFile(), workspace);
+			return restore(found, RestorePoint.LATEST, null, workspace.newFile(), workspace);
 		});
 	}
 
@@ -151,8 +151,7 @@ public final class Backups implements AutoCloseable {
 		Timeline timeline = catalog.find(point);
 		return inWorkspace(parent, (workspace) -> {
 			Path file = workspace.newFile();
-			RestoredState state = restore(timeline, point, keepRevision ? 0 : catalog.safeRevision(Instant.now()), file,
-					workspace);
+			RestoredState state = restore(timeline, point, keepRevision ? null : catalog, file, workspace);
 			try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
 				channel.force(true);
 			}
@@ -184,7 +183,7 @@ public final class Backups implements AutoCloseable {
 		writer.requireAccess();
 		return inWorkspace(null, (workspace) -> {
 			Path file = workspace.newFile();
-			return writer.restore(file, restore(timeline, point, 0, file, workspace));
+			return writer.restore(file, restore(timeline, point, null, file, workspace));
 		});
 	}
 
@@ -196,14 +195,17 @@ public final class Backups implements AutoCloseable {
 		return catalog;
 	}
 
-	/** A new revision of 0 keeps that of the state. */
-	private RestoredState restore(Timeline timeline, RestorePoint point, long newRevision, Path file,
+	/**
+	 * The result keeps the revision of the state, unless it replaces the timelines of a
+	 * catalog.
+	 */
+	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
 			Workspace workspace) throws IOException {
 		BackupChain chain = BackupChain.download(this.repository, timeline, point, workspace, this.progress);
 		StorePosition position = chain.reached().position();
-		long revision = Math.max(newRevision, position.revision());
+		long revision = (replaced != null) ? replaced.safeRevision(Instant.now()) : position.revision();
 		return new RestoredState(timeline.name(), position.revision(), chain.reached().time(), revision,
-				chain.restore(position, revision, file));
+				chain.restore(position, revision, (replaced != null) ? replaced.successor() : null, file));
 	}
 
 	private static <T> T inWorkspace(@Nullable Path parent, Work<T> work) {

@@ -5,16 +5,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.TimelineHead;
 
 import static java.util.Objects.requireNonNull;
 
@@ -22,9 +27,6 @@ import static java.util.Objects.requireNonNull;
 final class Catalog {
 
 	private static final Logger logger = LoggerFactory.getLogger(Catalog.class);
-
-	/** More than a server could have written in the last seconds before its loss. */
-	static final long BUMP_MIN = 1_000_000_000;
 
 	/** A million a second, for a server that has run on without its backups. */
 	private static final long BUMP_PER_MILLI = 1_000;
@@ -58,54 +60,32 @@ final class Catalog {
 				highest = Math.max(highest, end.position().revision() + BUMP_PER_MILLI * millis);
 			}
 		}
-		return highest + BUMP_MIN;
+		return Math.max(highest + History.REVISION_MARGIN, History.safeRevision(0, now));
 	}
 
 	/** Returns the timeline that a user means. */
 	Timeline find(RestorePoint point) {
 		if (point.timeline() != null) {
-			return this.timelines.stream()
-				.filter((each) -> each.name().equals(point.timeline()))
-				.findFirst()
+			return Optional.ofNullable(named(point.timeline()))
 				.orElseThrow(() -> refusal("There is no timeline " + point.timeline()));
 		}
-		Timeline newest = newest(this.timelines);
+		Timeline newest = newest();
 		if (newest == null) {
 			throw refusal("There is no backup at " + this.location);
 		}
-		if (this.timelines.stream().anyMatch((each) -> isUnrelated(each, newest))) {
-			throw refusal(
-					"Several clusters have backups at %s. Name the timeline with --timeline".formatted(this.location));
+		// Other timelines can be those of a rival that ran at the same time.
+		for (Timeline each = newest; each != null; each = parent(each)) {
+			if (covers(each, point) && (each == newest || !isBlank(each))) {
+				return each;
+			}
 		}
-		return Stream.concat(Stream.of(newest), Lists.reverse(this.timelines).stream())
-			.filter((each) -> covers(each, point) && (each == newest || !isBlank(each)))
-			.findFirst()
-			.filter((found) -> !isInGapAfter(found, point))
-			.orElseThrow(() -> refusal("No backup has " + point));
+		throw refusal("No backup has " + point + " in the current history. Any other one needs --timeline");
 	}
 
-	/**
-	 * Whether a timeline is of another cluster, from which the newest does not descend.
-	 */
-	private boolean isUnrelated(Timeline timeline, Timeline newest) {
-		Manifest manifest = timeline.manifest();
-		Manifest other = newest.manifest();
-		return manifest != null && other != null && manifest.writer().clusterId() != other.writer().clusterId()
-				&& manifest.origin().history() != other.origin().history() && !manifest.isBlank()
-				&& children(timeline).findAny().isEmpty();
-	}
-
-	/** Whether the store went on after the end of a timeline, but before a time. */
-	private boolean isInGapAfter(Timeline timeline, RestorePoint point) {
-		Manifest manifest = timeline.manifest();
-		StoreMoment end = requireNonNull(timeline.end());
-		return manifest != null && point.time() != null && point.time().isAfter(end.time())
-				&& this.timelines.stream()
-					.map(Timeline::manifest)
-					.anyMatch((next) -> next != null && next.name().compareTo(manifest.name()) > 0
-							&& next.writer().clusterId() == manifest.writer().clusterId()
-							&& next.origin().revision() > end.position().revision()
-							&& next.origin().revision() < end.position().revision() + BUMP_MIN);
+	private @Nullable Timeline parent(Timeline child) {
+		Manifest manifest = child.manifest();
+		return (manifest != null && manifest.origin().parent().compareTo(child.name()) < 0)
+				? named(manifest.origin().parent()) : null;
 	}
 
 	private static boolean covers(Timeline timeline, RestorePoint point) {
@@ -121,102 +101,109 @@ final class Catalog {
 	}
 
 	/**
-	 * Returns the newest timeline of a server without data, {@code null} if there is no
-	 * backup. Its id changes with its members and addresses, so the token is the second
-	 * choice.
+	 * Returns the history of restored data, which takes the place of all that is here.
 	 */
-	@Nullable Timeline findFor(BackupOwner owner) {
-		Manifest.Writer self = Manifest.Writer.of(owner, 0, Instant.EPOCH);
-		List<Timeline> own = writtenBy((writer) -> writer.clusterId() == self.clusterId());
-		if (own.stream().allMatch((each) -> each.manifest() == null)) {
-			own = writtenBy((writer) -> writer.tokenHash().equals(self.tokenHash()));
+	History successor() {
+		return owners().stream().map(TimelineHead::history).reduce(History.BLANK, History::replacing);
+	}
+
+	/** See {@link KvBackup#heads()}. Only lists all objects if a manifest may be lost. */
+	static List<TimelineHead> readHeads(Repository repository) {
+		Set<String> names = repository.timelines();
+		List<Manifest> manifests = names.stream().map(repository::read).filter(Objects::nonNull).toList();
+		return (!names.isEmpty() && manifests.size() == names.size())
+				? Manifest.heads(manifests).stream().map(Manifest::asHead).toList() : new Catalog(repository).owners();
+	}
+
+	/** No server can show that it has the writes of a timeline whose manifest is lost. */
+	private List<TimelineHead> owners() {
+		Timeline last = Iterables.getLast(this.timelines, null);
+		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
+			return heads().stream().map(Manifest::asHead).toList();
 		}
-		own = own.stream().flatMap(this::withSuccessors).distinct().toList();
-		Timeline newest = newest(own);
-		if (newest == null && this.timelines.stream().anyMatch((each) -> !each.snapshots().isEmpty())) {
-			throw refusal(("The backups at %s belong to a cluster with another 'kv.cluster.token' (etcd: "
-					+ "--initial-cluster-token). Set that token, or give this cluster a location of its own")
-				.formatted(this.location));
-		}
+		History unknown = History.BLANK.then(last.name().hashCode(), requireNonNull(last.end()).position().revision(),
+				0);
+		History history = heads().stream().map(Manifest::history).reduce(unknown, History::replacing);
+		return List
+			.of(new TimelineHead(last.name() + " (its manifest is missing or damaged)", history, 0, Duration.ZERO));
+	}
+
+	private List<Manifest> heads() {
+		return Manifest.heads(this.timelines.stream().map(Timeline::manifest).filter(Objects::nonNull).toList());
+	}
+
+	/**
+	 * Returns the newest timeline for a server without data, {@code null} if there is no
+	 * backup.
+	 * @param heir the server if it is going to own the location, otherwise {@code null}
+	 */
+	@Nullable Timeline findFor(@Nullable BackupOwner heir) {
+		Timeline newest = newest();
 		if (newest != null && newest.manifest() == null) {
 			throw refusal("%s%s is missing or damaged, so it is not known whose backup this is. Restore it by hand"
 				.formatted(Manifest.FOLDER, newest.name()));
 		}
-		for (Timeline timeline : own) {
-			if (timeline.snapshots().isEmpty() && (newest == null || timeline.lastUse().isAfter(newest.lastUse()))) {
-				skip(timeline, newest);
-			}
+		Manifest head = head();
+		if (head != null && heir != null && !head.isBlank() && !head.writer().isConfiguredAs(heir)) {
+			throw refusal(("The backups at %s belong to the cluster %x, which has other peer URLs, another name or "
+					+ "another " + "'kv.cluster.token' (etcd: --initial-cluster-token). To start with a copy, set "
+					+ "'kv.backup.restore=read-only' (etcd: --backup-restore). To take its place, restore by hand")
+				.formatted(this.location, head.writer().clusterId()));
 		}
-		return newest;
+		Timeline found = (head != null) ? named(head.name()) : null;
+		while (found != null && found.snapshots().isEmpty()) {
+			found = skip(found.manifest());
+		}
+		return found;
 	}
 
 	/** Accepts the loss of a timeline without a snapshot, unless it had other data. */
-	private void skip(Timeline timeline, @Nullable Timeline chosen) {
-		Manifest lost = timeline.manifest();
-		Manifest older = (chosen != null) ? chosen.manifest() : null;
+	private @Nullable Timeline skip(@Nullable Manifest lost) {
 		if (lost == null || lost.isBlank()) {
-			return;
+			return null;
 		}
+		Timeline parent = named(lost.origin().parent());
+		Manifest older = (parent != null) ? parent.manifest() : null;
 		String reason = "The timeline %s has ended at revision %d before its first snapshot".formatted(lost.name(),
 				lost.head().position().revision());
-		if (older != null && !lost.origin().restored() && lost.origin().history() != older.origin().history()) {
+		if (this.timelines.stream().anyMatch((each) -> !each.snapshots().isEmpty())
+				&& (older == null || !(lost.origin().restored() || lost.history().continues(older.history())))) {
 			throw refusal(reason + ", and does not continue an older one. Restore by hand");
 		}
-		logger.warn("{}, so its changes are lost", reason);
+		logger.error("{}, so its changes are lost", reason);
+		return parent;
 	}
 
-	/** Follows a cluster through restores, in which it can get another id. */
-	private Stream<Timeline> withSuccessors(Timeline timeline) {
-		Manifest manifest = timeline.manifest();
-		return Stream.concat(Stream.of(timeline),
-				children(timeline)
-					.filter((child) -> manifest == null || !manifest.competesWith(requireNonNull(child.manifest())))
-					.flatMap(this::withSuccessors));
+	private @Nullable Timeline named(String name) {
+		return this.timelines.stream().filter((each) -> each.name().equals(name)).findFirst().orElse(null);
 	}
 
-	/** Includes those whose writer is not known. */
-	private List<Timeline> writtenBy(Predicate<Manifest.Writer> filter) {
-		return this.timelines.stream()
-			.filter((each) -> each.manifest() == null || filter.test(each.manifest().writer()))
-			.toList();
-	}
-
-	private @Nullable Timeline newest(List<Timeline> candidates) {
-		List<Timeline> usable = candidates.stream()
-			.filter((each) -> !each.snapshots().isEmpty() && !isReplaced(each))
-			.toList();
-		// A start without data must not hide the backups.
-		Timeline newest = usable.stream()
-			.max(Comparator.comparing((Timeline each) -> !isBlank(each)).thenComparing(Timeline::lastUse))
-			.orElse(null);
-		Manifest chosen = (newest != null) ? newest.manifest() : null;
-		for (Timeline timeline : usable) {
-			Manifest other = timeline.manifest();
-			if (chosen != null && other != null && !other.isBlank() && other.isRivalOf(chosen)) {
-				throw refusal(("Two clusters have written to %s, or one has started without its data: the timelines "
-						+ "%s and %s do not continue each other. Restore one by hand, with --timeline")
-					.formatted(this.location, other.name(), chosen.name()));
-			}
+	/** Returns the manifest of the owner, {@code null} if there is none. */
+	private @Nullable Manifest head() {
+		List<Manifest> heads = heads();
+		List<Manifest> written = heads.stream().filter((each) -> !each.isBlank()).toList();
+		if (written.size() > 1) {
+			throw refusal(("Two clusters have written to %s, or one has started without its data: the timelines "
+					+ "%s and %s do not continue each other. Restore one by hand, with --timeline")
+				.formatted(this.location, written.get(0).name(), written.get(1).name()));
 		}
-		return newest;
+		return Iterables.getLast(written.isEmpty() ? heads : written, null);
+	}
+
+	/** A timeline whose manifest is lost can be later than that of the owner. */
+	private @Nullable Timeline newest() {
+		Manifest head = head();
+		return this.timelines.stream()
+			.filter((each) -> !each.snapshots().isEmpty())
+			.max(Comparator
+				.comparing((Timeline each) -> head != null && (head.equals(each.manifest())
+						|| (each.manifest() == null && each.name().compareTo(head.name()) > 0)))
+				.thenComparing(Timeline::name))
+			.orElse(null);
 	}
 
 	private static boolean isBlank(Timeline timeline) {
 		return requireNonNull(timeline.end()).position().revision() <= 1;
-	}
-
-	private boolean isReplaced(Timeline timeline) {
-		Manifest manifest = timeline.manifest();
-		return children(timeline).anyMatch((child) -> !child.snapshots().isEmpty()
-				&& (manifest == null || requireNonNull(child.manifest()).replaces(manifest)));
-	}
-
-	private Stream<Timeline> children(Timeline timeline) {
-		return this.timelines.stream().filter((each) -> {
-			Manifest manifest = each.manifest();
-			return manifest != null && manifest.origin().parent().equals(timeline.name())
-					&& each.name().compareTo(timeline.name()) > 0;
-		});
 	}
 
 	/** Adds what can be restored to a reason. */

@@ -128,7 +128,7 @@ final class Keeper {
 		Manifest next = this.archiver.update(timeline,
 				(manifest) -> manifest
 					.with(Stream.concat(manifest.snapshots().stream(), Stream.of(snapshot.object())).toList())
-					.with(new Manifest.Head(manifest.head().end(), manifest.head().fingerprint(),
+					.with(new Manifest.Head(manifest.head().end(), manifest.head().complete(),
 							Math.max(SEGMENT_BYTES_MIN, 2 * snapshot.sizeBytes()))));
 		logger.info("Saved a snapshot of revision {} with {} bytes to {}, encryption key: {}",
 				snapshot.object().revision(), snapshot.sizeBytes(), this.repository.location(),
@@ -202,7 +202,7 @@ final class Keeper {
 		try (Workspace workspace = Workspace.of(this.source.owner())) {
 			StateHash restored = BackupChain
 				.download(this.repository, Timeline.read(this.repository, manifest), snapshot, workspace)
-				.restore(position, position.revision(), workspace.newFile());
+				.restore(position, position.revision(), null, workspace.newFile());
 			if (!restored.equals(live)) {
 				throw BackupException.damaged("At revision %d, the backup has %s, but this member has %s"
 					.formatted(position.revision(), restored, live));

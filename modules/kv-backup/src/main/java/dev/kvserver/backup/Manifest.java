@@ -5,7 +5,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +20,11 @@ import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.options.ClusterOptions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -43,10 +47,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	static final String NAME = "\\d{8}T\\d{6}\\.\\d{3}Z-[0-9a-f]{8}";
 
-	/** A timeline that was not used for so much longer than another one was given up. */
-	private static final Duration ABANDONED = Duration.ofDays(1);
+	private static final String FORMAT = "format=2\n";
 
-	private static final String FORMAT = "format=1\n";
+	/** It has no epochs. */
+	private static final String FIRST_FORMAT = "format=1\n";
 
 	private static final String CHECKSUM = "checksum=";
 
@@ -76,34 +80,41 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		return this.snapshots.isEmpty() ? null : this.snapshots.get(this.snapshots.size() - 1);
 	}
 
+	/** Returns the timelines that no other one has taken over, oldest first. */
+	static List<Manifest> heads(Collection<Manifest> all) {
+		return all.stream()
+			.filter((each) -> all.stream().noneMatch((other) -> other.succeeds(each)))
+			.sorted(Comparator.comparing(Manifest::name))
+			.toList();
+	}
+
 	/**
-	 * Whether a restore cannot tell if this timeline or another one has the right data:
-	 * both were in use at the same time, or the later one lacks what the earlier one has.
+	 * Whether this timeline has taken over from another one: it has its writes or has
+	 * accepted their loss, and the other owner has not shown that it still runs.
 	 */
-	boolean competesWith(Manifest other) {
-		if (this.name.compareTo(other.name) > 0) {
-			return other.competesWith(this);
+	boolean succeeds(Manifest other) {
+		boolean later = this.name.compareTo(other.name) > 0;
+		// A history forgets its oldest epochs, and backups of earlier versions have none.
+		boolean child = this.origin.parent.equals(other.name) && other.lastUse().isBefore(start());
+		if (other.writer.rivals.contains(this.name)) {
+			return false;
 		}
-		return this.origin.history != other.origin.history && !other.replaces(this)
-				&& (lastUse().isAfter(other.start()) || other.origin.revision < this.head.position().revision());
+		// An order by the names leaves at least one head.
+		return (isBlank() != other.isBlank()) ? other.isBlank()
+				: later && (child || history().contains(other.history()));
 	}
 
-	/** Whether this timeline competes with another one, and was not given up for it. */
-	boolean isRivalOf(Manifest other) {
-		return competesWith(other) && lastUse().plus(ABANDONED).isAfter(other.lastUse());
+	TimelineHead asHead() {
+		return new TimelineHead(this.name, history(), this.writer.sequence, this.writer.responseTime);
 	}
 
-	/**
-	 * Whether this is the timeline of a single server that makes that of another stop.
-	 */
-	boolean replaces(Manifest other) {
-		return this.origin.restored && this.origin.parent.equals(other.name) && this.writer.single
-				&& other.writer.single;
+	History history() {
+		return this.writer.history;
 	}
 
-	/** Whether no key was ever written. */
+	/** Whether nothing was ever written. */
 	boolean isBlank() {
-		return this.head.position().revision() <= 1;
+		return history().isBlank();
 	}
 
 	Manifest with(Writer next) {
@@ -125,19 +136,20 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	String toText() {
 		StringBuilder text = new StringBuilder(FORMAT);
 		BiConsumer<String, Object> line = (key, value) -> text.append(key).append('=').append(value).append('\n');
-		line.accept("history", this.origin.history);
+		line.accept("epochs", history().encode());
 		line.accept("parent", this.origin.parent);
 		line.accept("restored", this.origin.restored);
-		line.accept("first-revision", this.origin.revision);
 		line.accept("cluster", Long.toHexString(this.writer.clusterId));
 		line.accept("token-hash", this.writer.tokenHash);
-		line.accept("single", this.writer.single);
+		line.accept("name-hash", this.writer.nameHash);
+		line.accept("rivals", String.join(",", this.writer.rivals));
+		line.accept("response-time", this.writer.responseTime);
 		line.accept("sequence", this.writer.sequence);
 		line.accept("written", this.writer.time);
 		line.accept("index", this.head.position().index());
 		line.accept("revision", this.head.position().revision());
 		line.accept("time", this.head.end.time());
-		line.accept("fingerprint", this.head.fingerprint);
+		line.accept("complete", this.head.complete);
 		line.accept("bytes-until-snapshot", this.head.bytesUntilSnapshot);
 		if (this.verified != null) {
 			line.accept("verified", this.verified.time);
@@ -160,7 +172,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		if (!text.equals(content + checksumLine(name, content))) {
 			return null;
 		}
-		if (!content.startsWith(FORMAT)) {
+		if (!content.startsWith(FORMAT) && !content.startsWith(FIRST_FORMAT)) {
 			throw BackupException
 				.invalid("The timeline %s was written by a later version of the server".formatted(name));
 		}
@@ -174,13 +186,16 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		StoreMoment end = new StoreMoment(
 				new StorePosition(number.applyAsLong("index"), number.applyAsLong("revision")),
 				Instant.parse(value.apply("time")));
-		return new Manifest(name,
-				new Origin(number.applyAsLong("history"), value.apply("parent"),
-						Boolean.parseBoolean(value.apply("restored")), number.applyAsLong("first-revision")),
+		History history = lines.containsKey("epochs") ? History.decode(value.apply("epochs"))
+				: History.BLANK.then(0, end.position().revision(), 0);
+		return new Manifest(name, new Origin(value.apply("parent"), Boolean.parseBoolean(value.apply("restored"))),
 				new Writer(Long.parseUnsignedLong(value.apply("cluster"), 16), value.apply("token-hash"),
-						Boolean.parseBoolean(value.apply("single")), number.applyAsLong("sequence"),
+						lines.getOrDefault("name-hash", ""), history,
+						Splitter.on(',').omitEmptyStrings().splitToList(lines.getOrDefault("rivals", "")),
+						Duration.parse(lines.getOrDefault("response-time", "PT0S")), number.applyAsLong("sequence"),
 						Instant.parse(value.apply("written"))),
-				new Head(end, (int) number.applyAsLong("fingerprint"), number.applyAsLong("bytes-until-snapshot")),
+				new Head(end, Instant.parse(lines.getOrDefault("complete", value.apply("time"))),
+						number.applyAsLong("bytes-until-snapshot")),
 				snapshots,
 				lines.containsKey("verified")
 						? new Verified(Instant.parse(value.apply("verified")),
@@ -191,12 +206,10 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	/**
 	 * Where a timeline comes from.
 	 *
-	 * @param history see {@link BackupSource#history()}
 	 * @param parent the timeline whose data this one continues; empty for none
 	 * @param restored whether the server has restored the parent by itself
-	 * @param revision the revision at which it has begun
 	 */
-	record Origin(long history, String parent, boolean restored, long revision) {
+	record Origin(String parent, boolean restored) {
 
 	}
 
@@ -205,17 +218,31 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 *
 	 * @param clusterId see {@link BackupOwner#clusterId()}
 	 * @param tokenHash stands for the token of the cluster
-	 * @param single whether it is a single server
+	 * @param nameHash stands for the name of a single server; empty for a cluster
+	 * @param history its writes at that time, of which the last may not be archived yet
+	 * @param rivals the timelines with other writes that it has seen while it ran
+	 * @param responseTime see {@link TimelineHead#responseTime()}
 	 * @param sequence the number of writes, by which a late one of a former leader is
 	 * known
 	 * @param time the time of the write, but after the start of all timelines that the
 	 * writer has seen
 	 */
-	record Writer(long clusterId, String tokenHash, boolean single, long sequence, Instant time) {
+	record Writer(long clusterId, String tokenHash, String nameHash, History history, List<String> rivals,
+			Duration responseTime, long sequence, Instant time) {
 
-		static Writer of(BackupOwner owner, long sequence, Instant time) {
-			String hash = Hashing.sha256().hashString(owner.token(), StandardCharsets.UTF_8).toString();
-			return new Writer(owner.clusterId(), hash.substring(0, 16), owner.single(), sequence, time);
+		static String hash(String token) {
+			return Hashing.sha256().hashString(token, StandardCharsets.UTF_8).toString().substring(0, 16);
+		}
+
+		/**
+		 * The id changes with members and addresses. Defaults name nobody, and all single
+		 * servers have the same id by default.
+		 */
+		boolean isConfiguredAs(BackupOwner owner) {
+			return owner.token().equals(ClusterOptions.DEFAULTS.token())
+					? this.clusterId == owner.clusterId()
+							&& (this.nameHash.isEmpty() || this.nameHash.equals(hash(owner.name())))
+					: this.tokenHash.equals(hash(owner.token()));
 		}
 
 	}
@@ -224,11 +251,11 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * The end of the segments.
 	 *
 	 * @param end its position and time
-	 * @param fingerprint see {@link BackupSource#fingerprint}
+	 * @param complete the time up to which there is known to be no later change
 	 * @param bytesUntilSnapshot how many more bytes of segments make a snapshot due,
 	 * which limits the time of a restore
 	 */
-	record Head(StoreMoment end, int fingerprint, long bytesUntilSnapshot) {
+	record Head(StoreMoment end, Instant complete, long bytesUntilSnapshot) {
 
 		StorePosition position() {
 			return this.end.position();

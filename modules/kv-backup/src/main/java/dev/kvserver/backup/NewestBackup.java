@@ -9,12 +9,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StateHash;
 import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.failure.RestoreException;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * The newest backup of a server without data, as a snapshot file.
@@ -40,7 +43,7 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 		String logged = "";
 		while (true) {
 			try (Repository repository = new Repository(options.location(), options.keys())) {
-				return fetch(repository, owner);
+				return fetch(repository, owner, options.readOnly());
 			}
 			catch (BackupException ex) {
 				if (ex.kind() != BackupException.Kind.UNAVAILABLE || !owner.single()
@@ -68,9 +71,10 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 				cause);
 	}
 
-	private static @Nullable NewestBackup fetch(Repository repository, BackupOwner owner) throws IOException {
+	private static @Nullable NewestBackup fetch(Repository repository, BackupOwner owner, boolean readOnly)
+			throws IOException {
 		Catalog catalog = new Catalog(repository);
-		Timeline timeline = catalog.findFor(owner);
+		Timeline timeline = catalog.findFor(readOnly ? null : owner);
 		if (timeline == null) {
 			logger.info("There is no backup at {}, so the store starts empty", repository.location());
 			return null;
@@ -85,10 +89,14 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 			Path file = workspace.newFile();
 			long revision = catalog.safeRevision(owner.clock().now());
 			StoreMoment state = chain.reached();
-			StateHash content = chain.restore(state.position(), revision, file);
-			logger.warn(
-					"The backup has revision {} of {}: {}. Later writes are lost. The store continues at revision {}",
-					state.position().revision(), state.time(), content, revision);
+			StateHash content = chain.restore(state.position(), revision, catalog.successor(), file);
+			Manifest manifest = requireNonNull(timeline.manifest());
+			// An owner that has stopped in order has archived everything.
+			boolean complete = manifest.writer().responseTime().isZero()
+					&& manifest.history().revision() == state.position().revision();
+			logger.atLevel((complete || readOnly) ? Level.WARN : Level.ERROR)
+				.log("The backup has revision {} of {}: {}. Later writes are lost. The store continues at revision {}",
+						state.position().revision(), state.time(), content, revision);
 			result = new NewestBackup(file, timeline.name(),
 					"revision %d of %s".formatted(state.position().revision(), state.time()), workspace);
 			return result;

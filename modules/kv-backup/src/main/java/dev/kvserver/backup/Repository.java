@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
@@ -34,6 +35,8 @@ final class Repository implements AutoCloseable {
 	private static final int BUFFER_BYTES = 128 << 10;
 
 	private static final int MANIFEST_BYTES_MAX = 16 << 20;
+
+	private static final String PROBE = "probe";
 
 	private final BackupLocation location;
 
@@ -173,6 +176,20 @@ final class Repository implements AutoCloseable {
 
 	void write(Manifest manifest, Workspace workspace) throws IOException {
 		this.store.put(Manifest.FOLDER + manifest.name(), Files.writeString(workspace.newFile(), manifest.toText()));
+	}
+
+	/** Returns the last request to the owner to show that it runs, or nothing. */
+	String readProbe() {
+		try (InputStream in = this.store.get(PROBE)) {
+			return (in != null) ? new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8) : "";
+		}
+		catch (IOException ex) {
+			throw unreadable(ex);
+		}
+	}
+
+	void writeProbe(Workspace workspace) throws IOException {
+		this.store.put(PROBE, Files.writeString(workspace.newFile(), UUID.randomUUID().toString()));
 	}
 
 	@Override

@@ -117,13 +117,7 @@ final class Retention {
 	private @Nullable Manifest parent(Manifest child) {
 		String name = child.origin().parent();
 		Manifest parent = (!name.isEmpty() && name.compareTo(child.name()) < 0) ? this.repository.read(name) : null;
-		if (parent == null) {
-			return null;
-		}
-		boolean same = parent.origin().history() == child.origin().history()
-				|| parent.writer().clusterId() == child.writer().clusterId() || child.replaces(parent);
-		return (same && !parent.competesWith(child)
-				&& parent.lastUse().isBefore(child.start().plus(Duration.ofMinutes(1)))) ? parent : null;
+		return (parent != null && child.succeeds(parent)) ? parent : null;
 	}
 
 }

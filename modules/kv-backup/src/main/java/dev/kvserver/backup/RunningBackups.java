@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,11 +34,15 @@ final class RunningBackups implements KvBackup.Running {
 
 	private static final String STOPPING = "The member is stopping";
 
+	private static final Duration PROBE_INTERVAL_MAX = Duration.ofSeconds(5);
+
 	private final BackupOptions options;
 
 	private final BackupSource source;
 
 	private final Instant started;
+
+	private final AtomicBoolean delayLogged = new AtomicBoolean();
 
 	private final BackupLoop archiving;
 
@@ -49,7 +54,9 @@ final class RunningBackups implements KvBackup.Running {
 	/** The term in which this member has led at its last round, 0 for none. */
 	private volatile long roundTerm = -1;
 
-	private long roundNanos;
+	private long roundNanos = System.nanoTime();
+
+	private long probeNanos = System.nanoTime();
 
 	/** Whether the last round has left nothing to upload. */
 	private volatile boolean finished;
@@ -81,14 +88,24 @@ final class RunningBackups implements KvBackup.Running {
 	}
 
 	private void archive(boolean last, boolean retry) throws IOException {
-		if (this.source.history() == 0) {
+		if (this.source.history() == null) {
+			if (!last && isDue(null)) {
+				this.roundNanos = System.nanoTime();
+				Parts waiting = open();
+				waiting.repository().store().prepare();
+				waiting.archiver().look();
+			}
 			return;
 		}
 		long term = this.source.leadingTerm();
 		boolean uploading = term != 0 || (last && this.roundTerm > 0);
 		Parts open = open();
 		BackupSource.Backlog backlog = backlog(open.archiver().current());
-		if (last ? uploading && (backlog != null || this.roundTerm < 0)
+		boolean resigning = last && this.source.owner().single();
+		if (resigning) {
+			open.archiver().resign();
+		}
+		if (last ? uploading && (resigning || backlog != null || this.roundTerm < 0)
 				: retry || term != this.roundTerm || isDue(backlog)) {
 			this.roundNanos = System.nanoTime();
 			// A directory that vanishes later has probably been unmounted.
@@ -98,12 +115,19 @@ final class RunningBackups implements KvBackup.Running {
 			open.archiver().run(uploading);
 			this.roundTerm = term;
 		}
+		if (!last && term != 0 && System.nanoTime() - this.probeNanos >= probeInterval().toNanos()) {
+			this.probeNanos = System.nanoTime();
+			open.archiver().answerProbe();
+		}
 		Manifest manifest = open.archiver().current();
-		if (last && uploading && manifest != null && manifest.newestSnapshot() == null
-				&& !open.archiver().isReplaced()) {
+		if (last && uploading && manifest != null && manifest.newestSnapshot() == null) {
 			open.keeper().uploadSnapshot(manifest.name());
 		}
 		this.finished = last;
+	}
+
+	private Duration probeInterval() {
+		return Collections.min(List.of(PROBE_INTERVAL_MAX, this.options.interval()));
 	}
 
 	private Parts open() {
@@ -113,7 +137,8 @@ final class RunningBackups implements KvBackup.Running {
 				Workspace.clean(this.source.owner());
 			}
 			Repository repository = new Repository(this.options.location(), this.options.keys());
-			Archiver archiver = new Archiver(repository, this.source);
+			Archiver archiver = new Archiver(repository, this.source,
+					probeInterval().multipliedBy(3).plus(PROBE_INTERVAL_MAX));
 			open = new Parts(repository, archiver, new Keeper(this.options, repository, this.source, archiver));
 			this.parts = open;
 		}
@@ -136,7 +161,7 @@ final class RunningBackups implements KvBackup.Running {
 	private void keep(boolean last, boolean retry) throws IOException {
 		Parts open = this.parts;
 		long term = this.source.leadingTerm();
-		if (open != null && !last && term != 0 && term == this.roundTerm && !open.archiver().isReplaced()) {
+		if (open != null && !last && term != 0 && term == this.roundTerm) {
 			open.keeper().run();
 		}
 	}
@@ -184,7 +209,8 @@ final class RunningBackups implements KvBackup.Running {
 		return new KvBackupStatus(this.options.location().toString(), this.source.leadingTerm() != 0,
 				(manifest != null) ? manifest.name() : "",
 				(manifest != null && snapshot != null)
-						? Math.max(snapshot.revision(), manifest.head().position().revision()) : 0,
+						? Math.max(snapshot.revision(), manifest.head().position().revision())
+						: (open != null && manifest == null) ? open.archiver().foundRevision() : 0,
 				unarchived, (snapshot != null) ? snapshot.end().time() : null,
 				(open != null && manifest != null) ? open.keeper().lastVerified(manifest) : null,
 				this.archiving.failures() + this.keeping.failures(), problems(open, unarchived));
@@ -199,15 +225,20 @@ final class RunningBackups implements KvBackup.Running {
 		problems.removeIf(String::isEmpty);
 		Duration late = Collections.max(List.of(Duration.ofSeconds(30), this.options.interval().multipliedBy(3)));
 		if (problems.isEmpty() && unarchived.compareTo(late) > 0) {
-			problems.add("Changes have not been archived for %d seconds. %s is slow, or the leader does not write there"
-				.formatted(unarchived.toSeconds(), this.options.location()));
+			String problem = ("Changes have not been archived for %d seconds. %s is slow, or the leader does not "
+					+ "write there")
+				.formatted(unarchived.toSeconds(), this.options.location());
+			// Both threads can hang at the location, so whoever sees the delay logs it.
+			if (!this.delayLogged.getAndSet(true)) {
+				logger.error(problem);
+			}
+			problems.add(problem);
 		}
-		String rival = (open != null) ? open.archiver().rival() : null;
-		if (rival != null) {
-			problems.add(("Another cluster with the same configuration has written to %s, or this one has lost "
-					+ "data: it does not continue the timeline %s. An automatic restore cannot choose between them. "
-					+ "Restore or delete that timeline, or give each cluster a location of its own")
-				.formatted(this.options.location(), rival));
+		else {
+			this.delayLogged.set(false);
+		}
+		if (open != null && !open.archiver().conflict().isEmpty()) {
+			problems.add(open.archiver().conflict());
 		}
 		return problems;
 	}

@@ -22,14 +22,15 @@ import dev.kvserver.server.backup.StoredChange;
  *
  * <pre>
  *   version, number of moments
- *   for each moment: index, revision, milliseconds since 1970
+ *   for each moment: index, revision, milliseconds since 1970, whether that is exact
  *   for each change: table, index, revision, key, whether there is a value, value
  *   0
  * </pre>
  */
 final class SegmentFormat {
 
-	private static final int VERSION = 1;
+	/** In version 1, all moments count as exact. */
+	private static final int VERSION = 2;
 
 	private SegmentFormat() {
 	}
@@ -42,6 +43,7 @@ final class SegmentFormat {
 			out.writeInt64NoTag(moment.position().index());
 			out.writeInt64NoTag(moment.position().revision());
 			out.writeInt64NoTag(BackupObject.inMillis(moment).time().toEpochMilli());
+			out.writeBoolNoTag(moment.exact());
 		}
 		try {
 			changes.forEach((change) -> write(change, out));
@@ -72,13 +74,14 @@ final class SegmentFormat {
 	/** Reads a whole segment, and returns its moments. */
 	static List<StoreMoment> read(InputStream source, Consumer<StoredChange> consumer) throws IOException {
 		CodedInputStream in = CodedInputStream.newInstance(source);
-		if (in.readInt32() != VERSION) {
+		int version = in.readInt32();
+		if (version < 1 || version > VERSION) {
 			throw new IOException("it was written by a later version of the server");
 		}
 		List<StoreMoment> moments = new ArrayList<>();
 		for (int count = in.readInt32(); count > 0; count--) {
 			moments.add(new StoreMoment(new StorePosition(in.readInt64(), in.readInt64()),
-					Instant.ofEpochMilli(in.readInt64())));
+					Instant.ofEpochMilli(in.readInt64()), version == 1 || in.readBool()));
 		}
 		for (int code = in.readInt32(); code != 0; code = in.readInt32()) {
 			StoredChange.Table table = StoredChange.Table.of(code);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,12 +65,14 @@ class ArchiveTests extends BackupFixture {
 		this.location.awaitRounds(2);
 		this.location.written.clear();
 		verifyAfter(server, Duration.ofHours(6));
+		assertThat(this.location.written).isEmpty();
 		server.close();
 		awaitArchived(start("data"));
 		this.location.awaitRounds(3);
-		// The new process does not know of the last verification, and notes its own.
+		// The manifest notes the stop, the start, and the verification of the new
+		// process.
 		assertThat(this.location.written).allMatch((name) -> name.startsWith(Manifest.FOLDER))
-			.hasSizeLessThanOrEqualTo(1);
+			.hasSizeLessThanOrEqualTo(3);
 	}
 
 	@Test
@@ -224,7 +227,11 @@ class ArchiveTests extends BackupFixture {
 		put(copy, "b", "copy");
 		put(copy, "c", "copy");
 		this.location.recover();
-		assertThat(awaitArchived(copy).timeline()).isNotEqualTo(timeline);
+		String branch = branchIn(
+				awaitStatus(copy, (each) -> each.problems().toString().contains("Nothing is archived")));
+		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a");
+		copy.close();
+		awaitArchived(start(discarding(server("copy", this.options), List.of(branch))));
 		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("b", "c");
 		assertThat(restored(RestorePoint.LATEST.in(timeline)).keys()).containsOnlyKeys("a");
 	}

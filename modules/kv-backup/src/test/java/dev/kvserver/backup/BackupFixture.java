@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.google.common.io.MoreFiles;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.backup.History;
+import dev.kvserver.server.failure.HistoryException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -31,6 +34,7 @@ import dev.kvserver.server.report.KvBackupStatus;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Servers that make backups to one directory, with a clock that can jump. */
 abstract class BackupFixture {
@@ -101,6 +105,22 @@ abstract class BackupFixture {
 		this.servers.add(server);
 		server.listen();
 		return server;
+	}
+
+	/** Returns the branch that a message advises to discard. */
+	static String branchIn(Object advice) {
+		return History.BRANCH.matcher(advice.toString()).results().findFirst().orElseThrow().group();
+	}
+
+	/** Starts a server that is refused, and again with the option that this advises. */
+	KvServer startDiscarding(Supplier<KvServerOptions.Builder> server) {
+		String branch = branchIn(
+				assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start(server.get())).actual());
+		return start(discarding(server.get(), List.of(branch)));
+	}
+
+	static KvServerOptions.Builder discarding(KvServerOptions.Builder server, List<String> branches) {
+		return server.store(server.build().store().withDiscardedBranches(branches));
 	}
 
 	/** Starts a server, and waits for its first verification. */

@@ -14,9 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
@@ -27,6 +29,7 @@ import dev.kvserver.server.report.KvBackupStatus;
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Three members with the autopilot. */
@@ -42,6 +45,10 @@ class ClusterBackupTests extends BackupFixture {
 	private final Map<Integer, FaultyLocation> locations = new ConcurrentHashMap<>();
 
 	private volatile boolean reachable = true;
+
+	private @Nullable String forced;
+
+	private List<String> discarded = List.of();
 
 	@Test
 	void underLoadAndKillsOfTheLeaderEveryRevisionEqualsTheModel() {
@@ -122,12 +129,51 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	@Test
+	void aMemberThatIsBehindTheBackupIsOnlyForcedWhenTheLossIsAccepted() throws IOException {
+		startWithKey();
+		get(member(0), "a");
+		kill(0);
+		long token = archive(member(awaitLeader()), "lock", "1");
+		lose(1, 2);
+		this.forced = "member-0";
+		startMembers(0, 1, 2);
+		this.discarded = List.of(branchIn(awaitWarning("ends at revision " + token)));
+		assertThat(status(member(0)).archivedRevision()).isEqualTo(token);
+		kill(0);
+		startMembers(0);
+		assertThat(archive(member(awaitVoters()), "b", "1")).isGreaterThan(token);
+		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a", "b");
+	}
+
+	@Test
+	void oldCopiesOfAllVolumesDoNotServe() throws IOException {
+		startWithKey();
+		for (int number = 0; number < 3; number++) {
+			kill(number);
+			copy("member-" + number, "copy-" + number);
+		}
+		startMembers(0, 1, 2);
+		long token = archive(member(awaitVoters()), "lock", "1");
+		lose(0, 1, 2);
+		for (int number = 0; number < 3; number++) {
+			copy("copy-" + number, "member-" + number);
+		}
+		startMembers(0, 1, 2);
+		this.discarded = List.of(branchIn(awaitWarning("ends at revision " + token)));
+		assertThatExceptionOfType(KvException.class).isThrownBy(() -> get(member(0), "a"));
+		kill(0);
+		startMembers(0);
+		assertThat(archive(member(awaitVoters()), "b", "1")).isGreaterThan(token);
+	}
+
+	@Test
 	void anAutomaticRestoreNeedsTheAutopilot() {
 		PeerOptions peers = PeerOptions.builder(voters()).build();
 		assertThatIllegalArgumentException()
-			.isThrownBy(() -> server("member-0", this.options.withRestoresIfEmpty(true)).name("member-0")
-				.cluster(cluster(0, peers))
-				.build())
+			.isThrownBy(
+					() -> server("member-0", this.options.withRestore(BackupOptions.Restore.IF_EMPTY)).name("member-0")
+						.cluster(cluster(0, peers))
+						.build())
 			.withMessageContaining("with the autopilot");
 	}
 
@@ -140,7 +186,7 @@ class ClusterBackupTests extends BackupFixture {
 	}
 
 	private KvServer startWithKey() {
-		this.options = this.options.withRestoresIfEmpty(true);
+		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
 		startMembers(0, 1, 2);
 		KvServer leader = member(awaitVoters());
 		archive(leader, "a", "1");
@@ -156,10 +202,13 @@ class ClusterBackupTests extends BackupFixture {
 			this.locations.put(number, own);
 			BackupOptions backup = BackupOptions.of(own)
 				.withInterval(Duration.ofMillis(100))
-				.withRestoresIfEmpty(this.options.restoresIfEmpty());
-			PeerOptions peers = PeerOptions.builder(voters()).autopilot(new AutopilotOptions(Map.of(), null)).build();
+				.withRestore(this.options.restore());
+			PeerOptions peers = PeerOptions.builder(voters())
+				.autopilot(new AutopilotOptions(Map.of(), this.forced))
+				.build();
 			String name = "member-" + number;
-			this.members.put(number, start(server(name, backup).name(name).cluster(cluster(number, peers))));
+			this.members.put(number,
+					start(discarding(server(name, backup), this.discarded).name(name).cluster(cluster(number, peers))));
 		}
 	}
 
@@ -207,8 +256,8 @@ class ClusterBackupTests extends BackupFixture {
 		return awaitLeader();
 	}
 
-	private void awaitWarning(String text) {
-		await(text).until(() -> requireNonNull(member(0).cluster()).warnings().toString(),
+	private String awaitWarning(String text) {
+		return await(text).until(() -> requireNonNull(member(0).cluster()).warnings().toString(),
 				(warnings) -> warnings.contains(text));
 	}
 

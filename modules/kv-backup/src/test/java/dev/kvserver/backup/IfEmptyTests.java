@@ -7,22 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.HistoryException;
 import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.server.options.KvServerOptions;
 
-import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +29,7 @@ class IfEmptyTests extends BackupFixture {
 
 	@BeforeEach
 	void restoreIfEmpty() {
-		this.options = this.options.withRestoresIfEmpty(true);
+		this.options = this.options.withRestore(BackupOptions.Restore.IF_EMPTY);
 	}
 
 	@ParameterizedTest
@@ -82,7 +79,8 @@ class IfEmptyTests extends BackupFixture {
 
 	@Test
 	void aMissingDirectoryIsNotAnEmptyOne() {
-		BackupOptions missing = BackupOptions.of(BackupLocation.of("file:" + bucket())).withRestoresIfEmpty(true);
+		BackupOptions missing = BackupOptions.of(BackupLocation.of("file:" + bucket()))
+			.withRestore(BackupOptions.Restore.IF_EMPTY);
 		assertThatExceptionOfType(RestoreException.class).isThrownBy(() -> start(server("data", missing)))
 			.withMessageContainingAll("kv.backup.restore", "does not exist");
 		assertThat(bucket()).doesNotExist();
@@ -106,51 +104,73 @@ class IfEmptyTests extends BackupFixture {
 	}
 
 	@Test
-	void aServerThatSeesItsSuccessorStops() {
-		KvServer old = startVerified("old");
-		archive(old, "a", "1");
-		KvServer next = startVerified("next");
-		await("the stop").until(() -> !old.health().reason().isEmpty());
-		assertThat(old.health().reason()).contains("another server has restored the backup of this one");
-		assertThatThrownBy(() -> put(old, "a", "2")).isInstanceOf(KvException.class);
-		archive(next, "b", "1");
-		assertThat(status(next).problems()).isEmpty();
-		assertThat(restored(RestorePoint.LATEST).keys()).containsOnlyKeys("a", "b");
-	}
-
-	private KvServerOptions.Builder withToken(String token, boolean restoring) {
-		ClusterOptions defaults = ClusterOptions.DEFAULTS;
-		return server(null, this.options.withRestoresIfEmpty(restoring))
-			.cluster(new ClusterOptions(defaults.peerUrls(), token, defaults.port(), null));
-	}
-
-	@Test
-	void twoServersInOneLocationEachGetTheirOwnData() {
-		List<KvServer> both = Stream.of("a", "b").map((token) -> start(withToken(token, false))).toList();
-		for (int i = 0; i < 3; i++) {
-			archive(both.get(0), "owner", "a");
-			archive(both.get(1), "owner", "b");
+	@Tag("integration")
+	void aNewcomerDoesNotStopTheOwnerAndCanStartWithACopy() {
+		KvServer production = startVerified("production");
+		archive(production, "a", "1");
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("staging"))
+			.withMessageContainingAll("is running", "'kv.backup.restore=read-only'");
+		production.close();
+		this.location.written.clear();
+		try (KvServer staging = start(server("staging", this.options.withRestore(BackupOptions.Restore.READ_ONLY)))) {
+			assertThat(get(staging, "a")).isEqualTo("1");
+			put(staging, "a", "staging");
 		}
-		both.get(0).close();
-		assertThat(get(start(withToken("a", true)), "owner")).isEqualTo("a");
-		archive(both.get(1), "owner", "b");
-		assertThatThrownBy(() -> start(withToken("c", true))).hasMessageContaining("another 'kv.cluster.token'");
-		assertThatThrownBy(() -> restored(RestorePoint.LATEST)).hasMessageContaining("with --timeline");
-		assertThat(backups().verify(status(both.get(1)).timeline()).revision()).isEqualTo(5);
+		assertThat(this.location.written).isEmpty();
+		archive(start("production"), "b", "1");
+		assertThat(backups().list()).hasSize(1);
 	}
 
 	@Test
-	void twoServersWithTheSameConfigurationAreReportedAndNotGuessedBetween() {
-		this.options = this.options.withRestoresIfEmpty(false);
+	@Tag("integration")
+	void aServerThatHasCrashedIsReplacedWhenItDoesNotRespond() {
+		KvServer crashed = startVerified(null);
+		archive(crashed, "a", "1");
+		this.location.failAll();
+		long lost = put(crashed, "a", "2");
+		crashed.close();
+		this.location.recover();
+		KvServer next = start((String) null);
+		assertThat(get(next, "a")).isEqualTo("1");
+		assertThat(put(next, "a", "3")).isGreaterThan(lost);
+	}
+
+	@Test
+	void aServerThatHasStartedDuringAnOutageDoesNotTakeTheLocation() {
+		this.options = this.options.withRestore(BackupOptions.Restore.NEVER);
 		KvServer first = startVerified(null);
-		KvServer second = startVerified(null);
 		archive(first, "owner", "first");
-		archive(second, "owner", "second");
-		awaitStatus(first, (status) -> status.problems().toString().contains("Another cluster"));
-		assertThat(restored(RestorePoint.LATEST.in(status(first).timeline()))).isEqualTo(StoreContent.of(first));
+		this.location.failAll();
+		KvServer second = start((String) null);
+		put(second, "owner", "second");
+		this.location.recover();
+		awaitStatus(second, (status) -> status.problems().toString().contains("Nothing is archived"));
+		assertThat(restored(RestorePoint.LATEST)).isEqualTo(StoreContent.of(first));
+	}
+
+	@Test
+	@Tag("integration")
+	void aCopyOfTheVolumeIsReportedByBothAndNotGuessedBetween() throws IOException {
+		try (KvServer server = startVerified("first")) {
+			put(server, "owner", "first");
+		}
+		copy("first", "second");
+		KvServer first = startVerified("first");
+		KvServer second = startVerified("second");
+		this.location.awaitRounds(6);
+		long rival = archive(second, "owner", "second");
+		awaitStatus(second, (status) -> status.problems().toString().contains("Another cluster"));
+		String branch = branchIn(
+				awaitStatus(first, (status) -> status.problems().toString().contains("Another cluster")));
+		assertThat(restored(RestorePoint.LATEST.in(awaitArchived(first).timeline()))).isEqualTo(StoreContent.of(first));
 		assertThat(restored(RestorePoint.LATEST.in(status(second).timeline()))).isEqualTo(StoreContent.of(second));
-		assertThatThrownBy(() -> start(server(null, this.options.withRestoresIfEmpty(true))))
-			.hasMessageContaining("Two clusters have written");
+		first.close();
+		start("first").close();
+		second.close();
+		assertThatThrownBy(() -> start((String) null)).hasMessageContaining("Two clusters have written");
+		start(discarding(server("first", this.options), List.of(branch))).close();
+		assertThatThrownBy(() -> restored(RestorePoint.at(rival))).hasMessageContaining("needs --timeline");
+		assertThat(get(start((String) null), "owner")).isEqualTo("first");
 	}
 
 }

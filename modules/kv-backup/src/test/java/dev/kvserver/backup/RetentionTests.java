@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -88,23 +87,27 @@ class RetentionTests extends BackupFixture {
 	}
 
 	@Test
-	void ancestorsAreDeletedButNoUnrelatedTimeline() {
-		this.options = this.options.withRetention(Duration.ofDays(1));
-		List<String> names = new ArrayList<>();
-		for (boolean restoring : List.of(false, false, true)) {
-			this.options = this.options.withRestoresIfEmpty(restoring);
+	void ancestorsAreDeletedButNoUnrelatedTimeline() throws IOException {
+		String unrelated;
+		try (KvServer other = start(
+				server(null, BackupOptions.of(new FaultyLocation(this.directory.resolve("other")))))) {
+			put(other, "a", "other");
+			unrelated = awaitStatus(other, (status) -> status.lastSnapshot() != null).timeline();
+		}
+		this.options = this.options.withRetention(Duration.ofDays(1)).withRestore(BackupOptions.Restore.IF_EMPTY);
+		for (int i = 0; i < 2; i++) {
 			try (KvServer server = startVerified(null)) {
 				archive(server, "a", "value");
-				names.add(status(server).timeline());
 			}
-			// The first timeline is given up.
-			this.offset = Duration.ofDays(2);
 		}
 		KvServer server = startVerified(null);
+		for (String name : List.of(unrelated, Manifest.FOLDER + unrelated)) {
+			copy("other/" + name, "bucket/" + name);
+		}
 		assertThat(backups().list()).hasSize(4);
 		verifyAfter(server, Duration.ofDays(2));
 		await("the deletion").until(() -> backups().list().stream().map(TimelineSummary::name).toList(),
-				List.of(names.get(0), status(server).timeline())::equals);
+				List.of(unrelated, status(server).timeline())::equals);
 	}
 
 }

@@ -6,46 +6,95 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.HistoryException;
 import dev.kvserver.server.options.ClusterOptions;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Which of several timelines a restore takes, and when it refuses to choose. */
 class TimelineChoiceTests extends BackupFixture {
 
-	@Test
-	void aStartWithoutDataDoesNotHideTheBackup() {
+	@ParameterizedTest
+	@NullSource
+	@ValueSource(strings = "data")
+	void aStartWithoutDataIsRefusedUntilItMayRestore(@Nullable String name) {
 		write(startVerified(null), "old");
-		try (KvServer empty = startVerified(null)) {
-			awaitRival(empty);
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start(name))
+			.withMessageContainingAll("has no data", "'kv.backup.restore=if-empty'");
+		assertThat(get(restoring(name), "k")).isEqualTo("old");
+	}
+
+	@Test
+	void anOlderCopyIsRefusedUntilTheLaterWritesAreDiscarded() throws IOException {
+		write(startVerified("data"), "old");
+		copy("data", "copy");
+		write(start("data"), "new");
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> restoring("copy"))
+			.withMessageContaining("ends at revision 3, and the data here at revision 2");
+		long revision;
+		try (KvServer copy = startDiscarding(() -> server("copy", this.options))) {
+			revision = copy.status().revision();
+			assertThat(copy.status().compactRevision()).isEqualTo(revision).isGreaterThan(3);
+			assertThat(awaitStatus(copy, (status) -> status.lastVerified() != null).problems()).isEmpty();
 		}
-		assertThat(get(restoring("a"), "k")).isEqualTo("old");
+		try (KvServer again = start("copy")) {
+			assertThat(put(again, "other", "1")).isEqualTo(revision + 1);
+		}
+		assertThat(get(restoring(null), "k")).isEqualTo("old");
 	}
 
 	@Test
-	void writesAfterSuchAStartNeedADecision() {
-		write(startVerified(null), "old");
-		write(startVerified(null), "new");
-		assertThatException().isThrownBy(() -> restoring("a")).withMessageContaining("do not continue each other");
-		restoredByHand(RestorePoint.LATEST.in(backups().list().get(0).name())).close();
-		assertThat(get(restoring("a"), "k")).isEqualTo("old");
+	void aCopyThatOnlyLacksAUserOrALeaseIsRefused() throws IOException {
+		write(startVerified("data"), "old");
+		copy("data", "copy");
+		try (KvServer server = start("data")) {
+			StoreContent.addUser(server, "alice");
+		}
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"));
+		copy("data", "later");
+		try (KvServer server = start("data")) {
+			grant(server, 7);
+		}
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("later"));
 	}
 
 	@Test
-	void aServerIsFollowedThroughOtherAddressesAndStopsRightAfterItsStart() throws IOException {
+	void aSnapshotThatWasLeftInTheConfigurationIsRefused() throws IOException {
+		KvServer server = startVerified(null);
+		put(server, "k", "old");
+		Path file = server.saveSnapshot(newFile()).file();
+		write(server, "new");
+		KvServer restored = startDiscarding(() -> server("data", this.options).restore(RestoreOptions.of(file)));
+		assertThat(get(restored, "k")).isEqualTo("old");
+		assertThat(put(restored, "k", "third")).isGreaterThan(3);
+	}
+
+	@Test
+	void aServerIsOnlyFollowedToOtherAddressesByItsOwnToken() throws IOException {
 		Files.createDirectories(bucket());
-		this.options = this.options.withInterval(Duration.ofSeconds(10));
-		write(restoring("a"), "first");
-		write(restoredByHand(RestorePoint.LATEST), "second");
-		write(restoring("b"), "third");
-		assertThat(get(restoring("a"), "k")).isEqualTo("third");
+		this.options = this.options.withInterval(Duration.ofSeconds(10)).withRestore(BackupOptions.Restore.IF_EMPTY);
+		String usual = ClusterOptions.DEFAULTS.token();
+		write(startAt("a", usual, "data"), "first");
+		assertThatException().isThrownBy(() -> startAt("b", usual, null)).withMessageContaining("other peer URLs");
+		write(startAt("a", "orders", "data"), "second");
+		assertThatException().isThrownBy(() -> startAt("a", "staging", null))
+			.withMessageContaining("'kv.cluster.token'");
+		write(startAt("b", "orders", null), "third");
+		assertThat(get(startAt("a", "orders", null), "k")).isEqualTo("third");
 	}
 
 	@Test
@@ -54,21 +103,67 @@ class TimelineChoiceTests extends BackupFixture {
 		long revision = archive(server, "k", "old");
 		write(server, "new");
 		restoredByHand(RestorePoint.at(revision)).close();
-		try (KvServer kept = start("kept")) {
-			awaitRival(kept);
-			assertThatException().isThrownBy(() -> restored(RestorePoint.LATEST)).withMessageContaining("--timeline");
-			verifyAfter(kept, Duration.ofDays(2));
-			awaitStatus(kept, (status) -> status.problems().isEmpty());
-		}
-		assertThat(get(restoring("a"), "k")).isEqualTo("new");
+		startDiscarding(() -> server("kept", this.options)).close();
+		assertThat(get(restoring(null), "k")).isEqualTo("new");
 	}
 
 	@Test
-	void aDrillAtAnotherAddressIsReported() {
-		KvServer live = start(at("a", server(null, this.options)));
-		archive(live, "k", "old");
-		restoredByHand(RestorePoint.LATEST).close();
-		awaitRival(live);
+	@Tag("integration")
+	void aDrillWithARestoredFileIsRefusedWhileTheOwnerRuns() {
+		archive(startVerified(null), "k", "old");
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> restoredByHand(RestorePoint.LATEST))
+			.withMessageContaining("is running");
+	}
+
+	@Test
+	void aTimeAfterTheArchiveHasBrokenOffIsRefused() {
+		this.offset = Duration.ofMinutes(-1);
+		KvServer server = startVerified("data");
+		archive(server, "app/a", "1");
+		this.location.failAll();
+		put(server, "app/b", "1");
+		RestorePoint point = RestorePoint.at(Instant.now());
+		assertThatException()
+			.isThrownBy(() -> backups().restore(point, ByteString.copyFromUtf8("app/"), server.store(), Set.of()))
+			.withMessageContainingAll("is only known to be complete up to", "--revision=2");
+		assertThat(get(server, "app/b")).isEqualTo("1");
+		assertThat(restored(RestorePoint.at(2)).keys()).containsOnlyKeys("app/a");
+		server.close();
+		this.location.recover();
+		this.offset = Duration.ZERO;
+		awaitArchived(start("data"));
+		assertThatException().isThrownBy(() -> restored(point)).withMessageContaining("up to 3 were archived late");
+	}
+
+	@Test
+	void aDamagedManifestDoesNotMakeTheLocationLookEmpty() throws IOException {
+		write(startVerified("data"), "old");
+		copy("data", "copy");
+		write(start("data"), "new");
+		Files.writeString(bucket().resolve(Manifest.FOLDER + backups().list().get(0).name()), "damaged");
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"))
+			.withMessageContaining("damaged");
+		startDiscarding(() -> server("data", this.options)).close();
+		assertThat(get(restoring(null), "k")).isEqualTo("new");
+	}
+
+	@Test
+	@Tag("integration")
+	void anOlderCopyIsNotAdvisedToDiscardTheWritesOfAnOwnerThatRuns() throws IOException {
+		write(startVerified("data"), "old");
+		copy("data", "copy");
+		archive(start("data"), "k", "new");
+		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"))
+			.withMessageContaining("is running");
+	}
+
+	@Test
+	void aServerWithAnotherNameIsNoSuccessor() {
+		write(startVerified(null), "production");
+		assertThatException()
+			.isThrownBy(
+					() -> start(server(null, this.options.withRestore(BackupOptions.Restore.IF_EMPTY)).name("staging")))
+			.withMessageContaining("another name");
 	}
 
 	@Test
@@ -93,18 +188,13 @@ class TimelineChoiceTests extends BackupFixture {
 		server.close();
 	}
 
-	private static void awaitRival(KvServer server) {
-		awaitStatus(server, (status) -> status.problems().toString().contains("does not continue the timeline"));
+	private KvServer restoring(@Nullable String name) {
+		return start(server(name, this.options.withRestore(BackupOptions.Restore.IF_EMPTY)));
 	}
 
-	private KvServer restoring(String host) {
-		return start(at(host, server(null, this.options.withRestoresIfEmpty(true))));
-	}
-
-	private static KvServerOptions.Builder at(String host, KvServerOptions.Builder server) {
-		ClusterOptions usual = server.build().cluster();
-		return server
-			.cluster(new ClusterOptions(List.of("http://" + host + ":2380"), usual.token(), usual.port(), null));
+	private KvServer startAt(String host, String token, @Nullable String name) {
+		return start(
+				server(name, this.options).cluster(new ClusterOptions(List.of("http://" + host + ":2380"), token)));
 	}
 
 	private KvServer restoredByHand(RestorePoint point) {

@@ -34,7 +34,7 @@ final class BackupFlags {
 	 * @throws FlagException if a flag cannot be used
 	 */
 	static @Nullable KvBackup options(FlagValues values) throws FlagException {
-		boolean restores = restoresIfEmpty(values);
+		BackupOptions.Restore restore = restore(values);
 		if (values.isDefault(EtcdFlag.BACKUP_LOCATION)) {
 			for (EtcdFlag flag : values.given()) {
 				if (flag.flagName().startsWith("backup-") && !values.isDefault(flag)) {
@@ -48,15 +48,17 @@ final class BackupFlags {
 		options = with(values, EtcdFlag.BACKUP_SNAPSHOT_INTERVAL, options::withSnapshotInterval);
 		options = with(values, EtcdFlag.BACKUP_VERIFY_INTERVAL, options::withVerifyInterval);
 		options = with(values, EtcdFlag.BACKUP_RETENTION, options::withRetention);
-		return options.withKeys(keys(values.text(EtcdFlag.BACKUP_KEY_FILE))).withRestoresIfEmpty(restores);
+		return options.withKeys(keys(values.text(EtcdFlag.BACKUP_KEY_FILE))).withRestore(restore);
 	}
 
-	static boolean restoresIfEmpty(FlagValues values) throws FlagException {
+	static BackupOptions.Restore restore(FlagValues values) throws FlagException {
 		String text = values.text(EtcdFlag.BACKUP_RESTORE);
 		return switch (text) {
-			case "if-empty" -> true;
-			case "never" -> false;
-			default -> throw new FlagException("--backup-restore must be never or if-empty, not " + GoText.quote(text));
+			case "if-empty" -> BackupOptions.Restore.IF_EMPTY;
+			case "read-only" -> BackupOptions.Restore.READ_ONLY;
+			case "never" -> BackupOptions.Restore.NEVER;
+			default -> throw new FlagException(
+					"--backup-restore must be never, if-empty or read-only, not " + GoText.quote(text));
 		};
 	}
 

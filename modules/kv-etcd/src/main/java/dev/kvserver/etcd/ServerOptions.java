@@ -5,11 +5,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.google.common.base.Splitter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.backup.BackupOptions;
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FeatureGates;
 import dev.kvserver.etcd.flags.FlagEffect;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.GoDuration;
@@ -38,9 +45,6 @@ import dev.kvserver.server.options.SocketOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.tls.TlsOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts etcd's flags to the options of the server, and lists those that set none. */
 final class ServerOptions {
@@ -110,6 +114,7 @@ final class ServerOptions {
 				.cluster(cluster(restore))
 				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
 					.withRestore(restore)
+					.withDiscardedBranches(discardedBranches())
 					.withBackup(BackupFlags.options(this.values))
 					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
 				.endpoints(endpoints())
@@ -134,7 +139,7 @@ final class ServerOptions {
 
 	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
 		PeerOptions peers = peers(restore);
-		boolean restores = BackupFlags.restoresIfEmpty(this.values);
+		boolean restores = BackupFlags.restore(this.values) != BackupOptions.Restore.NEVER;
 		if (peers != null && peers.autopilot() == null && restores) {
 			throw new FlagException("--backup-restore=if-empty requires --autopilot for a member of a cluster, since "
 					+ "another member may have data; add --autopilot, or remove --backup-restore");
@@ -143,6 +148,16 @@ final class ServerOptions {
 				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers)
 			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
 			.withGrowth(ClusterFlags.growth(this.values));
+	}
+
+	private List<String> discardedBranches() throws FlagException {
+		List<String> names = Splitter.on(',')
+			.omitEmptyStrings()
+			.splitToList(this.values.text(EtcdFlag.DISCARD_HISTORY));
+		if (!names.stream().allMatch(History.BRANCH.asMatchPredicate())) {
+			throw new FlagException("--discard-history must have names from the log, such as 5f3a9c01d2e4b687-29");
+		}
+		return names;
 	}
 
 	/** Imported data has no other members, unless etcdutl has restored it for them. */

@@ -25,6 +25,7 @@ import dev.kvserver.etcd.systemd.ReadyNotice;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.failure.HistoryException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -163,6 +164,9 @@ final class ServerProcess {
 	 */
 	private static FatalException failure(Exception reason, String withoutFile) {
 		for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
+			if (cause instanceof HistoryException) {
+				return new FatalException("conflict with the backups", "error", String.valueOf(reason.getMessage()));
+			}
 			if (cause instanceof RestoreException) {
 				return new FatalException("restore failed", "error", String.valueOf(reason.getMessage()));
 			}

@@ -4,22 +4,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.OffsetDateTime;
+import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupProgress;
+import dev.kvserver.backup.Backups;
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -84,7 +90,13 @@ class BackupCommandTests {
 
 	@Test
 	void aServerStartsWithARestoredDirectory() throws Exception {
-		assertThat(output("restore --data-dir @/next --time " + OffsetDateTime.now(ZoneOffset.ofHours(2))))
+		Instant end;
+		try (Backups backups = new Backups(BackupLocation.of(requireNonNull(variables.get("ETCD_BACKUP_LOCATION"))),
+				BackupKeys.NONE, BackupProgress.NONE)) {
+			end = backups.list().get(0).ranges().get(0).lastTime();
+		}
+		assertThat(output("restore --data-dir @/next --time "
+				+ DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(end.atOffset(ZoneOffset.ofHours(2)))))
 			.contains("kv.server.store.data-dir=" + this.directory.resolve("next/member"));
 		assertThat(this.directory.resolve("next").toFile().list()).containsExactly("member");
 		try (KvServer server = start()) {

@@ -46,16 +46,18 @@ class BackupFlagsTests {
 				backup-key-file: %s
 				backup-restore: if-empty
 				""".formatted(keys));
-		assertThat(BackupFlags.options(FileSettings.read(file.toString()))).isEqualTo(new BackupOptions(
-				BackupLocation.of("s3://bucket/a?region=r"), Duration.ofSeconds(1), Duration.ofSeconds(2),
-				Duration.ofSeconds(3), Duration.ofSeconds(4), BackupKeys.of(List.of(KEY, "none")), true));
+		assertThat(BackupFlags.options(FileSettings.read(file.toString())))
+			.isEqualTo(new BackupOptions(BackupLocation.of("s3://bucket/a?region=r"), Duration.ofSeconds(1),
+					Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(4),
+					BackupKeys.of(List.of(KEY, "none")), BackupOptions.Restore.IF_EMPTY));
 	}
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
 			--backup-restore=if-empty | --backup-restore requires --backup-location
 			--backup-location=backups | --backup-location: expected file:
-			+ --backup-restore=always | --backup-restore must be never or if-empty
+			+ --backup-restore=always | --backup-restore must be never, if-empty or read-only
+			+ --discard-history=m1 | --discard-history must have names from the log
 			+ --backup-interval=0s | --backup-interval must be between
 			+ --backup-retention=7d | -backup-retention: expected a duration in ms, s, m or h, such as 168h
 			+ --backup-key-file=missing | --backup-key-file: open missing: no such file

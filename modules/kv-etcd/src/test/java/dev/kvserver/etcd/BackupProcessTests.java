@@ -2,7 +2,6 @@ package dev.kvserver.etcd;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,9 +10,6 @@ import java.util.List;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.etcd.flags.EtcdFlag;
-import dev.kvserver.etcd.flags.FlagValues;
-import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,9 +17,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.kvserver.etcd.flags.EtcdFlag;
+import dev.kvserver.etcd.flags.FlagValues;
+import dev.kvserver.server.KvServer;
+
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Servers that return from their backups, and processes that have to end. */
 @Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
@@ -48,16 +49,19 @@ class BackupProcessTests {
 	}
 
 	@Test
-	void aSingleServerIsReplacedAndExits() throws Exception {
+	void aSingleServerIsOnlyReplacedWhenItHasEnded() throws Exception {
 		Process old = launch("--data-dir=" + this.directory.resolve("old"), "--listen-peer-urls=http://127.0.0.1:0",
 				"--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:0",
 				"--log-level=error", "--backup-interval=50ms", "--backup-restore=if-empty");
 		await("a backup").until(() -> Call.of(this.directory, variables(), "backup", "verify").code() == 0);
-		try (KvServer next = start(flags("next", MemberFlags.freePort()))) {
+		FlagValues flags = flags("next", MemberFlags.freePort());
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> start(flags))
+			.withMessageContaining("conflict with the backups");
+		assertThat(old.isAlive()).isTrue();
+		old.destroyForcibly().waitFor();
+		try (KvServer next = start(flags)) {
 			assertThat(next.status().revision()).isGreaterThan(1_000_000_000);
 			assertThat(next.options().cluster().growth()).isNull();
-			assertThat(old.getErrorStream()).asString(StandardCharsets.UTF_8).contains("another server has restored");
-			assertThat(old.waitFor()).isEqualTo(1);
 		}
 	}
 

@@ -3,6 +3,7 @@ package dev.kvserver.raft;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -18,22 +19,27 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.google.protobuf.Message;
-import dev.kvserver.raft.log.RaftLog;
-import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.History;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.raft.log.RaftLog;
+import dev.kvserver.server.backup.History;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 
 /**
  * Checks the requests of Raft against what this member has promised. Raft relies on disks
  * that never forget. If they do, it silently overwrites committed entries. So this
  * member:
  * <ul>
- * <li>rejects the requests of another {@link History}, which they contain in place of
+ * <li>rejects the requests of another {@link LogIdentity}, which they contain in place of
  * SOFAJRaft's group. If they come from a leader, it stops;
+ * <li>does the same if the {@link History} of a candidate or of a leader has parted from
+ * its own. After a rollback of volumes, other entries can have the same indexes and
+ * terms, so Raft would mix the two logs;
  * <li>stops if a leader would replace an entry that is known to be committed;
  * <li>votes for no member whose log lacks an entry that this one has acknowledged,
  * including itself.
@@ -45,18 +51,22 @@ final class HistoryGuard implements RaftServerService {
 
 	private static final String PREFIX = "history ";
 
+	private static final String DIFFERENT = "the data of the members has different histories";
+
 	private final RaftServerService node;
 
 	private final ProgressKeeper keeper;
 
 	private final RaftLog log;
 
+	private final Supplier<History> history;
+
 	private final Leadership leadership;
 
 	private final Consumer<MembershipException> leave;
 
 	/** The last history that was rejected and logged, by the name of its member. */
-	private final Map<String, History> rejected = new ConcurrentHashMap<>();
+	private final Map<String, LogIdentity> rejected = new ConcurrentHashMap<>();
 
 	private volatile Named own;
 
@@ -67,12 +77,14 @@ final class HistoryGuard implements RaftServerService {
 	 * Creates it.
 	 * @param node receives the requests that pass
 	 * @param files the files of this member
+	 * @param history the writes that this member has applied
 	 * @param leadership the current leader
 	 * @param leave called if this member must stop, possibly repeatedly; must not block
 	 */
-	HistoryGuard(RaftServerService node, MemberFiles files, Leadership leadership,
+	HistoryGuard(RaftServerService node, MemberFiles files, Supplier<History> history, Leadership leadership,
 			Consumer<MembershipException> leave) {
 		this.node = node;
+		this.history = history;
 		this.keeper = files.progress();
 		this.log = files.log();
 		this.leadership = leadership;
@@ -82,7 +94,7 @@ final class HistoryGuard implements RaftServerService {
 
 	private String ownName() {
 		Named named = this.own;
-		History current = this.keeper.history();
+		LogIdentity current = this.keeper.history();
 		if (!named.history.equals(current)) {
 			named = Named.of(current);
 			this.own = named;
@@ -96,15 +108,28 @@ final class HistoryGuard implements RaftServerService {
 	 */
 	@Nullable Message outgoing(Message request) {
 		if (request instanceof AppendEntriesRequest append) {
-			return append.toBuilder().setGroupId(ownName()).build();
+			// A leader sends entries only after a probe, which has empty data.
+			boolean probe = append.getEntriesCount() == 0 && append.hasData();
+			return append.toBuilder().setGroupId(probe ? ownNameAndHistory() : ownName()).build();
 		}
 		if (request instanceof InstallSnapshotRequest install) {
-			return install.toBuilder().setGroupId(ownName()).build();
+			return install.toBuilder().setGroupId(ownNameAndHistory()).build();
 		}
 		if (request instanceof RequestVoteRequest vote) {
-			return isComplete(vote) ? vote.toBuilder().setGroupId(ownName()).build() : null;
+			return isComplete(vote) ? vote.toBuilder().setGroupId(ownNameAndHistory()).build() : null;
 		}
 		return request;
+	}
+
+	private String ownNameAndHistory() {
+		return ownName() + " " + this.history.get().encode();
+	}
+
+	/** Either member can be behind the other one. */
+	private boolean hasParted(String group) {
+		History mine = this.history.get();
+		History theirs = Named.parseHistory(group);
+		return !mine.continues(theirs) && !theirs.continues(mine);
 	}
 
 	private boolean isComplete(RequestVoteRequest candidate) {
@@ -124,7 +149,10 @@ final class HistoryGuard implements RaftServerService {
 	}
 
 	private @Nullable Message refusal(RequestVoteRequest request) {
-		History other = Named.parse(request.getGroupId());
+		LogIdentity other = Named.parse(request.getGroupId());
+		if (other != null && isSame(other) && hasParted(request.getGroupId())) {
+			return error(DIFFERENT);
+		}
 		return (other == null || isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
 	}
 
@@ -194,11 +222,16 @@ final class HistoryGuard implements RaftServerService {
 		if (group.equals(ownName())) {
 			return null;
 		}
-		History other = Named.parse(group);
+		LogIdentity other = Named.parse(group);
 		if (other == null) {
 			// The leader does not name its history, so it cannot be compared.
-			adopt(History.UNNAMED, term);
+			adopt(LogIdentity.UNNAMED, term);
 			return null;
+		}
+		if (isSame(other) && hasParted(group)) {
+			this.leave.accept(MembershipException
+				.ofOtherHistory("the leader %s lacks committed writes of this member".formatted(id(leader))));
+			return error(DIFFERENT);
 		}
 		if (isSame(other) || adopt(other, term)) {
 			return null;
@@ -212,17 +245,17 @@ final class HistoryGuard implements RaftServerService {
 		return reject(leader, other);
 	}
 
-	private boolean isSame(History other) {
-		History current = this.keeper.history();
+	private boolean isSame(LogIdentity other) {
+		LogIdentity current = this.keeper.history();
 		return other.origin() == current.origin() && other.id() == current.id();
 	}
 
-	private boolean mayAdopt(History other) {
-		History current = this.keeper.history();
+	private boolean mayAdopt(LogIdentity other) {
+		LogIdentity current = this.keeper.history();
 		return !current.confirmed() && (!current.isRestored() || current.origin() == other.origin());
 	}
 
-	private synchronized boolean adopt(History other, long term) {
+	private synchronized boolean adopt(LogIdentity other, long term) {
 		if (!mayAdopt(other) || term < Math.max(this.adoptedTerm, this.keeper.progress().term())) {
 			return false;
 		}
@@ -230,16 +263,16 @@ final class HistoryGuard implements RaftServerService {
 		return this.keeper.adopt(other);
 	}
 
-	private Message reject(String member, History other) {
+	private Message reject(String member, LogIdentity other) {
 		// A member without data has a history of its own until it follows a leader.
 		if ((other.confirmed() || other.isRestored()) && !other.equals(this.rejected.put(member, other))) {
 			logger.warn("The requests of member {} are rejected, since its data has another history: {}", id(member),
 					difference(other));
 		}
-		return error("the data of the members has different histories");
+		return error(DIFFERENT);
 	}
 
-	private String difference(History other) {
+	private String difference(LogIdentity other) {
 		return (other.origin() != this.keeper.history().origin()) ? "they were not restored from the same snapshot"
 				: "the cluster was formed twice with the same options";
 	}
@@ -265,19 +298,25 @@ final class HistoryGuard implements RaftServerService {
 	}
 
 	/** A history and its name in requests. */
-	private record Named(History history, String name) {
+	private record Named(LogIdentity history, String name) {
 
-		static Named of(History history) {
+		static Named of(LogIdentity history) {
 			return new Named(history, PREFIX + history.origin() + " " + history.id() + " " + history.confirmed());
 		}
 
+		/** Returns a blank history if there is none after the name. */
+		static History parseHistory(String name) {
+			String[] parts = name.split(" ", -1);
+			return (parts.length > 4) ? History.decode(parts[4]) : History.BLANK;
+		}
+
 		/** Returns {@code null} for the name of a group. */
-		static @Nullable History parse(String name) {
+		static @Nullable LogIdentity parse(String name) {
 			if (!name.startsWith(PREFIX)) {
 				return null;
 			}
 			String[] parts = name.split(" ", -1);
-			return new History(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Boolean.parseBoolean(parts[3]));
+			return new LogIdentity(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Boolean.parseBoolean(parts[3]));
 		}
 
 	}

@@ -87,13 +87,16 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	@Override
 	public void onApply(Iterator entries) {
 		long appliedIndex = this.state.appliedIndex();
+		long term = this.state.appliedTerm();
 		List<LogEntry> batch = new ArrayList<>();
 		int bytes = 0;
 		while (entries.hasNext()) {
 			ByteBuffer data = entries.getData();
 			if (entries.getIndex() > appliedIndex) {
 				bytes += data.remaining();
-				batch.add(entry(entries.getIndex(), entries.getTerm(), data));
+				LogEntry entry = entry(entries.getIndex(), entries.getTerm(), data);
+				batch.add((entry.term() != term) ? firstOfTerm(entry, data) : entry);
+				term = entry.term();
 			}
 			entries.next();
 			if (batch.size() >= BATCH_ENTRIES || bytes >= this.batchBytesMax) {
@@ -105,6 +108,13 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		if (!batch.isEmpty()) {
 			commit(batch);
 		}
+	}
+
+	/** All members derive the same random id for the epoch that begins here. */
+	private static LogEntry firstOfTerm(LogEntry entry, ByteBuffer data) {
+		long id = LoggedRequest.epochId(data);
+		return new LogEntry(entry.index(), entry.term(), entry.request().toBuilder().setID(id).build(),
+				entry.completion());
 	}
 
 	private void commit(List<LogEntry> batch) {

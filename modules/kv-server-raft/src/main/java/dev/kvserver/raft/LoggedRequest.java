@@ -3,10 +3,12 @@ package dev.kvserver.raft;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -25,7 +27,24 @@ final class LoggedRequest {
 	/** The largest request, with room for the head and the header of the request. */
 	private static final int BYTES_MAX = JRaftOptions.REQUEST_BYTES_MAX + 1_024;
 
+	/** The low bits of the incarnations of versions that record epochs. */
+	private static final short WITH_EPOCHS = 0x4550;
+
 	private LoggedRequest() {
+	}
+
+	/** Returns a random number for the entries of a member, until it is opened again. */
+	static long newIncarnation() {
+		return new SecureRandom().nextLong() << Short.SIZE | WITH_EPOCHS;
+	}
+
+	/**
+	 * Returns the id of the epoch that an entry begins if it is the first of its term. It
+	 * is 0 if the proposer did not record epochs, since members that have applied the
+	 * entry then must agree with those that do so now.
+	 */
+	static long epochId(ByteBuffer entry) {
+		return ((short) incarnation(entry) == WITH_EPOCHS) ? incarnation(entry) + id(entry) : 0;
 	}
 
 	static byte[] encode(long incarnation, long id, InternalRaftRequest request) {

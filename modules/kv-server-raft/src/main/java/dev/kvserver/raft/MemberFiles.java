@@ -21,7 +21,7 @@ import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.History;
+import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,7 +163,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		LogId last = new LogId(log.getLastLogIndex(), log.termOf(log.getLastLogIndex()));
 		MemberProgress progress = member.progress().read();
 		if (progress == null) {
-			progress = (last.getIndex() > 0) ? MemberProgress.ofNewMember().withHistory(History.UNNAMED)
+			progress = (last.getIndex() > 0) ? MemberProgress.ofNewMember().withHistory(LogIdentity.UNNAMED)
 					: MemberProgress.ofNewMember();
 			// Before the log gets the number of the directory.
 			member.progress().create(progress);

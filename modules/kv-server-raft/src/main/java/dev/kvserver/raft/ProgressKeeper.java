@@ -7,7 +7,7 @@ import dev.kvserver.raft.log.LogListener;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.MemberProgress.History;
+import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 
 import static java.util.Objects.requireNonNull;
@@ -37,7 +37,7 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 	private volatile MemberProgress progress;
 
 	/** The history can change without that lock. It is stored before the next entry. */
-	private final AtomicReference<History> history;
+	private final AtomicReference<LogIdentity> history;
 
 	/** The last entry of the log, or of the store if that is further; guarded by this. */
 	private LogId last;
@@ -68,7 +68,7 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 	}
 
 	/** Does not block. */
-	History history() {
+	LogIdentity history() {
 		return requireNonNull(this.history.get());
 	}
 
@@ -77,15 +77,15 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 	 * block.
 	 * @return whether it was taken
 	 */
-	boolean adopt(History ofLeader) {
-		History next = new History(ofLeader.origin(), ofLeader.id(), false);
+	boolean adopt(LogIdentity ofLeader) {
+		LogIdentity next = new LogIdentity(ofLeader.origin(), ofLeader.id(), false);
 		return !this.history.updateAndGet((own) -> own.confirmed() ? own : next).confirmed();
 	}
 
 	/** Called before committed entries are applied. Only blocks the first time. */
 	void confirm() {
 		if (!this.progress.history().confirmed()) {
-			this.history.updateAndGet((own) -> new History(own.origin(), own.id(), true));
+			this.history.updateAndGet((own) -> new LogIdentity(own.origin(), own.id(), true));
 			storeHistory();
 		}
 	}

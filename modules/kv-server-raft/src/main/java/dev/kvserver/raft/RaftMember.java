@@ -1,7 +1,6 @@
 package dev.kvserver.raft;
 
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +13,8 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
@@ -42,7 +43,6 @@ import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A member of a cluster. It connects SOFAJRaft with the transport and the state machine
@@ -73,7 +73,7 @@ final class RaftMember implements Consensus {
 	private final Peers peers;
 
 	/** The number with which the entries start, until this member is opened again. */
-	private final long incarnation = new SecureRandom().nextLong();
+	private final long incarnation = LoggedRequest.newIncarnation();
 
 	private final PendingProposals proposals;
 
@@ -148,7 +148,7 @@ final class RaftMember implements Consensus {
 		this.node = new JRaftNode(member.identity(),
 				JRaftOptions.of(this.options, this.peers, machine,
 						this.options.existing() ? List.of() : MemberFiles.voters(state)),
-				files, (raft) -> new HistoryGuard(raft, files, this.leadership, this::leave));
+				files, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();
 		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);

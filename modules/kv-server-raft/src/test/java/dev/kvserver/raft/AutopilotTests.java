@@ -178,6 +178,8 @@ class AutopilotTests {
 			cluster.start(2);
 			long replaced = ids(cluster.awaitVoters(3)).get(2);
 			cluster.put(0, "later");
+			assertThat(cluster.get(0).status().compactRevision()).as("the revision of the recovery")
+				.isGreaterThan(1_000_000);
 			cluster.update(1);
 			cluster.lose(2);
 			cluster.start(2);

@@ -13,6 +13,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.KvException;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
@@ -23,11 +25,11 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.TlsOptions;
-import org.jspecify.annotations.Nullable;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -55,6 +57,10 @@ final class PilotedCluster implements AutoCloseable {
 	@Nullable String forced;
 
 	@Nullable Path snapshot;
+
+	List<String> discarded = List.of();
+
+	TlsOptions tls = TLS;
 
 	UnaryOperator<PortOptions.Builder> clientPort = UnaryOperator.identity();
 
@@ -109,11 +115,12 @@ final class PilotedCluster implements AutoCloseable {
 			.build();
 		return KvServerOptions.builder()
 			.name(name(replica))
+			.store(StoreOptions.DEFAULTS.withDiscardedBranches(this.discarded))
 			.dataDirectory(directory(replica))
 			.restore((this.snapshot != null) ? new RestoreOptions(this.snapshot, 0) : null)
 			.port(this.clientPort.apply(port(replica, 0)).build())
 			.auth(this.auth)
-			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(TLS).build(), peers));
+			.cluster(new ClusterOptions(urls(replica), "test", port(replica, 2380).tls(this.tls).build(), peers));
 	}
 
 	private PortOptions.Builder port(int replica, int port) {

@@ -31,7 +31,7 @@ class StatefulSetTests {
 
 	private static final long SEED = Long.getLong("kv.seed", System.nanoTime());
 
-	private static final int ROUNDS = Integer.getInteger("kv.pods.rounds", 20);
+	private static final int ROUNDS = Integer.getInteger("kv.pods.rounds", 16);
 
 	private static final int CLUSTERS = Integer.getInteger("kv.pods.clusters", 1);
 

@@ -1,12 +1,14 @@
 package dev.kvserver.server.internal.engine;
 
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
@@ -15,6 +17,7 @@ import dev.kvserver.server.internal.engine.embedded.EmbeddedWatches;
 import dev.kvserver.server.internal.engine.embedded.GatedKvStore;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -42,6 +45,7 @@ import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
+import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -99,7 +103,7 @@ public final class Engine implements AutoCloseable {
 			.add(new WorkerPool("kv-background", 1, Workers.JOBS_WAITING_MAX))
 			.executor();
 		this.state = new StateLoader(options, this.data, resources).load(background);
-		this.backup = MemberBackup.open(options, opener, this.data, this.state.store());
+		this.backup = MemberBackup.open(options, this.data, this.state.store());
 		if (this.backup != null) {
 			resources.closer().add(this.backup);
 		}
@@ -150,7 +154,8 @@ public final class Engine implements AutoCloseable {
 	private static ChangeTimes loadTimes(KvServerOptions options, OpenedData data, Executor background,
 			MvccStore store) {
 		CheckpointFile index = data.checkpoint();
-		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), "applied") : null;
+		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.APPLIED.fileName())
+				: null;
 		return new ChangeTimes(options.clock(), file, background, store.view().revision());
 	}
 
@@ -219,6 +224,33 @@ public final class Engine implements AutoCloseable {
 	/** Returns the backups, {@code null} if there are none. */
 	public KvBackup.@Nullable Running backups() {
 		return (this.backup != null) ? this.backup.running() : null;
+	}
+
+	/** Returns the writes that this engine has applied. */
+	public History history() {
+		return this.state.epochs().published().history();
+	}
+
+	/** Returns why the backup location keeps this engine from serving, or nothing. */
+	public String heldBack() {
+		return this.replication.check().reason();
+	}
+
+	/** Whether that needs a decision of the operator. */
+	public boolean isRefused() {
+		return this.replication.check().isRefused();
+	}
+
+	/**
+	 * Continues above the revisions of another history, unless this cluster turns out to
+	 * contain it. Blocks.
+	 * @throws CompletionException if there is no majority
+	 */
+	public void recover(History other, StartAdmission.Recovery recovery) {
+		Recoveries.catchUp(consensus());
+		if (!history().contains(other)) {
+			Recoveries.propose(recovery, false, this.state, consensus(), clock());
+		}
 	}
 
 	public AlarmStore alarms() {

@@ -1,20 +1,20 @@
 package dev.kvserver.server.internal.engine;
 
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StorePosition;
-import dev.kvserver.server.failure.MembershipException;
-import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.CommitListener;
 import dev.kvserver.server.internal.replication.journal.BackupJournal;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.report.KvBackupStatus;
@@ -42,12 +42,13 @@ final class MemberBackup implements AutoCloseable {
 	}
 
 	/** Opens the journal before the replay. Returns {@code null} without backups. */
-	static @Nullable MemberBackup open(KvServerOptions options, DataOpener opener, OpenedData data, MvccStore store) {
-		if (options.store().backup() == null) {
+	static @Nullable MemberBackup open(KvServerOptions options, OpenedData data, MvccStore store) {
+		KvBackup backup = options.store().backup();
+		if (backup == null || backup.readOnly()) {
 			BackupJournal.delete(data.storage());
 			return null;
 		}
-		return new MemberBackup(options, data, store, opener.backupOwner(options));
+		return new MemberBackup(options, data, store, DataOpener.backupOwner(options));
 	}
 
 	CommitListener journal() {
@@ -55,6 +56,7 @@ final class MemberBackup implements AutoCloseable {
 	}
 
 	void start(Engine engine) {
+		this.journal.liveWhile(engine::hasCaughtUp);
 		this.running = requireNonNull(this.options.store().backup()).start(new Source(engine));
 	}
 
@@ -82,8 +84,6 @@ final class MemberBackup implements AutoCloseable {
 
 		private final BackupJournal journal = MemberBackup.this.journal;
 
-		private volatile long history;
-
 		Source(Engine engine) {
 			this.engine = engine;
 		}
@@ -95,27 +95,23 @@ final class MemberBackup implements AutoCloseable {
 
 		@Override
 		public @Nullable String restoredFrom() {
-			RestoreOptions restore = MemberBackup.this.options.store().restore();
+			RestoreOptions restore = MemberBackup.this.data.launch().restore();
 			return (restore != null) ? restore.backup() : null;
 		}
 
 		@Override
-		public long history() {
-			if (this.history == 0 && this.engine.hasCaughtUp()) {
-				ProgressFiles progress = MemberBackup.this.data.progress();
-				this.history = (progress != null) ? historyOf(progress) : this.journal.id();
-			}
-			return this.history;
+		public @Nullable History history() {
+			History history = this.engine.history();
+			return (this.engine.hasCaughtUp() && history.id() != 0) ? history : null;
 		}
 
-		private long historyOf(ProgressFiles files) {
+		@Override
+		public void catchUp() {
 			try {
-				MemberProgress.History known = requireNonNull(files.read()).history();
-				return known.confirmed() ? (known.id() ^ MemberBackup.this.data.clusterId()) | 1 : 0;
+				Recoveries.catchUp(this.engine.consensus());
 			}
-			catch (StorageException ex) {
-				// A copy was just being overwritten.
-				return 0;
+			catch (CompletionException ex) {
+				throw new CancellationException(ex.getMessage());
 			}
 		}
 
@@ -135,11 +131,6 @@ final class MemberBackup implements AutoCloseable {
 		}
 
 		@Override
-		public int fingerprint(long revision) {
-			return this.journal.fingerprint(revision);
-		}
-
-		@Override
 		public @Nullable Changes changes(StorePosition after, long bytesMax) {
 			return this.journal.changes(after, bytesMax);
 		}
@@ -153,11 +144,6 @@ final class MemberBackup implements AutoCloseable {
 		public State pin() {
 			return PinnedState.of(MemberBackup.this.data.storage(), this.journal,
 					this.engine.snapshotMember(MemberBackup.this.options, MemberBackup.this.options.advertisedUrls()));
-		}
-
-		@Override
-		public void stop(MembershipException reason) {
-			this.engine.failure().report("kv-backup", reason);
 		}
 
 	}

@@ -12,7 +12,8 @@ import com.google.common.io.RecursiveDeleteOption;
 
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.engine.startup.DirectoryOpener;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.Launch;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -24,8 +25,11 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -71,7 +75,7 @@ public final class OfflineSnapshot {
 		}
 		catch (StorageException ex) {
 			String problem = Damage.problem(ex)
-				.replace(DataDirectory.logDirectory(copy, null).toString(), source.logDirectory().toString())
+				.replace(DataFile.LOG.in(copy).toString(), source.logDirectory().toString())
 				.replace(copy.toString(), source.directory().toString());
 			throw new StorageException("No snapshot can be made of " + source.directory() + ": " + problem, ex);
 		}
@@ -106,10 +110,11 @@ public final class OfflineSnapshot {
 		// The directory is not new, so it has its own ids.
 		DataDirectory directory = closer.add(DataDirectory.open(disk, copy, null, new MemberIdentity(0, 0)));
 		Storage storage = closer.add(RocksStorage.open(directory.databaseDirectory(), RocksOptions.DEFAULTS));
-		Log log = DirectoryOpener.isOfMember(copy, null) ? null : closer.add(SegmentLog.open(disk,
-				directory.logDirectory(), SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
-		return new OpenedData(storage, log, directory.identity(), null, null, DirectoryOpener.ofCluster(copy, null),
-				null, closer.add(directory.progress(false)));
+		MemberData files = DataOpener.files(disk, DataLayout.of(copy, null));
+		Log log = files.read().isOfMember() ? null : closer.add(SegmentLog.open(disk, directory.logDirectory(),
+				SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
+		return new OpenedData(storage, log, directory.identity(), null, null, files,
+				closer.add(directory.progress(false)), null, Launch.restoring(null));
 	}
 
 	private static void replay(OpenedData data, ReplicatedState state) {
@@ -122,7 +127,7 @@ public final class OfflineSnapshot {
 		else {
 			ConsensusProvider.find()
 				.orElseThrow(MissingLibraryException::ofCluster)
-				.replay(requireNonNull(data.consensusDirectory()), requireNonNull(data.progress()).read(),
+				.replay(requireNonNull(data.files()).layout().consensus(), requireNonNull(data.progress()).read(),
 						stored.appliedIndex(), stored.appliedTerm(), apply::apply);
 		}
 	}

@@ -29,6 +29,7 @@ import dev.kvserver.server.internal.service.rpc.LeaderCalls;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
@@ -65,6 +66,8 @@ final class Replication {
 	/** None for a single server. */
 	private final @Nullable LoopThread declaredThread;
 
+	private final StartCheck check;
+
 	private final StartGate gate;
 
 	/** Does not wait for declared users, which the application does not need. */
@@ -90,6 +93,9 @@ final class Replication {
 		this.data = data;
 		this.resources = resources;
 		this.apply = new ApplyLoop(state, data.clusterId(), data.memberId());
+		if (data.history() != null) {
+			state.epochs().reportTo(data.history()::write);
+		}
 		if (journal != null) {
 			this.apply.reportTo(journal);
 		}
@@ -101,9 +107,10 @@ final class Replication {
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
 		this.declaredThread = this.consensus.leadership().isAlone() ? null : resources.make("kv-auth", this.declared);
-		this.gate = new StartGate(this.consensus.leadership(), this.declared::catchUp);
+		this.check = new StartCheck(options, source, data.launch(), state, this.consensus);
+		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
-				? new StartGate(this.consensus.leadership(), this.consensus::readIndex) : this.gate;
+				? new StartGate(this.consensus.leadership(), this.check.before(this.consensus::readIndex)) : this.gate;
 		this.leaderCalls = new LeaderCalls(this.consensus, state.lessor(), state.membership(),
 				cluster.strictReconfigCheck(), cluster.maxLearners(), new HashComparison(state.store(), state.alarms(),
 						this.consensus.proposer(), resources.workers().maintenance()),
@@ -141,6 +148,12 @@ final class Replication {
 		this.opener.start(this.consensus);
 		// Closed before everything that receives entries and events.
 		this.resources.closer().add(this.consensus);
+		if (this.consensus.leadership().isAlone()) {
+			this.check.complete();
+		}
+		else if (!this.check.hasPassed()) {
+			this.resources.make("kv-start-check", this.check).start();
+		}
 		this.dutiesThread.start();
 		if (this.declaredThread == null) {
 			this.declared.complete();
@@ -190,7 +203,7 @@ final class Replication {
 			// Like etcd, a server without early compactions waits a whole retention.
 			CheckpointFile index = this.options.compaction().early() ? this.data.checkpoint() : null;
 			RevisionTimes times = new RevisionTimes(this.options.clock(),
-					(index != null) ? new TimesFile(index.disk(), index.directory(), "times") : null,
+					(index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.TIMES.fileName()) : null,
 					store.view().revision());
 			LoopThread thread = this.resources.make("kv-compactor",
 					new AutoCompactor(policy, () -> store.view().revision(), times, this.consensus.proposer(),
@@ -215,6 +228,10 @@ final class Replication {
 
 	ReadBarrier barrier() {
 		return this.barrier;
+	}
+
+	StartCheck check() {
+		return this.check;
 	}
 
 	StartGate gate() {

@@ -4,8 +4,10 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.server.internal.engine.startup.OpenedData;
-import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
@@ -14,8 +16,6 @@ import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Loads the replicated state as it was last stored. The log can have later entries. */
 final class StateLoader {
@@ -39,8 +39,8 @@ final class StateLoader {
 	/** Blocks on the disk. */
 	ReplicatedState load(Executor background) {
 		MvccStore store = openStore(background);
-		return new ReplicatedState(store, loadLeases(store), AlarmStore.load(this.data.storage()),
-				this.data.members(this.options), loadUsers());
+		return ReplicatedState.load(this.data.storage(), store, loadLeases(store), this.data.members(this.options),
+				loadUsers());
 	}
 
 	private MvccStore openStore(Executor background) {

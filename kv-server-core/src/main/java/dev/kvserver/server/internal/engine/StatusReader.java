@@ -82,7 +82,8 @@ public final class StatusReader {
 	public static String waitingReason(Engine engine, @Nullable PeerOptions peers) {
 		Consensus consensus = engine.consensus();
 		if (consensus.leadership().hasLeader()) {
-			return engine.gate().isOpen() ? "" : StartGate.CATCHING_UP;
+			String held = engine.heldBack();
+			return engine.gate().isOpen() ? "" : held.isEmpty() ? StartGate.CATCHING_UP : held;
 		}
 		String unconnected = engine.membership()
 			.members()

@@ -13,6 +13,7 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.report.KvBackupStatus;
 
 /**
@@ -48,7 +49,26 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 
 	@Override
 	public boolean restoresIfEmpty() {
-		return this.backup.restoresIfEmpty() && !Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING);
+		return this.backup.restoresIfEmpty() && !isBuilding();
+	}
+
+	private static boolean isBuilding() {
+		return Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING);
+	}
+
+	@Override
+	public boolean readOnly() {
+		return this.backup.readOnly();
+	}
+
+	@Override
+	public List<TimelineHead> heads() {
+		return isBuilding() ? List.of() : this.backup.heads();
+	}
+
+	@Override
+	public void probe(BackupOwner asking) {
+		this.backup.probe(asking);
 	}
 
 	@Override
@@ -73,7 +93,7 @@ final class DeferredBackup implements KvBackup, KvBackup.Running {
 		if (this.waiting != null) {
 			if (this.waiting.restoredFrom() != null) {
 				// Spring Boot has discarded what the restore has logged.
-				logger.warn("There was no data, so the timeline " + this.waiting.restoredFrom()
+				logger.error("There was no data, so the timeline " + this.waiting.restoredFrom()
 						+ " was restored from the backups, up to " + this.restored + ". Later writes are lost");
 			}
 			this.running = this.backup.start(this.waiting);

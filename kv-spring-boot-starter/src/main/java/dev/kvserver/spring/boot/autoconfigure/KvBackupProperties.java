@@ -57,7 +57,8 @@ public class KvBackupProperties implements KvPropertyGroup {
 
 	/**
 	 * When to start with the newest backup: 'never', or 'if-empty' when the server or all
-	 * members of its cluster have no data. A cluster needs the autopilot for that.
+	 * members of its cluster have no data. 'read-only' does the same, but makes no
+	 * backups, as for a copy of production. A cluster needs the autopilot for that.
 	 */
 	private Restore restore = Restore.NEVER;
 
@@ -130,7 +131,10 @@ public class KvBackupProperties implements KvPropertyGroup {
 		NEVER,
 
 		/** If the server has no data, or no member of its cluster has any. */
-		IF_EMPTY
+		IF_EMPTY,
+
+		/** The same, but nothing is written to the location. */
+		READ_ONLY
 
 	}
 

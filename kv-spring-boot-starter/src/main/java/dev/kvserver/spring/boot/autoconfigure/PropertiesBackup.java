@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import java.util.Locale;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -32,17 +33,18 @@ final class PropertiesBackup {
 	/** Returns the options with the backups that the properties ask for, if any. */
 	static KvServerOptions addTo(KvServerOptions options, KvBackupProperties properties, @Nullable ClassLoader loader) {
 		String location = properties.getLocation();
-		boolean restores = properties.getRestore() == KvBackupProperties.Restore.IF_EMPTY;
+		boolean restores = properties.getRestore() != KvBackupProperties.Restore.NEVER;
+		String restore = properties.getRestore().name().toLowerCase(Locale.ROOT).replace('_', '-');
 		if (!StringUtils.hasText(location)) {
 			if (restores) {
-				throw new InvalidConfigurationPropertyValueException(RESTORE, "if-empty",
+				throw new InvalidConfigurationPropertyValueException(RESTORE, restore,
 						"There are no backups to restore. Set 'kv.backup.location', or remove this property.");
 			}
 			return options;
 		}
 		PeerOptions peers = options.cluster().peers();
 		if (restores && peers != null && peers.autopilot() == null) {
-			throw new InvalidConfigurationPropertyValueException(RESTORE, "if-empty",
+			throw new InvalidConfigurationPropertyValueException(RESTORE, restore,
 					"Only the autopilot can tell that no member has data. Leave 'kv.cluster.autopilot' on, "
 							+ "or remove this property and restore by hand.");
 		}
@@ -50,7 +52,7 @@ final class PropertiesBackup {
 			throw new SecurityPropertyException("'kv.backup.location' is set, but its module is not on the class path.",
 					"Add the dependency 'dev.kvserver:kv-backup', and for S3 'dev.kvserver:kv-backup-s3'.");
 		}
-		return options.withBackup(WithModule.backup(location.strip(), properties, restores));
+		return options.withBackup(WithModule.backup(location.strip(), properties));
 	}
 
 	private static <T> T convertSecret(String property, Supplier<T> conversion) {
@@ -66,13 +68,16 @@ final class PropertiesBackup {
 	/** Only loaded with {@code kv-backup}. */
 	private static final class WithModule {
 
-		static KvBackup backup(String text, KvBackupProperties properties, boolean restores) {
+		static KvBackup backup(String text, KvBackupProperties properties) {
 			BackupLocation parsed = convertSecret("kv.backup.location", () -> BackupLocation.of(text));
 			BackupLocation location = text.startsWith("s3:") ? WithS3.logIn(parsed, properties.getS3()) : parsed;
 			BackupKeys keys = convertSecret("kv.backup.encryption-keys",
 					() -> BackupKeys.of(properties.getEncryptionKeys()));
 			return OptionsMapper
-				.of("kv.backup", BackupOptions.of(location).withKeys(keys).withRestoresIfEmpty(restores))
+				.of("kv.backup",
+						BackupOptions.of(location)
+							.withKeys(keys)
+							.withRestore(BackupOptions.Restore.valueOf(properties.getRestore().name())))
 				.set("interval", properties.getInterval(), BackupOptions::withInterval)
 				.set("snapshot-interval", properties.getSnapshotInterval(), BackupOptions::withSnapshotInterval)
 				.set("verify-interval", properties.getVerifyInterval(), BackupOptions::withVerifyInterval)

@@ -3,15 +3,18 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 
-import dev.kvserver.server.options.RestoreOptions;
-import dev.kvserver.server.options.StoreOptions;
-import dev.kvserver.server.options.SyncPolicy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
+
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
 
 /**
  * Storage properties of the embedded server.
@@ -58,6 +61,12 @@ public class StoreProperties {
 	 * restart their watches (etcdutl: --mark-compacted).
 	 */
 	private boolean restoreMarkCompacted;
+
+	/**
+	 * Writes to give up where two histories have met, by the names in the log. A name
+	 * only applies to the conflict that it comes from.
+	 */
+	private List<String> discardHistory = new ArrayList<>();
 
 	/**
 	 * Maximum size of the cache for recently used values. When not set, a quarter of the
@@ -141,6 +150,14 @@ public class StoreProperties {
 		this.restoreBumpRevision = restoreBumpRevision;
 	}
 
+	public List<String> getDiscardHistory() {
+		return this.discardHistory;
+	}
+
+	public void setDiscardHistory(List<String> discardHistory) {
+		this.discardHistory = discardHistory;
+	}
+
 	public boolean isRestoreMarkCompacted() {
 		return this.restoreMarkCompacted;
 	}
@@ -203,6 +220,7 @@ public class StoreProperties {
 					(options, size) -> options.withValueCacheBytes(size.toBytes()))
 			.set("block-cache-size", this.blockCacheSize,
 					(options, size) -> options.withBlockCacheBytes(size.toBytes()))
+			.set("discard-history", this.discardHistory, StoreOptions::withDiscardedBranches)
 			.set("quota", this.quota, (options, size) -> options.withQuotaBytes(size.toBytes()));
 		if (this.type == StoreType.MEMORY) {
 			return mapper.get();

@@ -9,6 +9,7 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,7 +85,7 @@ class KvBackupPropertiesTests {
 		BackupLocation location = ((S3Location) BackupLocation.of("s3://bucket/a")).withCredentials("id", "hidden");
 		assertThat(options.store().backup())
 			.isEqualTo(new BackupOptions(location, Duration.ofSeconds(1), Duration.ofMinutes(2), Duration.ofHours(3),
-					Duration.ofDays(4), BackupKeys.of(List.of("none", KEY)), true));
+					Duration.ofDays(4), BackupKeys.of(List.of("none", KEY)), BackupOptions.Restore.IF_EMPTY));
 		assertThat(options.toString()).doesNotContain(KEY, "hidden");
 	}
 
@@ -129,20 +130,25 @@ class KvBackupPropertiesTests {
 	/** Declared users make the context open the server of the import again. */
 	@ParameterizedTest
 	@CsvSource({ "memory, false", "memory, true", "rocksdb, true" })
-	void configurationIsImportedFromTheRestoredBackup(String type, boolean reopened) {
+	@Tag("integration")
+	void configurationIsImportedFromTheRestoredBackup(String type, boolean reopened, CapturedOutput output) {
 		try (ConfigurableApplicationContext first = start()) {
 			archive(first, "config/application/color", "blue");
-			String users = "kv.server.auth.enabled=true kv.server.auth.bcrypt-cost=4 "
-					+ "kv.server.auth.users.root.password=a";
-			try (ConfigurableApplicationContext second = application(IMPORT, dataDirectory(),
-					"kv.server.store.type=" + type)
-				.properties(reopened ? users.split(" ", -1) : new String[0])
-				.run()) {
-				assertThat(second.getEnvironment().getProperty("color")).isEqualTo("blue");
-				archive(second, "config/application/color", "red");
-				await("the change").until(() -> "red".equals(second.getEnvironment().getProperty("color")));
-				await("the end of the replaced server").until(() -> !first.getBean(KvServer.class).health().up());
+			assertThatException().isThrownBy(() -> start(IMPORT));
+			assertThat(output).contains("FAILED TO START", "kv.backup.restore=read-only");
+			try (ConfigurableApplicationContext copy = start(IMPORT, "kv.backup.restore=read-only")) {
+				assertThat(copy.getEnvironment().getProperty("color")).isEqualTo("blue");
 			}
+		}
+		String users = "kv.server.auth.enabled=true kv.server.auth.bcrypt-cost=4 "
+				+ "kv.server.auth.users.root.password=a";
+		try (ConfigurableApplicationContext second = application(IMPORT, dataDirectory(),
+				"kv.server.store.type=" + type)
+			.properties(reopened ? users.split(" ", -1) : new String[0])
+			.run()) {
+			assertThat(second.getEnvironment().getProperty("color")).isEqualTo("blue");
+			archive(second, "config/application/color", "red");
+			await("the change").until(() -> "red".equals(second.getEnvironment().getProperty("color")));
 		}
 	}
 

@@ -200,6 +200,8 @@ class PropertiesOptionsTests {
 						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "8")),
 				new Case("store.value-cache-size", "5MB", 5_242_880L, (options) -> options.store().valueCacheBytes()),
 				new Case("store.block-cache-size", "6MB", 6_291_456L, (options) -> options.store().blockCacheBytes()),
+				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
+						(options) -> options.store().discardedBranches()),
 				new Case("store.quota", "7MB", 7_340_032L, (options) -> options.store().quotaBytes()),
 				new Case("snapshot.count", "100", new FlushPolicy(100, 5), (options) -> options.log().flush()),
 				new Case("snapshot.max-wals", "1", new FlushPolicy(0, 1), (options) -> options.log().flush()),

@@ -194,6 +194,8 @@ public enum EtcdFlag {
 	RESTORE_BUMP_REVISION(OWN, UINT64, "0",
 			"How much to increase the revision of that snapshot. Unless it is 0, the history is compacted."),
 
+	DISCARD_HISTORY(OWN, TEXT, "", "Writes to give up where two histories have met, by the names in the log."),
+
 	BACKUP_LOCATION(OWN, TEXT, "",
 			"Where to keep continuous backups: file:/directory, or s3://bucket/prefix[?endpoint=URL&region=NAME]."),
 
@@ -209,7 +211,7 @@ public enum EtcdFlag {
 			"File with keys for backups from 'openssl rand -base64 32', one per line. The first one encrypts."),
 
 	BACKUP_RESTORE(OWN, TEXT, "never",
-			"When to start with the newest backup: never, or if-empty. In a cluster, if-empty requires --autopilot."),
+			"When to start with the newest backup: never, if-empty, or read-only, which also makes no backups."),
 
 	PEER_SECRET_FILE(OWN, TEXT, "", "File with a secret of all members, for mutual TLS without certificates."),
 

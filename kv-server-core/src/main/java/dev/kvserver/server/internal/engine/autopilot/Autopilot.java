@@ -12,11 +12,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
@@ -26,11 +35,6 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -38,7 +42,7 @@ import static java.util.Objects.requireNonNull;
  * Runs a cluster without an operator. Each replica asks the others for their states once
  * a second, and derives everything from that {@link Survey}:
  * <ul>
- * <li>whether it runs a member itself ({@link Placement});
+ * <li>whether it runs a member itself ({@link Decision});
  * <li>on the leader, the next change of members ({@link Plan});
  * <li>on the leader, whether there is space for writes ({@link SpaceRule});
  * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
@@ -85,12 +89,16 @@ public final class Autopilot implements AutoCloseable {
 	private volatile boolean spaceElsewhere;
 
 	/** Blocks on the disk. */
-	public Autopilot(Server server, ConsensusProvider provider) {
+	public Autopilot(Server server, DataOpener opener, ConsensusProvider provider) {
 		PeerOptions peers = requireNonNull(server.options().cluster().peers());
 		// As long as a member takes for a request without a result, and a little more.
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
 		this.server = server;
-		this.placement = new Placement(server);
+		KvServerOptions options = server.options();
+		BackupFetch backup = new BackupFetch(
+				() -> requireNonNull(options.store().backup()).fetch(DataOpener.backupOwner(options)), Clock.system(),
+				DataOpener.FETCHING);
+		this.placement = new Placement(server, opener.files(options), opener.location(options), backup, Clock.system());
 		this.own = new OwnState(server, this.placement);
 		this.surveyor = new Surveyor((url) -> {
 			TlsOptions tls = server.options().cluster().port().tls();
@@ -99,7 +107,8 @@ public final class Autopilot implements AutoCloseable {
 		}, peers.electionTimeout().plusSeconds(1), peers.existing());
 		this.routes = new Routes(timeout.minusSeconds(1));
 		this.routed = new RoutedKvStore(server::engine, this.routes);
-		this.status = new ClusterReport(new Survey(List.of(this.own.get()), Map.of(), false)).status(List.of());
+		ClusterReport report = new ClusterReport(new Survey(List.of(this.own.get()), Map.of(), false));
+		this.status = report.status(report.notices(List.of()));
 	}
 
 	/** Returns the service with which other replicas ask this one. */
@@ -121,11 +130,13 @@ public final class Autopilot implements AutoCloseable {
 	 * @throws RuntimeException if the configuration or the data directory is wrong
 	 */
 	public void start(Runnable publish) {
-		this.placement.inspect();
-		publish.run();
 		this.placement.begin();
-		if (!isMember()) {
+		publish.run();
+		if (this.placement.own().isEmpty()) {
 			enter();
+		}
+		else {
+			this.placement.act(this.rounds.survey(false));
 		}
 		this.thread.start();
 	}
@@ -182,7 +193,7 @@ public final class Autopilot implements AutoCloseable {
 
 	/** Whether this replica has a member, even if its engine is being opened again. */
 	public boolean isMember() {
-		return this.placement.standing().state() == Placement.State.MEMBER;
+		return this.placement.own().open();
 	}
 
 	/** Returns the store for the next call of the application. */
@@ -215,6 +226,9 @@ public final class Autopilot implements AutoCloseable {
 		registry.gauge("kvserver_cluster_failures_tolerated",
 				"How many more voting members can fail before the majority is lost. -1 without a majority.",
 				() -> this.status.failuresTolerated());
+		registry.gauge("kvserver_cluster_decision_needed",
+				"1 if the autopilot has stopped, since its next step could lose writes.",
+				() -> this.status.decisionNeeded() ? 1 : 0);
 	}
 
 	public KvClusterStatus status() {
@@ -224,7 +238,7 @@ public final class Autopilot implements AutoCloseable {
 	/** Returns why a replica without an engine is not ready; empty if it is. */
 	public String reason() {
 		KvClusterStatus now = this.status;
-		if (now.leaderId() == 0) {
+		if (now.leaderId() == 0 || (now.decisionNeeded() && this.placement.own().hasData())) {
 			return String.join(". ", now.warnings());
 		}
 		return (now.role() == KvClusterStatus.Role.CLIENT) ? ""
@@ -233,7 +247,9 @@ public final class Autopilot implements AutoCloseable {
 
 	/** Adds the warnings to the reason why a replica is not ready. */
 	public String explain(String reason) {
-		return Stream.concat(Stream.of(reason), this.status.warnings().stream()).collect(Collectors.joining(". "));
+		return Stream.concat(Stream.of(reason), this.status.warnings().stream())
+			.distinct()
+			.collect(Collectors.joining(". "));
 	}
 
 	/**
@@ -254,19 +270,10 @@ public final class Autopilot implements AutoCloseable {
 	}
 
 	/** The server of the replica. */
-	public interface Server {
-
-		/** Returns the options as they are configured. */
-		KvServerOptions options();
+	public interface Server extends Placement.Host {
 
 		/** Returns the engine, even if it has failed; null if there is none. */
 		@Nullable Engine engine();
-
-		/** Opens the engine of a member. Blocks. After an exception there is none. */
-		void open(KvServerOptions member);
-
-		/** Closes the engine, if there is one, and continues without. Blocks. */
-		void leave();
 
 		/** Makes the thread that replaces engines call {@link Autopilot#act()}. */
 		void wakeUp();
@@ -340,11 +347,17 @@ public final class Autopilot implements AutoCloseable {
 			route(survey);
 			Autopilot.this.own.update(survey);
 			ClusterReport report = new ClusterReport(survey);
-			Placement place = Autopilot.this.placement;
+			List<Notice> own = new ArrayList<>(Autopilot.this.placement.notices());
+			own.add(Notice.warning(this.refusal));
+			own.add(Notice.warning(SpaceRule.warning(survey)));
+			Engine engine = Autopilot.this.server.engine();
+			if (engine != null) {
+				own.add(new Notice(engine.isRefused() ? Level.ERROR : Level.WARN, engine.heldBack()));
+			}
+			List<Notice> all = report.notices(own);
 			this.settled = report.isSettled();
-			Autopilot.this.status = report.status(
-					List.of(place.problem(), place.force().warning(survey), this.refusal, SpaceRule.warning(survey)));
-			this.notices.update(Autopilot.this.status, System.nanoTime());
+			Autopilot.this.status = report.status(all);
+			this.notices.update(Autopilot.this.status, all, System.nanoTime());
 			return survey;
 		}
 
@@ -375,7 +388,7 @@ public final class Autopilot implements AutoCloseable {
 			List<ReplicaState> serving = survey.replicas()
 				.stream()
 				.skip(1)
-				.filter((each) -> each.getServing() && survey.isRelated(each)
+				.filter((each) -> each.getServing() && survey.isRelated(each) && survey.mayForwardTo(each)
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
 				.sorted(Comparator.comparing(Survey::wantsToVote)
 					.thenComparing(SpaceRule::hasSpace)
@@ -402,9 +415,9 @@ public final class Autopilot implements AutoCloseable {
 			if (engine == null || !Survey.leads(survey.self())) {
 				return false;
 			}
-			Plan.Step step = MemberChanges.orphanedAlarm(engine)
-				.or(new Plan(survey, (id) -> engine.consensus().peer(id).active())::next)
-				.orElse(null);
+			Plan plan = new Plan(survey, (id) -> engine.consensus().peer(id).active());
+			plan.lostWrites().ifPresent((replica) -> engine.recover(Survey.history(replica), Plan.recovery(replica)));
+			Plan.Step step = MemberChanges.orphanedAlarm(engine).or(plan::next).orElse(null);
 			if (step != null) {
 				this.refusal = MemberChanges.take(step, engine);
 			}

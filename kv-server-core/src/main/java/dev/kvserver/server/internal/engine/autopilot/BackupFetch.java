@@ -1,24 +1,35 @@
 package dev.kvserver.server.internal.engine.autopilot;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.internal.engine.startup.AutomaticRestore;
-import dev.kvserver.server.options.KvServerOptions;
 
 /**
- * Fetches the newest backup on a thread of its own. So the replica can be stopped
- * meanwhile, and can still join a member with data that returns. Thread-safe.
+ * Fetches the newest backup in the background. So the replica can be stopped meanwhile,
+ * and can still join a member with data that returns. Thread-safe.
  */
 final class BackupFetch {
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+	private final Supplier<KvBackup.@Nullable Fetched> source;
+
+	private final Clock clock;
+
+	private final Executor executor;
+
 	/** The running or completed attempt. */
-	private @Nullable Thread attempt;
+	private @Nullable FutureTask<?> attempt;
+
+	/** The number of attempts whose result is not wanted any more. */
+	private int ended;
 
 	private boolean done;
 
@@ -26,29 +37,36 @@ final class BackupFetch {
 
 	private String failure = "";
 
-	private long retryNanos = System.nanoTime();
+	private long retryNanos;
+
+	BackupFetch(Supplier<KvBackup.@Nullable Fetched> source, Clock clock, Executor executor) {
+		this.source = source;
+		this.clock = clock;
+		this.executor = executor;
+		this.retryNanos = clock.nanoTime();
+	}
 
 	/** Whether there is a result. Otherwise, starts an attempt if none is running. */
-	synchronized boolean isDone(KvServerOptions options) {
-		if (this.attempt == null && System.nanoTime() - this.retryNanos >= 0) {
-			this.attempt = new Thread(() -> fetch(options), "kv-backup-fetch");
-			this.attempt.setDaemon(true);
-			this.attempt.start();
+	synchronized boolean isDone() {
+		if (this.attempt == null && this.clock.nanoTime() - this.retryNanos >= 0) {
+			int number = this.ended;
+			this.attempt = new FutureTask<>(() -> fetch(number), true);
+			this.executor.execute(this.attempt);
 		}
 		return this.done;
 	}
 
-	private void fetch(KvServerOptions options) {
+	private void fetch(int number) {
 		try {
-			end(AutomaticRestore.fetch(options), "");
+			end(number, this.source.get(), "");
 		}
 		catch (Throwable ex) {
-			end(null, (ex instanceof RestoreException) ? String.valueOf(ex.getMessage()) : ex.toString());
+			end(number, null, (ex instanceof RestoreException) ? String.valueOf(ex.getMessage()) : ex.toString());
 		}
 	}
 
-	private synchronized void end(KvBackup.@Nullable Fetched result, String reason) {
-		if (!Thread.currentThread().equals(this.attempt)) {
+	private synchronized void end(int number, KvBackup.@Nullable Fetched result, String reason) {
+		if (number != this.ended) {
 			if (result != null) {
 				result.close();
 			}
@@ -59,7 +77,7 @@ final class BackupFetch {
 		this.done = reason.isEmpty();
 		if (!this.done) {
 			this.attempt = null;
-			this.retryNanos = System.nanoTime() + RETRY_NANOS;
+			this.retryNanos = this.clock.nanoTime() + RETRY_NANOS;
 		}
 	}
 
@@ -76,13 +94,14 @@ final class BackupFetch {
 		this.fetched = null;
 		this.attempt = null;
 		this.done = false;
+		this.ended++;
 		return result;
 	}
 
 	/** Ends the attempt, and deletes its result. */
 	synchronized void cancel() {
 		if (this.attempt != null) {
-			this.attempt.interrupt();
+			this.attempt.cancel(true);
 		}
 		KvBackup.Fetched unused = take();
 		if (unused != null) {

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
-import org.jspecify.annotations.Nullable;
 
 /** Explains a survey to the operator. */
 final class ClusterReport {
@@ -42,14 +45,71 @@ final class ClusterReport {
 		return member.getName().isEmpty() ? String.join(", ", member.getPeerURLsList()) : member.getName();
 	}
 
-	/** Takes the warnings about this replica itself, of which empty ones are left out. */
-	KvClusterStatus status(List<String> own) {
-		List<String> warnings = new ArrayList<>(own);
-		warnings.addAll((this.leader != null) ? withLeader() : withoutLeader());
-		warnings.removeIf(String::isEmpty);
+	/** Adds to the notices about this replica itself, and leaves out empty ones. */
+	List<Notice> notices(List<Notice> own) {
+		List<Notice> notices = new ArrayList<>(own);
+		notices.add(new Notice(Level.ERROR, conflict()));
+		if (this.leader != null && !isComplete()) {
+			notices.add(missing());
+		}
+		((this.leader != null) ? withLeader() : withoutLeader()).forEach((text) -> notices.add(Notice.warning(text)));
+		notices.removeIf((notice) -> notice.text().isEmpty());
+		return notices;
+	}
+
+	/** Takes the result of {@link #notices}. */
+	KvClusterStatus status(List<Notice> notices) {
 		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.survey.self()).getClusterId(),
 				(this.leader != null) ? this.leader.getMemberId() : 0, this.members.stream().map(this::status).toList(),
-				failuresTolerated(), isComplete(), warnings);
+				failuresTolerated(), isComplete(), notices.stream().anyMatch((each) -> each.level() == Level.ERROR),
+				notices.stream().map(Notice::text).toList());
+	}
+
+	/** Describes the first two replicas whose histories have diverged, or nothing. */
+	private String conflict() {
+		List<ReplicaState> holders = this.survey.replicas()
+			.stream()
+			.filter((each) -> !each.getReleased() && !each.getDiscarding())
+			.sorted(Comparator.comparing((each) -> each.getPlace().getName()))
+			.toList();
+		for (ReplicaState first : holders) {
+			for (ReplicaState second : holders) {
+				if (Survey.history(first).divergesFrom(Survey.history(second))) {
+					return ("Two histories have diverged, and neither is replaced. To give up the writes of %s. To "
+							+ "give up those of %s. Restart all replicas with one of the two")
+						.formatted(choice(first, second), choice(second, first));
+				}
+			}
+		}
+		return "";
+	}
+
+	private String choice(ReplicaState discarded, ReplicaState kept) {
+		String branch = Survey.history(discarded).branch(Survey.history(kept));
+		return Survey.names(this.survey.replicas().stream().filter((each) -> Survey.history(each).hasBranch(branch)))
+				+ ", set " + StartAdmission.discardOption(branch);
+	}
+
+	/** A member that joins is routine. */
+	private Notice missing() {
+		List<Member> absent = this.members.stream()
+			.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))
+			.toList();
+		List<Place> unfilled = this.survey.unfilled();
+		int tolerated = failuresTolerated();
+		return new Notice((unfilled.isEmpty() && absent.stream().allMatch(this::isJoining)) ? Level.INFO : Level.WARN,
+				"The cluster can bear %s. Missing: %s".formatted(
+						(tolerated == 0) ? "no further failure"
+								: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
+						Stream
+							.concat(absent.stream().map(this::describe),
+									unfilled.stream()
+										.map((place) -> describe(place.getName(), place.getPeerUrlsList())))
+							.collect(Collectors.joining(", "))));
+	}
+
+	private boolean isJoining(Member member) {
+		return member.getIsLearner() && this.survey.running(member) != null;
 	}
 
 	private MemberStatus status(Member member) {
@@ -100,18 +160,6 @@ final class ClusterReport {
 
 	private List<String> withLeader() {
 		List<String> warnings = new ArrayList<>();
-		if (!isComplete()) {
-			Stream<String> missing = Stream.concat(
-					this.members.stream()
-						.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))
-						.map(this::describe),
-					this.survey.unfilled().stream().map((place) -> describe(place.getName(), place.getPeerUrlsList())));
-			int tolerated = failuresTolerated();
-			warnings.add("The cluster can bear %s. Missing: %s".formatted(
-					(tolerated == 0) ? "no further failure"
-							: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
-					missing.collect(Collectors.joining(", "))));
-		}
 		if (this.voters.stream().anyMatch((member) -> isGone(member.getPeerURLsList(), RESTART))) {
 			warnings.add("A voting member has no address any more. If the replicas were reduced, restore their number, "
 					+ "lower 'kv.cluster.size' (etcd: --cluster-size), and reduce them when that is rolled out");
@@ -131,7 +179,10 @@ final class ClusterReport {
 
 	private String describe(String name, List<String> urls) {
 		Silence silence = this.survey.silence(urls);
-		return "%s (%s)".formatted(name, (silence != null) ? silence.reason() : "catching up");
+		boolean kept = this.survey.holders()
+			.anyMatch((each) -> each.getPlace().getName().equals(name) && !each.getRunning() && !each.getReleased());
+		return "%s (%s)".formatted(name,
+				(silence != null) ? silence.reason() : kept ? "has not opened its data" : "catching up");
 	}
 
 	private boolean isGone(List<String> urls, Duration atLeast) {
@@ -152,7 +203,7 @@ final class ClusterReport {
 				.map((url) -> describe(url, List.of(url)))
 				.collect(Collectors.joining(", ")));
 		}
-		if (isElecting()) {
+		if (this.survey.hasMajority()) {
 			return List.of("The cluster is electing a leader" + (silent.isEmpty() ? "" : ". Missing: " + silent));
 		}
 		List<String> warnings = new ArrayList<>();
@@ -168,35 +219,22 @@ final class ClusterReport {
 		return warnings;
 	}
 
-	/** Whether a majority runs with its data, so that nobody should force a cluster. */
-	private boolean isElecting() {
-		return this.voters.stream()
-			.map(this.survey::running)
-			.filter((each) -> each != null && each.getHasData())
-			.count() > this.voters.size() / 2;
-	}
-
-	/** Compares logs as an election does. */
+	/** Forcing is only advised if the others have responded that their data is lost. */
 	private String newest() {
-		Comparator<ReplicaState> byLog = Comparator.comparing(ReplicaState::getLastTerm)
-			.thenComparing(ReplicaState::getLastIndex)
-			.thenComparing((each) -> each.getPlace().getName(), Comparator.reverseOrder());
-		List<ReplicaState> holders = this.survey.replicas()
-			.stream()
-			.filter((each) -> each.getHasData() && this.survey.isRelated(each))
-			.toList();
-		// Each replica reads the end of its log in its first round without a leader.
-		if (holders.stream().anyMatch((each) -> !each.getLastRead())) {
+		ReplicaState newest = this.survey.newest();
+		if (this.survey.silent().values().stream().anyMatch(Silence::isRefusal)) {
+			return "Other replicas are alive, but do not accept this one. "
+					+ "Compare their secrets, certificates and tokens";
+		}
+		if (newest == null || !conflict().isEmpty()) {
 			return "";
 		}
-		return holders.stream()
-			.filter((each) -> each.getLastIndex() > 0 || each.getVacant())
-			.max(Comparator.comparing((ReplicaState each) -> !each.getVacant()).thenComparing(byLog))
-			.map((each) -> ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). If the others "
-					+ "are lost for good, set 'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and "
-					+ "restart it")
-				.formatted(each.getPlace().getName(), each.getLastTerm(), each.getLastIndex()))
-			.orElse("");
+		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
+				+ (this.survey.isMajorityLost()
+						? "The majority has lost its data. Unless its volumes can return, set "
+								+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
+						: "Start the others, with new volumes only if theirs are lost for good"))
+			.formatted(newest.getPlace().getName(), newest.getLastTerm(), newest.getLastIndex());
 	}
 
 }

@@ -3,12 +3,14 @@ package dev.kvserver.server.internal.engine.autopilot;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -16,6 +18,14 @@ import java.util.function.BiFunction;
 import javax.net.ssl.SSLSession;
 
 import com.google.common.base.Throwables;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
 import dev.kvserver.proto.replicapb.ReplicaState;
@@ -23,12 +33,6 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.tls.TlsOptions;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Grpc;
-import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the replica at one URL for its state, and keeps the link to it. A link that fails
@@ -91,7 +95,7 @@ final class Contact implements AutoCloseable {
 	private List<InetSocketAddress> addresses() {
 		InetSocketAddress named = EtcdUrl.address(this.url).orElse(null);
 		if (named == null) {
-			fail("the URL has no host and port", false);
+			fail("the URL has no host and port", Survey.Cause.UNREACHABLE);
 			return List.of();
 		}
 		try {
@@ -103,7 +107,7 @@ final class Contact implements AutoCloseable {
 				.toList();
 		}
 		catch (UnknownHostException ex) {
-			fail("no such host", true);
+			fail("no such host", Survey.Cause.UNKNOWN_HOST);
 			return List.of();
 		}
 	}
@@ -129,26 +133,37 @@ final class Contact implements AutoCloseable {
 		catch (ExecutionException | CertificateException | RuntimeException ex) {
 			Status.Code code = Status.fromThrowable(ex).getCode();
 			if (code == Status.Code.UNIMPLEMENTED) {
-				fail("it runs without autopilot", false);
+				fail("it runs without autopilot", Survey.Cause.REFUSAL);
 				return null;
 			}
 			replace(null);
-			fail((code == Status.Code.DEADLINE_EXCEEDED) ? Failure.NO_RESPONSE : reason(ex), false);
+			boolean late = code == Status.Code.DEADLINE_EXCEEDED;
+			fail(late ? Failure.NO_RESPONSE : reason(ex),
+					(late || isUnconnected(ex)) ? Survey.Cause.UNREACHABLE : Survey.Cause.REFUSAL);
 			return null;
 		}
+	}
+
+	/** Any other failure comes from something that has accepted the connection. */
+	private static boolean isUnconnected(Exception failure) {
+		return Throwables.getCausalChain(failure)
+			.stream()
+			.anyMatch((cause) -> cause instanceof ConnectException || cause instanceof NoRouteToHostException
+					|| cause instanceof SslHandshakeTimeoutException
+					|| String.valueOf(cause.getMessage()).contains("unreachable"));
 	}
 
 	private static String reason(Exception failure) {
 		Throwable cause = Throwables.getRootCause(failure);
 		// Netty adds the address, which changes while the reason stays the same.
-		return (cause instanceof ConnectException) ? "connection refused" : String.valueOf(cause.getMessage());
+		return (cause instanceof ConnectException) ? "connection refused"
+				: Objects.requireNonNullElse(cause.getMessage(), "it closes the connection");
 	}
 
-	private void fail(String reason, boolean unknownHost) {
+	private void fail(String reason, Survey.Cause cause) {
 		Failure last = this.failure;
 		this.serving = false;
-		this.failure = new Failure(reason, unknownHost,
-				(last.unknownHost == unknownHost) ? last.sinceNanos : System.nanoTime());
+		this.failure = new Failure(reason, cause, (last.cause == cause) ? last.sinceNanos : System.nanoTime());
 	}
 
 	private synchronized void replace(@Nullable ReplicaLink next) {
@@ -166,7 +181,7 @@ final class Contact implements AutoCloseable {
 	/** Returns why there was no response, or why there is none yet. */
 	Silence silence() {
 		Failure last = this.failure;
-		return new Silence(last.reason, last.unknownHost, Duration.ofNanos(System.nanoTime() - last.sinceNanos));
+		return new Silence(last.reason, last.cause, Duration.ofNanos(System.nanoTime() - last.sinceNanos));
 	}
 
 	/** Returns the link if the replica takes calls. */
@@ -185,12 +200,12 @@ final class Contact implements AutoCloseable {
 		replace(null);
 	}
 
-	private record Failure(String reason, boolean unknownHost, long sinceNanos) {
+	private record Failure(String reason, Survey.Cause cause, long sinceNanos) {
 
 		static final String NO_RESPONSE = "no response in time";
 
 		static Failure none() {
-			return new Failure(NO_RESPONSE, false, System.nanoTime());
+			return new Failure(NO_RESPONSE, Survey.Cause.UNREACHABLE, System.nanoTime());
 		}
 
 	}

@@ -21,17 +21,16 @@ final class Notices {
 
 	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	private final Map<String, Due> due = new HashMap<>();
+	private final Map<Notice, Due> due = new HashMap<>();
 
 	private boolean warned;
 
-	void update(KvClusterStatus status, long nowNanos) {
-		List<String> warnings = status.warnings();
+	void update(KvClusterStatus status, List<Notice> warnings, long nowNanos) {
 		this.due.keySet().retainAll(warnings);
-		for (String warning : warnings) {
+		for (Notice warning : warnings) {
 			Due next = this.due.computeIfAbsent(warning, (absent) -> Due.after(INTERVAL_MIN_NANOS, nowNanos));
 			if (nowNanos - next.nanos >= 0) {
-				logger.warn(warning);
+				logger.atLevel(warning.level()).log(warning.text());
 				this.warned |= !status.complete();
 				this.due.put(warning, Due.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
 			}

@@ -4,20 +4,18 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.replicapb.DescribeRequest;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaGrpc;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.autopilot.Placement.Standing;
-import dev.kvserver.server.internal.engine.autopilot.Placement.State;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
-import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.stub.StreamObserver;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -46,20 +44,24 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 	private long committedIndex;
 
 	OwnState(Autopilot.Server server, Placement placement) {
-		KvServerOptions options = server.options();
 		this.server = server;
 		this.placement = placement;
+		this.configured = configured(server.options(), new SecureRandom().nextLong());
+	}
+
+	/** Returns the part of the state that follows from the options. */
+	static ReplicaState configured(KvServerOptions options, long process) {
 		Map<String, List<String>> voters = requireNonNull(options.cluster().peers()).initialMembers();
 		Map<String, List<String>> spares = requireNonNull(options.cluster().autopilot()).spares();
 		ReplicaState.Builder state = ReplicaState.newBuilder()
 			.setPlace(place(options.name(), options.cluster().peerUrls()))
 			.setToken(options.cluster().token())
-			.setProcess(new SecureRandom().nextLong());
+			.setProcess(process);
 		// A replica that is in neither list only finds the cluster by them.
 		if (voters.containsKey(options.name()) || spares.containsKey(options.name())) {
 			state.addAllVoters(places(voters)).addAllSpares(places(spares));
 		}
-		this.configured = state.build();
+		return state.build();
 	}
 
 	private static List<Place> places(Map<String, List<String>> urls) {
@@ -81,15 +83,13 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 	}
 
 	ReplicaState get() {
-		Standing standing = this.placement.standing();
-		ReplicaState.Builder state = this.configured.toBuilder()
-			.setHasData(standing.hasData())
-			.setVacant(standing.state() == State.EMPTY || standing.state() == State.UNUSABLE)
-			.setForcing(standing.hasData() && this.placement.force().isForcing());
+		ReplicaState.Builder state = this.configured.toBuilder();
+		this.placement.describe(state);
 		Engine engine = this.server.engine();
-		MemberIdentity identity = (engine != null) ? engine.data().identity() : standing.identity();
-		if (identity != null) {
-			state.setClusterId(identity.clusterId()).setMemberId(identity.memberId());
+		if (engine != null) {
+			state.setClusterId(engine.data().clusterId())
+				.setMemberId(engine.data().memberId())
+				.setHasData(state.getHasData() || engine.consensus().leadership().hasLeader());
 		}
 		state.setLastRead(this.progressRead);
 		MemberProgress known = this.progress;
@@ -107,7 +107,8 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 		// A new leader has the members only when it has applied its log.
 		boolean led = leadership.hasLeader() && engine.hasCaughtUp() && engine.membership().isFounded();
 		state.setRunning(true)
-			.setHasData(state.getHasData() || leadership.hasLeader())
+			.setHistory((state.getHasData() || led) ? engine.data().acknowledged().epochs() : state.getHistory())
+			.setHasData(state.getHasData() || led)
 			.setCurrent(led && isCurrent(engine))
 			.setServing(this.calls.isServing())
 			.setShortage(engine.quota().shortage())
@@ -115,7 +116,6 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			.setTerm(leadership.term())
 			.setCommittedIndex(engine.consensus().committedIndex())
 			.setAppliedIndex(appliedIndex(engine))
-			.setRevision(engine.store().view().revision())
 			.addAllMembers(engine.membership().members())
 			.addAllRemovedIds(engine.membership().removed());
 	}

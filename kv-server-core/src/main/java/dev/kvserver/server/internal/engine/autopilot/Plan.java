@@ -10,7 +10,11 @@ import java.util.function.Predicate;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Chooses the next change of members on the leader. Replicas do not ask for changes. The
@@ -51,6 +55,27 @@ final class Plan {
 			.toList();
 	}
 
+	/**
+	 * Returns a replica with writes that this cluster lacks, if that needs a recovery:
+	 * the operator has discarded them, or no recovery has passed their revisions yet.
+	 */
+	Optional<ReplicaState> lostWrites() {
+		ReplicaState self = this.survey.self();
+		History own = Survey.history(self);
+		return this.survey.others()
+			.filter((each) -> !each.getRunning() && !each.getReleased() && !own.contains(Survey.history(each)))
+			.filter((each) -> each.getDiscarding() ? own.divergesFrom(Survey.history(each))
+					: Survey.knows(self, each.getMemberId()) && (Survey.history(each).id() == own.id()
+							|| Survey.history(each).revision() >= own.revision()))
+			.max(Comparator.comparing((each) -> Survey.history(each).revision()));
+	}
+
+	/** Returns the recovery for a replica of {@link #lostWrites()}. */
+	static StartAdmission.Recovery recovery(ReplicaState replica) {
+		History lost = Survey.history(replica);
+		return new StartAdmission.Recovery(replica.getDiscarding() ? List.of(lost) : List.of(), lost.revision());
+	}
+
 	/** Returns the next step, if there is one that can be taken now. */
 	Optional<Step> next() {
 		Optional<Member> learner = this.members.stream().filter(Member::getIsLearner).findFirst();
@@ -68,7 +93,8 @@ final class Plan {
 		if (isLost(learner) || isScaledAway(learner) || isSurplus(learner)) {
 			return Optional.of(new Step(Action.REMOVE, learner, "which cannot become a voting member any more"));
 		}
-		if (this.survey.isCurrent(learner) && hasRun(learner) && this.survey.isWanted(learner)) {
+		if (this.survey.isCurrent(learner) && hasRun(learner) && this.survey.isWanted(learner)
+				&& SpaceRule.hasSpace(requireNonNull(this.survey.running(learner)))) {
 			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
 		}
 		boolean blocks = add().isPresent() || this.members.stream().anyMatch(this::isLost);
@@ -96,7 +122,7 @@ final class Plan {
 	private Optional<Step> add() {
 		return this.survey.replicas()
 			.stream()
-			.filter((each) -> this.survey.withSpares() && each.getVacant() && Survey.wantsToVote(each))
+			.filter((each) -> this.survey.withSpares() && isFree(each) && Survey.wantsToVote(each))
 			.map(ReplicaState::getPlace)
 			.filter((place) -> !this.survey.isSpare(place) && this.members.stream()
 				.noneMatch((member) -> Survey.isAt(member, place) || member.getName().equals(place.getName())))
@@ -118,8 +144,13 @@ final class Plan {
 	private boolean isLost(Member member) {
 		return !answers(member) && this.survey.replicas()
 			.stream()
-			.anyMatch((each) -> each.getVacant() && Survey.isAt(member, each.getPlace())
+			.anyMatch((each) -> isFree(each) && Survey.isAt(member, each.getPlace())
 					&& (hasRun(member) || each.getMemberId() == member.getID() || !Survey.wantsToVote(each)));
+	}
+
+	/** A replica with data first checks that the cluster has its writes. */
+	private static boolean isFree(ReplicaState replica) {
+		return replica.getVacant() && (!replica.getHasData() || replica.getReleased());
 	}
 
 	private boolean isScaledAway(Member member) {

@@ -6,12 +6,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.backup.History;
 
 /**
  * What the replicas have responded in one round. All decisions of the autopilot are made
@@ -25,6 +28,18 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 
 	ReplicaState self() {
 		return this.replicas.get(0);
+	}
+
+	Stream<ReplicaState> others() {
+		return this.replicas.stream().skip(1);
+	}
+
+	static History history(ReplicaState replica) {
+		return new History(replica.getHistory());
+	}
+
+	static String names(Stream<ReplicaState> replicas) {
+		return replicas.map((each) -> each.getPlace().getName()).sorted().collect(Collectors.joining(", "));
 	}
 
 	/** Returns the replicas that lead a cluster to which this one can belong. */
@@ -45,26 +60,91 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 				|| other.getClusterId() == self().getClusterId();
 	}
 
-	/** Returns the leader of this member, or else the newest one. */
+	/** Returns the leader of this member, or else the newest one that has its writes. */
 	@Nullable ReplicaState leader() {
 		return leaders()
 			.max(Comparator.comparing((ReplicaState each) -> each.getMemberId() == self().getLeaderId())
+				.thenComparing((each) -> history(each).contains(history(self())))
 				.thenComparing(ReplicaState::getTerm))
 			.orElse(null);
+	}
+
+	/** Whether another replica has all that the callers of this one can have seen. */
+	boolean mayForwardTo(ReplicaState other) {
+		return self().getReleased() || !other.hasHistory() || history(other).contains(history(self()))
+				|| (self().getLeaderId() != 0 && self().getLeaderId() == other.getLeaderId());
+	}
+
+	/** Returns the replicas with data on which the cluster could continue. */
+	Stream<ReplicaState> holders() {
+		return this.replicas.stream().filter((each) -> each.getHasData() && !each.getDiscarding() && isRelated(each));
+	}
+
+	/** Returns the holder with the newest data, {@code null} if that is not known yet. */
+	@Nullable ReplicaState newest() {
+		// Each replica reads the end of its log in its first round without a leader.
+		if (holders().anyMatch((each) -> !each.getLastRead())) {
+			return null;
+		}
+		return holders()
+			.max(Comparator.comparing((ReplicaState each) -> !each.getVacant())
+				.thenComparing((each) -> -holders().filter((other) -> isAhead(other, each)).count())
+				.thenComparing((each) -> each.getPlace().getName(), Comparator.reverseOrder()))
+			.orElse(null);
+	}
+
+	/** Within one history, logs are compared as in an election. */
+	static boolean isAhead(ReplicaState replica, ReplicaState other) {
+		if (history(replica).id() != history(other).id() || history(replica).divergesFrom(history(other))) {
+			return !history(other).contains(history(replica));
+		}
+		return (replica.getLastTerm() != other.getLastTerm()) ? replica.getLastTerm() > other.getLastTerm()
+				: replica.getLastIndex() > other.getLastIndex();
+	}
+
+	/** Returns the voting members, or the configured ones while no member runs. */
+	private List<Member> voters() {
+		List<Member> members = self().getRunning() ? self().getMembersList() : members();
+		return members.isEmpty() ? self().getVotersList().stream().map(Survey::asMember).toList()
+				: members.stream().filter((each) -> !each.getIsLearner()).toList();
+	}
+
+	/** Whether a majority responds with usable data of this history. */
+	boolean hasMajority() {
+		List<Member> voters = voters();
+		return 2 * voters.stream().filter(this::hasData).count() > voters.size();
+	}
+
+	/**
+	 * Silence proves nothing: only a replica that responds can show a member to be lost.
+	 */
+	boolean isMajorityLost() {
+		List<Member> voters = voters();
+		long lost = voters.stream()
+			.filter((voter) -> !hasData(voter)
+					&& this.replicas.stream().anyMatch((each) -> isAt(voter, each.getPlace())))
+			.count();
+		return !voters.isEmpty() && 2 * lost >= voters.size()
+				&& this.silent.values().stream().noneMatch(Silence::isRefusal);
+	}
+
+	private boolean hasData(Member voter) {
+		return holders().anyMatch((each) -> !each.getVacant() && !history(each).divergesFrom(history(self()))
+				&& ((voter.getID() != 0) ? each.getMemberId() == voter.getID() : isAt(voter, each.getPlace())));
 	}
 
 	/**
 	 * Whether this member belongs to a cluster that has to give way to another one with
 	 * the same id. The old members of a forced cluster do, since it has removed them. So
 	 * does a member that leads a cluster of its own with outdated data, or with none,
-	 * while the leader of the real one still lists it.
+	 * while the leader of the real one still lists it. None gives way to a cluster that
+	 * lacks its writes.
 	 */
 	boolean isSuperseded() {
 		ReplicaState self = self();
 		long id = self.getMemberId();
-		return self.getRunning() && leaders()
-			.filter((other) -> other.getMemberId() != self.getLeaderId()
-					&& !self.getRemovedIdsList().contains(other.getMemberId()))
+		return self.getRunning() && leaders().filter((other) -> other.getMemberId() != self.getLeaderId()
+				&& !self.getRemovedIdsList().contains(other.getMemberId()) && history(other).contains(history(self)))
 			.anyMatch((other) -> (self.getLeaderId() == 0) ? !lists(other, id)
 					: other.getRemovedIdsList().contains(id) || (leads(self) && lists(other, id)
 							&& !lists(self, other.getMemberId())
@@ -73,6 +153,11 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 
 	static boolean lists(ReplicaState replica, long memberId) {
 		return replica.getMembersList().stream().anyMatch((member) -> member.getID() == memberId);
+	}
+
+	/** Whether a replica lists a member, or has removed it. */
+	static boolean knows(ReplicaState replica, long memberId) {
+		return lists(replica, memberId) || replica.getRemovedIdsList().contains(memberId);
 	}
 
 	/** Returns the members according to the leader, or else to the newest replica. */
@@ -107,7 +192,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	long revision(Member member) {
 		return this.replicas.stream()
 			.filter((each) -> each.getMemberId() == member.getID())
-			.mapToLong(ReplicaState::getRevision)
+			.mapToLong((each) -> history(each).revision())
 			.max()
 			.orElse(0);
 	}
@@ -168,13 +253,35 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	/**
-	 * The lack of a response.
+	 * The lack of a state.
 	 *
 	 * @param reason the last failure
-	 * @param unknownHost whether the name has no address, as that of a deleted pod
-	 * @param duration for how long that has been so, or for how long it has had one
+	 * @param cause its kind
+	 * @param duration for how long the cause has been the same
 	 */
-	record Silence(String reason, boolean unknownHost, Duration duration) {
+	record Silence(String reason, Cause cause, Duration duration) {
+
+		boolean unknownHost() {
+			return this.cause == Cause.UNKNOWN_HOST;
+		}
+
+		boolean isRefusal() {
+			return this.cause == Cause.REFUSAL;
+		}
+
+	}
+
+	/** Why a replica has not told its state. */
+	enum Cause {
+
+		/** Its name has no address, as that of a deleted pod. */
+		UNKNOWN_HOST,
+
+		/** Nothing accepts a connection, or responds in time. */
+		UNREACHABLE,
+
+		/** A server is alive there, but has other credentials or options. */
+		REFUSAL
 
 	}
 

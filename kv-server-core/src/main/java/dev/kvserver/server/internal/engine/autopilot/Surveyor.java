@@ -78,7 +78,8 @@ final class Surveyor implements AutoCloseable {
 			ReplicaState state = (request != null && !request.isCompletedExceptionally()) ? request.getNow(null) : null;
 			String refusal = (state != null) ? refusal(self, url, state, withSpares) : "";
 			if (state == null || !refusal.isEmpty()) {
-				silent.put(url, (state == null) ? contact.silence() : new Silence(refusal, false, Duration.ZERO));
+				silent.put(url, (state == null) ? contact.silence()
+						: new Silence(refusal, Survey.Cause.REFUSAL, Duration.ZERO));
 			}
 			else if (state.getProcess() != self.getProcess()
 					&& byProcess.putIfAbsent(state.getProcess(), contact) == null) {

@@ -1,8 +1,11 @@
 package dev.kvserver.server.internal.engine.startup;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -16,6 +19,8 @@ import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.replication.log.LogRetention;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
@@ -24,7 +29,6 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
@@ -78,7 +82,7 @@ public final class ConsensusOpener {
 		Log log = requireNonNull(this.data.log());
 		log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 		List<LogEntry> entries = TermStart.entries(log, this.state.membership(), this.options.name(),
-				this.options.cluster().peerUrls());
+				this.options.cluster().peerUrls(), new SecureRandom().nextLong());
 		log.append(entries);
 		this.apply.apply(entries);
 		Agent retention = this.data.durable() ? new LogRetention(log, this.data.storage(), this.appliedIndex,
@@ -103,17 +107,18 @@ public final class ConsensusOpener {
 			log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 			this.data.storage().flush();
 		}
-		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.apply, leaderCalls,
-				onFailure);
+		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.data::acknowledged,
+				this.apply, leaderCalls, onFailure);
 		replicated.verifyAfterDamage();
 		this.remover = threads.make("kv-apply", replicated);
 		this.apply.onCompacting(this.remover::wakeUp);
 		ClusterOptions cluster = this.options.cluster();
-		PeerOptions peers = requireNonNull(cluster.peers()).withForceNewCluster(this.state.membership().isForced());
-		return provider
-			.open(new ClusterMember(this.data.identity(), this.options.version(), peers, cluster.port().tls(),
-					requireNonNull(this.data.consensusDirectory()), requireNonNull(this.data.snapshotDirectory()),
-					requireNonNull(this.data.progress()), disk, this.limits, this.options.clock()), replicated);
+		PeerOptions peers = requireNonNull(this.data.launch().peers(cluster))
+			.withForceNewCluster(this.state.membership().isForced());
+		DataLayout layout = requireNonNull(this.data.files()).layout();
+		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), peers,
+				cluster.port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
+				requireNonNull(this.data.progress()), disk, this.limits, this.options.clock()), replicated);
 	}
 
 }

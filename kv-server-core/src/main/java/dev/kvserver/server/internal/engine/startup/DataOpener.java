@@ -1,21 +1,25 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import java.nio.file.Path;
+import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.support.loop.Closer;
+import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.RestoreOptions;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * Opens the data for the successive engines of a server. Data in memory is kept here, so
@@ -23,15 +27,23 @@ import static java.util.Objects.requireNonNull;
  */
 public final class DataOpener implements AutoCloseable {
 
+	/** Gives each read of the backup location its own thread, since it can hang. */
+	public static final Executor FETCHING = (task) -> {
+		Thread thread = new Thread(task, "kv-backup-fetch");
+		thread.setDaemon(true);
+		thread.start();
+	};
+
 	private final DiskOptions disk;
 
 	private final @Nullable ConsensusProvider provider;
 
 	private final MemoryStorage memory = new MemoryStorage();
 
-	private boolean opened;
+	/** For the next engine; none until it is known. */
+	private volatile @Nullable Launch launch;
 
-	private @Nullable KvServerOptions configured;
+	private @Nullable LocationReader location;
 
 	/** The provider is {@code null} for a server that can never have other members. */
 	public DataOpener(DiskOptions disk, @Nullable ConsensusProvider provider) {
@@ -39,42 +51,73 @@ public final class DataOpener implements AutoCloseable {
 		this.provider = provider;
 	}
 
+	/** Returns the view of a data directory from outside. */
+	public static MemberData files(Disk disk, DataLayout layout) {
+		return new MemberData(disk, layout,
+				(directory) -> ConsensusProvider.find().map((found) -> found.isWaiting(directory)).orElse(false));
+	}
+
+	/** Returns {@code null} for data in memory. */
+	public @Nullable MemberData files(KvServerOptions options) {
+		DataLayout layout = DataLayout.of(options.store());
+		return (layout != null) ? files(disk(), layout) : null;
+	}
+
+	/** Sets how the next engine begins, in place of its options. */
+	public void launchWith(Launch next) {
+		this.launch = next;
+	}
+
+	private Launch launch(KvServerOptions options) {
+		Launch next = this.launch;
+		return (next != null) ? next : Launch.of(options);
+	}
+
+	/** Lets further engines simply continue. Any thread. */
+	public void admitted(KvServerOptions options) {
+		// Without the autopilot, the files keep the option from forcing twice.
+		this.launch = new Launch(null, launch(options).existing(), Launch.of(options).force(), true);
+	}
+
 	/**
-	 * Opens the data for an engine, and adds what has to be closed to the closer. Only
-	 * restores a snapshot for the first engine.
+	 * Opens the data for an engine, and adds what has to be closed to the closer. A
+	 * snapshot is only restored once.
 	 */
 	public OpenedData open(KvServerOptions options, Closer closer) {
-		OpenedData data = (options.store().dataDirectory() != null)
-				? new DirectoryOpener(options, this.disk, consensus(options), closer).open(restores(options))
-				: openInMemory(options, closer);
-		this.opened = true;
+		Launch used = launch(options);
+		MemberData files = files(options);
+		OpenedData data = (files != null)
+				? new DirectoryOpener(options, used, files, this.disk, consensus(options), closer).open()
+				: openInMemory(options, used, closer);
+		this.launch = new Launch(null, used.existing(), used.force(), used.admitted());
 		return data;
 	}
 
-	private OpenedData openInMemory(KvServerOptions options, Closer closer) {
-		if (restores(options)) {
-			RestoreOptions source = requireNonNull(options.store().restore());
+	private OpenedData openInMemory(KvServerOptions options, Launch used, Closer closer) {
+		RestoreOptions source = used.restore();
+		if (source != null) {
 			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision())) {
 				restored.into(this.memory);
 			}
 		}
-		return OpenedData.inMemory(options, this.memory, closer);
+		return OpenedData.inMemory(options, used, this.memory, closer);
 	}
 
-	/** Sets the options of the server, if those of its engines can differ. */
-	public void configuredBy(KvServerOptions options) {
-		this.configured = options;
+	/** Returns the reader of the backup location, the same for all engines. */
+	public LocationReader location(KvServerOptions options) {
+		if (this.location == null) {
+			this.location = new LocationReader(options.store().backup(), backupOwner(options), Clock.system(),
+					FETCHING);
+		}
+		return this.location;
 	}
 
-	/** Describes the server for the backups of an engine with these options. */
-	public BackupOwner backupOwner(KvServerOptions options) {
-		return AutomaticRestore.owner((this.configured != null) ? this.configured : options, options);
-	}
-
-	private boolean restores(KvServerOptions options) {
-		RestoreOptions restore = options.store().restore();
-		// A backup is only fetched for an empty directory.
-		return restore != null && (!this.opened || restore.backup() != null);
+	/** Describes a server for its backups. */
+	public static BackupOwner backupOwner(KvServerOptions options) {
+		ClusterOptions cluster = options.cluster();
+		DataLayout layout = DataLayout.of(options.store());
+		return new BackupOwner(ConfiguredCluster.identity(cluster).clusterId(), cluster.token(), options.name(),
+				cluster.peers() == null, (layout != null) ? layout.path(DataFile.BACKUP_WORK) : null, options.clock());
 	}
 
 	/**
@@ -82,8 +125,8 @@ public final class DataOpener implements AutoCloseable {
 	 * one. Each part of an engine can be the first to find damage.
 	 */
 	public StorageException withRemedy(KvServerOptions options, StorageException failure) {
-		Path path = options.store().dataDirectory();
-		return (path != null && !restores(options) && DirectoryOpener.isOfMember(path, options.store().walDirectory()))
+		MemberData files = files(options);
+		return (files != null && launch(options).restore() == null && files.hasFilesOfMember())
 				? Damage.inMember(failure) : failure;
 	}
 

@@ -29,7 +29,10 @@ import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
+import dev.kvserver.server.internal.store.storage.DataFile;
+import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
@@ -51,16 +54,19 @@ import static java.util.Objects.requireNonNull;
  * Opens a data directory, or creates it from a snapshot. Opened resources are added to
  * the closer.
  */
-public final class DirectoryOpener {
+final class DirectoryOpener {
 
 	private static final Logger logger = LoggerFactory.getLogger(DirectoryOpener.class);
-
-	/** The directory for the files of a cluster, in the directory of the log. */
-	private static final String CONSENSUS = "raft";
 
 	private static final int BATCH_BYTES = 1 << 20;
 
 	private final KvServerOptions options;
+
+	private final Launch launch;
+
+	private final MemberData files;
+
+	private final DirectoryState found;
 
 	private final Disk disk;
 
@@ -71,60 +77,34 @@ public final class DirectoryOpener {
 
 	private final Closer closer;
 
-	DirectoryOpener(KvServerOptions options, DiskOptions use, @Nullable ConsensusProvider consensus, Closer closer) {
+	DirectoryOpener(KvServerOptions options, Launch launch, MemberData files, DiskOptions use,
+			@Nullable ConsensusProvider consensus, Closer closer) {
 		this.options = options;
+		this.launch = launch;
+		this.files = files;
+		this.found = files.read();
 		this.disk = use.disk();
 		this.segmentBytes = use.segmentBytes();
 		this.consensus = consensus;
 		this.closer = closer;
 	}
 
-	/** Returns the directory in which a member of a cluster has its log and votes. */
-	public static Path ofCluster(Path dataDirectory, @Nullable Path walDirectory) {
-		return DataDirectory.logDirectory(dataDirectory, walDirectory).resolve(CONSENSUS);
-	}
-
-	/** Whether a directory is of a member of a cluster, even if a part of it was lost. */
-	public static boolean isOfMember(Path dataDirectory, @Nullable Path walDirectory) {
-		Path directory = ofCluster(dataDirectory, walDirectory);
-		return belongsToCluster(directory) || DataDirectory.isOfMember(dataDirectory)
-				|| (Files.isDirectory(directory) && !new MemberData(dataDirectory, walDirectory).hasOwnLog());
-	}
-
-	/**
-	 * Whether a directory is of a member that still waits for the other initial members.
-	 */
-	public static boolean isWaiting(Path dataDirectory, @Nullable Path walDirectory) {
-		Path directory = ofCluster(dataDirectory, walDirectory);
-		try {
-			// A single server that was killed while it became a member has data.
-			return Files.isDirectory(directory) && !DataDirectory.hasTerm(dataDirectory)
-					&& !new MemberData(dataDirectory, walDirectory).hasOwnLog()
-					&& ConsensusProvider.find().map((provider) -> provider.isWaiting(directory)).orElse(false);
-		}
-		catch (StorageException ex) {
-			// The damage is reported when the directory is opened.
-			return false;
-		}
-	}
-
-	OpenedData open(boolean restoring) {
+	OpenedData open() {
 		MissingLibraryException.requireRocksDb();
 		Path path = requireNonNull(this.options.store().dataDirectory());
-		return restoring ? restore(requireNonNull(this.options.store().restore()), path) : openExisting(path);
+		return (this.launch.restore() != null) ? restore(this.launch.restore(), path) : openExisting(path);
 	}
 
 	private OpenedData openExisting(Path path) {
-		MemberIdentity computed = identity(path);
+		MemberIdentity computed = identity();
 		DataDirectory directory = this.closer
 			.add(DataDirectory.open(this.disk, path, this.options.store().walDirectory(), computed));
-		boolean ofMember = belongsToCluster(directory.logDirectory().resolve(CONSENSUS))
-				|| DataDirectory.isOfMember(path);
+		boolean ofMember = this.files.hasFilesOfMember();
 		if (directory.isFresh() && ofMember) {
 			throw lostMeta(path);
 		}
 		if (this.consensus != null) {
-			if (isWaiting(path)) {
+			if (isWaiting()) {
 				directory.identify(computed);
 			}
 			installNewer(this.consensus.snapshot(directory.snapshotDirectory()), directory);
@@ -148,30 +128,22 @@ public final class DirectoryOpener {
 	}
 
 	/**
-	 * The directory is empty if a single server was killed when another member joined.
-	 */
-	private static boolean belongsToCluster(Path consensus) {
-		String[] files = consensus.toFile().list();
-		return files != null && files.length > 0;
-	}
-
-	/**
 	 * Whether the directory is of a member that still waits for a new cluster. Its
 	 * options can have changed since the last start, and its ids depend on them.
 	 */
-	private boolean isWaiting(Path path) {
-		PeerOptions peers = this.options.cluster().peers();
-		return peers != null && !peers.existing() && isWaiting(path, this.options.store().walDirectory());
+	private boolean isWaiting() {
+		PeerOptions peers = this.launch.peers(this.options.cluster());
+		return peers != null && !peers.existing() && this.found.kind() == DirectoryState.Kind.WAITING;
 	}
 
 	/** Returns the ids for a directory without a member, or with one that waits. */
-	private MemberIdentity identity(Path path) {
+	private MemberIdentity identity() {
 		ClusterOptions cluster = this.options.cluster();
-		PeerOptions peers = cluster.peers();
-		if (peers != null && (DataDirectory.isNew(path) || isWaiting(path))) {
+		PeerOptions peers = this.launch.peers(cluster);
+		if (peers != null && (!this.disk.exists(this.files.layout().path(DataFile.META)) || isWaiting())) {
 			return ClusterBootstrap.identify(this.options, peers);
 		}
-		if (peers != null && !peers.forceNewCluster() && !isOfMember(path, this.options.store().walDirectory())) {
+		if (peers != null && !this.launch.force() && !this.found.isOfMember()) {
 			ClusterBootstrap.requireNoCluster(this.options, peers);
 		}
 		return ConfiguredCluster.identity(cluster);
@@ -219,7 +191,7 @@ public final class DirectoryOpener {
 			DataDirectory directory = this.closer.add(DataDirectory.openToRestore(this.disk, path, wal,
 					(cluster != null) ? cluster.identity() : ConfiguredCluster.identity(this.options.cluster())));
 			Storage storage = this.closer.add(openStorage(directory));
-			long origin = restored.into(storage);
+			long origin = restored.into(storage, this.options.cluster().autopilot() != null);
 			if (cluster != null) {
 				RestoredMembers.store(storage, cluster, this.options.version());
 				directory.progress(false).create(MemberProgress.ofRestored(origin));
@@ -261,7 +233,7 @@ public final class DirectoryOpener {
 		Membership self = Membership.load(storage, directory.identity().memberId(), ClusterOptions.DEFAULTS.peerUrls(),
 				this.options.version());
 		try (Log log = SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes, true)) {
-			log.append(TermStart.entries(log, self, this.options.name(), this.options.cluster().peerUrls()));
+			log.append(TermStart.entries(log, self, this.options.name(), this.options.cluster().peerUrls(), 0));
 			int from = 0;
 			long bytes = 0;
 			for (int i = 0; i < requests.size(); i++) {
@@ -290,10 +262,8 @@ public final class DirectoryOpener {
 
 	/** A new directory has no log, unless the restore has written one. */
 	private OpenedData open(DataDirectory directory, Storage storage, boolean withoutLog) {
-		Path ofCluster = directory.logDirectory().resolve(CONSENSUS);
-		boolean alone = this.consensus == null
-				|| (!directory.isFresh() && !isOfMember(requireNonNull(this.options.store().dataDirectory()),
-						this.options.store().walDirectory()));
+		Path ofCluster = this.files.layout().consensus();
+		boolean alone = this.consensus == null || (!directory.isFresh() && !this.found.isOfMember());
 		Log log = alone ? this.closer.add(SegmentLog.open(this.disk, directory.logDirectory(), this.segmentBytes,
 				withoutLog, this.options.log().sync() instanceof SyncPolicy.Interval, AppliedIndex.read(storage)))
 				: null;
@@ -307,7 +277,19 @@ public final class DirectoryOpener {
 				: null;
 		return new OpenedData(storage, log, directory.identity(),
 				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
-				directory.freeSpace(), ofCluster, directory.snapshotDirectory(), progress);
+				directory.freeSpace(), this.files, progress, openHistory(), this.launch);
+	}
+
+	/** Only the autopilot needs the file, and an outdated one would mislead it. */
+	private @Nullable HistoryFile openHistory() {
+		Path path = this.files.layout().path(DataFile.HISTORY);
+		if (this.options.cluster().autopilot() != null) {
+			return this.closer.add(new HistoryFile(this.disk, path, this.options.clock()));
+		}
+		if (this.disk.exists(path)) {
+			this.disk.delete(path);
+		}
+		return null;
 	}
 
 }

@@ -4,11 +4,16 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.backup.History;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -31,6 +36,8 @@ final class MemberStateMachine implements StateMachine, Agent {
 
 	private final Storage storage;
 
+	private final Supplier<History> acknowledged;
+
 	private final ApplyLoop apply;
 
 	private final LeaderCallHandler leaderCalls;
@@ -44,10 +51,11 @@ final class MemberStateMachine implements StateMachine, Agent {
 	 */
 	private boolean inconsistent;
 
-	MemberStateMachine(ReplicatedState state, Storage storage, ApplyLoop apply, LeaderCallHandler leaderCalls,
-			Consumer<Throwable> onFailure) {
+	MemberStateMachine(ReplicatedState state, Storage storage, Supplier<History> acknowledged, ApplyLoop apply,
+			LeaderCallHandler leaderCalls, Consumer<Throwable> onFailure) {
 		this.state = state;
 		this.storage = storage;
+		this.acknowledged = acknowledged;
 		this.apply = apply;
 		this.leaderCalls = leaderCalls;
 		this.onFailure = onFailure;
@@ -108,13 +116,23 @@ final class MemberStateMachine implements StateMachine, Agent {
 	}
 
 	@Override
+	public History history() {
+		return this.acknowledged.get();
+	}
+
+	@Override
 	public void save(Path directory) {
 		this.storage.save(directory);
 	}
 
 	@Override
 	public void verify(Path directory, long index) {
-		new ReceivedState(directory, index).verify();
+		History received = new ReceivedState(directory, index).verify();
+		if (index > appliedIndex() && !received.continues(this.acknowledged.get())) {
+			String problem = "the leader has sent a snapshot that lacks committed writes of this member";
+			failed(MembershipException.ofOtherHistory(problem));
+			throw new StorageException(problem, null);
+		}
 	}
 
 	@Override

@@ -1,15 +1,21 @@
 package dev.kvserver.server.internal.engine.startup;
 
-import java.nio.file.Path;
+import java.util.Set;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
-import dev.kvserver.server.internal.engine.membership.ForcedCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.log.Log;
 import dev.kvserver.server.internal.replication.log.MemoryLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.storage.FreeSpace;
+import dev.kvserver.server.internal.store.storage.HistoryFile;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
@@ -18,9 +24,6 @@ import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,25 +36,24 @@ import static java.util.Objects.requireNonNull;
  * @param identity the ids of cluster and member
  * @param checkpoint the file for the index, {@code null} for data in memory
  * @param freeSpace the free space on the disk, {@code null} for data in memory
- * @param consensusDirectory the directory for the log and votes of a member of a cluster,
- * {@code null} for data in memory
- * @param snapshotDirectory the directory for the snapshots of a member of a cluster,
- * {@code null} for data in memory
+ * @param files the data directory, {@code null} for data in memory
  * @param progress what a member of a cluster has promised, {@code null} for a single
  * server
+ * @param history the writes of a member with autopilot, otherwise {@code null}
+ * @param launch how the data was opened
  */
 public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity,
-		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable Path consensusDirectory,
-		@Nullable Path snapshotDirectory, @Nullable ProgressFiles progress) {
+		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable MemberData files,
+		@Nullable ProgressFiles progress, @Nullable HistoryFile history, Launch launch) {
 
 	private static final Logger logger = LoggerFactory.getLogger(OpenedData.class);
 
 	/** Uses the existing data of a storage, which is closed by the caller. */
-	static OpenedData inMemory(KvServerOptions options, MemoryStorage storage, Closer closer) {
+	static OpenedData inMemory(KvServerOptions options, Launch launch, MemoryStorage storage, Closer closer) {
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null);
+				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null, launch);
 	}
 
 	/**
@@ -59,23 +61,22 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 	 * forced.
 	 */
 	public Membership members(KvServerOptions options) {
-		PeerOptions peers = options.cluster().peers();
+		PeerOptions peers = this.launch.peers(options.cluster());
 		// A single server that becomes a member may have its own member only in its log.
 		Membership members = (this.log != null)
 				? Membership.load(this.storage, memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version())
-				: Membership.loadOfCluster(this.storage, memberId(), ConfiguredCluster.members(options.cluster()),
-						options.version());
+				: Membership.loadOfCluster(this.storage, memberId(),
+						ConfiguredCluster.members(options.cluster().withPeers(peers)), options.version());
 		if (peers == null) {
 			return members;
 		}
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
-		ForcedCluster forced = new ForcedCluster(requireNonNull(this.snapshotDirectory).resolveSibling("forced"));
-		if (peers.forceNewCluster()) {
-			forced.force(members);
+		if (this.launch.force()) {
+			force(members, requireNonNull(this.files));
 		}
 		else {
-			forced.forget();
+			requireNonNull(this.files).endForce();
 			if (peers.autopilot() == null && !peers.existing() && peers.initialMembers().size() > 1
 					&& members.members().size() == 1) {
 				logger.warn("The data directory belongs to a cluster of one member, so this one continues alone, and "
@@ -84,6 +85,30 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 			}
 		}
 		return members;
+	}
+
+	/** Forces only once while the option is set, or members added since would be lost. */
+	private static void force(Membership members, MemberData files) {
+		Set<Long> others = members.others();
+		Set<Long> before = files.forcedWithout();
+		if (before == null) {
+			files.beginForce(others);
+		}
+		else {
+			others.removeIf((id) -> !before.contains(id) || members.member(id) == null);
+			if (others.isEmpty()) {
+				logger.warn("A new cluster was already forced. Remove the option, which is ignored from now on");
+				return;
+			}
+		}
+		members.abandon(others);
+	}
+
+	/**
+	 * Returns the writes that a member with autopilot has applied, also before its start.
+	 */
+	public History acknowledged() {
+		return (this.history != null) ? this.history.history() : History.BLANK;
 	}
 
 	boolean durable() {

@@ -2,13 +2,17 @@ package dev.kvserver.server.internal.engine.startup;
 
 import java.nio.file.Path;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.EpochPosition;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.kvserver.server.internal.store.storage.StoredEpochs;
 
 /**
  * The files of another member's store, which must not replace the own store unless they
@@ -22,7 +26,8 @@ record ReceivedState(Path files, long index) {
 	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
 
 	/** Throws a {@link StorageException} unless the files are intact and new enough. */
-	void verify() {
+	/** Returns the most that the state can have: its last epoch has no end. */
+	History verify() {
 		try (Storage saved = RocksStorage.openSaved(this.files)) {
 			long applied = AppliedIndex.read(saved);
 			if (applied < this.index) {
@@ -30,6 +35,7 @@ record ReceivedState(Path files, long index) {
 						"the store in %s ends at entry %d (expected: >= %d)".formatted(this.files, applied, this.index),
 						null);
 			}
+			return new EpochPosition(StoredEpochs.read(saved), Long.MAX_VALUE, 0).history();
 		}
 	}
 

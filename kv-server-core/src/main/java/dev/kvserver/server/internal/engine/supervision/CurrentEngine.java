@@ -17,6 +17,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.failure.HistoryException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.PortException;
@@ -26,11 +27,14 @@ import dev.kvserver.server.internal.engine.EngineFailure;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.Services;
-import dev.kvserver.server.internal.engine.startup.AutomaticRestore;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
+import dev.kvserver.server.internal.engine.startup.Launch;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.storage.DirectoryState;
+import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.transport.peer.PeerMember;
@@ -39,9 +43,10 @@ import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.KvServerHealth;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * The current engine of a server. It is replaced by a new one after a failure, and when a
@@ -82,9 +87,6 @@ public final class CurrentEngine implements AutoCloseable {
 	/** The services for the other replicas of a cluster with autopilot. */
 	private final AttachedServices forReplicas;
 
-	/** How the autopilot has opened the member. */
-	private volatile @Nullable PeerOptions placed;
-
 	/** Held while the engine is used by {@link #read}, and while it is removed. */
 	private final Object reading = new Object();
 
@@ -119,9 +121,8 @@ public final class CurrentEngine implements AutoCloseable {
 		ConsensusProvider consensus = provider(first.cluster());
 		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
-		this.opener.configuredBy(first);
 		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
-				? new Autopilot(new PilotedServer(), consensus) : null;
+				? new Autopilot(new PilotedServer(), this.opener, consensus) : null;
 		this.forReplicas = Services.forReplicas(first, dependents::clientUrls,
 				() -> (this.autopilot != null) ? this.autopilot.status() : null);
 		this.peers = openPeerPort(first);
@@ -160,10 +161,7 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private void start(List<ServerServiceDefinition> ofConsensus) {
 		if (this.autopilot == null) {
-			KvServerOptions first = options();
-			try (KvBackup.Fetched backup = AutomaticRestore.isDueAlone(first) ? AutomaticRestore.fetch(first) : null) {
-				this.engine = open(AutomaticRestore.restoring(first, backup));
-			}
+			this.engine = openAsConfigured(options());
 			this.peers.serve(this::peerMember, ofConsensus);
 			return;
 		}
@@ -171,6 +169,30 @@ public final class CurrentEngine implements AutoCloseable {
 		services.add(this.autopilot.service());
 		services.addAll(KvPort.intercept(this.forReplicas.definitions(), List.of(this.autopilot.admission())));
 		this.autopilot.start(() -> this.peers.serve(this::peerMember, services));
+	}
+
+	/** Opens the first engine of a server without autopilot. */
+	private Engine openAsConfigured(KvServerOptions first) {
+		MemberData files = this.opener.files(first);
+		DirectoryState.Kind kind = ((files != null) ? files.read() : DirectoryState.NONE).kind();
+		boolean empty = first.store().backup() != null && (kind == DirectoryState.Kind.RESTORING
+				|| (kind == DirectoryState.Kind.EMPTY && (files == null || !files.hasOwnLog())));
+		boolean restoring = empty && first.store().restoresBackup();
+		if (restoring) {
+			this.opener.location(first).await(StartAdmission::ofTakeOver);
+		}
+		try (KvBackup.Fetched backup = restoring
+				? requireNonNull(first.store().backup()).fetch(DataOpener.backupOwner(first)) : null) {
+			this.opener.launchWith(restoring ? Launch.restoring(backup) : Launch.of(first));
+			return open(first);
+		}
+		catch (HistoryException ex) {
+			// Nothing was served, and each remedy expects the directory as it was.
+			if (empty && files != null) {
+				files.discard(first.clock().now());
+			}
+			throw ex;
+		}
 	}
 
 	/** Returns {@code null} for a single server that remains one. */
@@ -202,10 +224,6 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private KvServerOptions options() {
 		KvServerOptions first = this.options.get();
-		PeerOptions member = this.placed;
-		if (member != null) {
-			return first.withCluster(first.cluster().withPeers(member));
-		}
 		return this.grown ? first.withCluster(first.cluster().grown()) : first;
 	}
 
@@ -561,9 +579,9 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 
 		@Override
-		public void open(KvServerOptions member) {
-			CurrentEngine.this.placed = member.cluster().peers();
-			occupy(member);
+		public void open(Launch launch) {
+			CurrentEngine.this.opener.launchWith(launch);
+			occupy(options());
 		}
 
 		@Override

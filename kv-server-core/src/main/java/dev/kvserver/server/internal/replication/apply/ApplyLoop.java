@@ -51,6 +51,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	private final AuthStore auth;
 
+	private final EpochStore epochs;
+
 	private final Applier applier;
 
 	private final AppliedHeaders headers;
@@ -88,6 +90,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.store = state.store();
 		this.lessor = state.lessor();
 		this.auth = state.auth();
+		this.epochs = state.epochs();
 		AuthRequests authRequests = new AuthRequests(this.store, this.auth, () -> this.applyingIndex);
 		this.applier = new AlarmApplier(state.alarms(),
 				new AuthApplier(this.auth, this.lessor, new BackendApplier(state, authRequests)));
@@ -207,6 +210,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			return null;
 		}
 		this.applyingIndex = entry.index();
+		this.epochs.applying(entry);
 		if (this.commits != null) {
 			this.commits.applying(entry.index());
 		}
@@ -255,6 +259,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			this.commits.committing(index);
 		}
 		StoreView view = this.store.commit(index, term);
+		this.epochs.publish();
 		if (this.commits != null) {
 			this.commits.committed(view);
 		}

@@ -68,7 +68,7 @@ final class AuthApplier implements Applier {
 	private static boolean isOfServer(InternalRaftRequest request) {
 		return request.hasLeaseExpire() || request.hasLeaseCheckpoint() || request.hasAuthenticate()
 				|| request.hasClusterVersionSet() || request.hasClusterMemberAttrSet() || request.hasDowngradeInfoSet()
-				|| TermStart.isOfLeader(request);
+				|| request.hasRecovery() || TermStart.isOfLeader(request);
 	}
 
 	/** Whether the service has checked all permissions before it proposed the request. */

@@ -45,6 +45,8 @@ final class BackendApplier implements Applier {
 
 	private final AuthRequests auth;
 
+	private final EpochStore epochs;
+
 	private final TxnApplier txns;
 
 	BackendApplier(ReplicatedState state, AuthRequests auth) {
@@ -53,6 +55,7 @@ final class BackendApplier implements Applier {
 		this.alarms = state.alarms();
 		this.membership = state.membership();
 		this.auth = auth;
+		this.epochs = state.epochs();
 		this.txns = new TxnApplier(state.lessor());
 	}
 
@@ -96,11 +99,18 @@ final class BackendApplier implements Applier {
 		if (TermStart.isOfLeader(request) || this.membership.apply(request, this.store.batch())) {
 			return EmptyResponse.newBuilder();
 		}
+		if (request.hasRecovery()) {
+			this.epochs.recover(request.getRecovery());
+			return EmptyResponse.newBuilder();
+		}
 		if (request.hasCompaction()) {
 			return compact(request.getCompaction(), reply.compaction());
 		}
 		Message.Builder response = this.auth.apply(request);
 		if (response != null) {
+			if (!request.hasAuthenticate()) {
+				this.epochs.countWrite();
+			}
 			return response;
 		}
 		throw new StorageException("The log has an entry of a later version of the server. Upgrade this member", null);
@@ -108,11 +118,13 @@ final class BackendApplier implements Applier {
 
 	private LeaseGrantResponse.Builder grant(LeaseGrantRequest request) {
 		Lease lease = this.lessor.grant(request.getID(), request.getTTL(), this.store.batch());
+		this.epochs.countWrite();
 		return LeaseGrantResponse.newBuilder().setHeader(header()).setID(lease.id()).setTTL(lease.ttlSeconds());
 	}
 
 	private LeaseRevokeResponse.Builder revoke(LeaseRevokeRequest request) {
 		revoke(request.getID());
+		this.epochs.countWrite();
 		return LeaseRevokeResponse.newBuilder().setHeader(header());
 	}
 

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.replication.apply;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.Storage;
 
 /**
  * The state that committed requests change. Owned by the apply thread.
@@ -12,7 +13,16 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
  * @param alarms the alarms
  * @param membership the members of the cluster
  * @param auth users and roles
+ * @param epochs says which writes the state has
  */
-public record ReplicatedState(MvccStore store, Lessor lessor, AlarmStore alarms, Membership membership,
-		AuthStore auth) {
+public record ReplicatedState(MvccStore store, Lessor lessor, AlarmStore alarms, Membership membership, AuthStore auth,
+		EpochStore epochs) {
+
+	/** Loads the alarms and the epochs, and adds them to the other parts. */
+	public static ReplicatedState load(Storage storage, MvccStore store, Lessor lessor, Membership membership,
+			AuthStore auth) {
+		return new ReplicatedState(store, lessor, AlarmStore.load(storage), membership, auth,
+				new EpochStore(storage, store));
+	}
+
 }

@@ -32,9 +32,11 @@ public final class TermStart {
 	 * @param name the member's name
 	 * @param peerUrls the member's peer URLs. They are kept from the first start, unless
 	 * these were the default ones, which other machines cannot use
+	 * @param epochId a random number, see {@link EpochStore}
 	 * @return the entries, in order
 	 */
-	public static List<LogEntry> entries(Log log, Membership membership, String name, List<String> peerUrls) {
+	public static List<LogEntry> entries(Log log, Membership membership, String name, List<String> peerUrls,
+			long epochId) {
 		long self = membership.memberId();
 		List<InternalRaftRequest.Builder> requests = new ArrayList<>();
 		requests.add(InternalRaftRequest.newBuilder());
@@ -52,6 +54,7 @@ public final class TermStart {
 				.setClusterVersionSet(
 						ClusterVersionSetRequest.newBuilder().setVer(membership.version().now().toString())));
 		}
+		requests.get(0).setID(epochId);
 		List<LogEntry> entries = new ArrayList<>();
 		for (InternalRaftRequest.Builder request : requests) {
 			entries.add(new LogEntry(log.lastIndex() + 1 + entries.size(), log.term(), request.build(), null));
@@ -61,7 +64,7 @@ public final class TermStart {
 
 	/** Whether a request is the empty entry of a new leader. */
 	static boolean isOfLeader(InternalRaftRequest request) {
-		return request.getSerializedSize() == 0;
+		return request.equals(InternalRaftRequest.newBuilder().setID(request.getID()).build());
 	}
 
 }

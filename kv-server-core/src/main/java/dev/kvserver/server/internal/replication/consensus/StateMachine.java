@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -45,6 +46,14 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	 * @return the term, 0 for none
 	 */
 	long appliedTerm();
+
+	/**
+	 * Returns the writes that this member has applied, also before its start. Any thread.
+	 * @return the history; a blank one if it is not kept through a crash
+	 */
+	default History history() {
+		return History.BLANK;
+	}
 
 	/**
 	 * Saves the current state in a directory, while further entries can be applied. The

@@ -1,9 +1,8 @@
 package dev.kvserver.server.internal.replication.journal;
 
-import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +18,6 @@ import dev.kvserver.server.internal.store.snapshot.StoredTables;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-
-import static java.util.Objects.requireNonNull;
 
 /**
  * Keeps the changes of a member until they are archived.
@@ -50,8 +47,6 @@ public final class BackupJournal implements CommitListener {
 
 	private final MvccStore store;
 
-	private final long id;
-
 	private final long bytesMax;
 
 	private final Moments moments;
@@ -67,6 +62,8 @@ public final class BackupJournal implements CommitListener {
 	private volatile CompactedChanges compacted;
 
 	private volatile StoreView view;
+
+	private volatile BooleanSupplier live = () -> false;
 
 	private long applyingIndex;
 
@@ -85,7 +82,6 @@ public final class BackupJournal implements CommitListener {
 		this.storage = storage;
 		this.store = store;
 		this.view = view;
-		this.id = JournalEntries.id(header);
 		this.floor = JournalEntries.floor(header);
 		this.released = this.floor;
 		this.bytesMax = (quotaBytes > 0) ? Math.min(BYTES_MAX, quotaBytes / 16) : BYTES_MAX;
@@ -106,13 +102,11 @@ public final class BackupJournal implements CommitListener {
 	public static BackupJournal open(Storage storage, MvccStore store, long quotaBytes, Clock clock) {
 		byte[] header = storage.get(Bucket.META, JournalEntries.HEADER);
 		if (header == null) {
-			header = JournalEntries.header(new SecureRandom().nextLong() | 1, positionOf(store.view()));
+			header = JournalEntries.header(positionOf(store.view()));
 			try (WriteBatch batch = storage.newBatch()) {
 				batch.put(Bucket.META, JournalEntries.HEADER, header);
 				storage.write(batch);
 			}
-			// Otherwise the id would change after a crash.
-			storage.flush();
 		}
 		return new BackupJournal(storage, store, header, quotaBytes, clock);
 	}
@@ -136,9 +130,9 @@ public final class BackupJournal implements CommitListener {
 		return new StorePosition(view.appliedIndex(), view.revision());
 	}
 
-	/** Returns a random number that was chosen when the journal began; not 0. */
-	public long id() {
-		return this.id;
+	/** Sets what says that changes are new, and not repeated from the log. */
+	public void liveWhile(BooleanSupplier condition) {
+		this.live = condition;
 	}
 
 	/** Returns the newest view whose changes the journal has. */
@@ -157,24 +151,6 @@ public final class BackupJournal implements CommitListener {
 		boolean changed = position.revision() > after.revision()
 				|| (position.index() > after.index() && Math.max(this.lastIndex, this.floor.index()) > after.index());
 		return changed ? this.moments.backlog(after) : null;
-	}
-
-	/** See {@link BackupSource#fingerprint}. */
-	public int fingerprint(long revision) {
-		CRC32C crc = new CRC32C();
-		try (Storage.Scan scan = CompactedChanges.scan(this.storage, revision, revision)) {
-			CompactedChanges copies = this.compacted;
-			if (revision < copies.from()) {
-				return 0;
-			}
-			// A compaction at the revision only keeps the last change for certain.
-			copies.forEach(scan, revision, revision, (change) -> {
-				crc.reset();
-				crc.update(change.key());
-				crc.update(requireNonNull(change.value()));
-			});
-		}
-		return (int) crc.getValue();
 	}
 
 	/** See {@link BackupSource#changes}. */
@@ -239,7 +215,7 @@ public final class BackupJournal implements CommitListener {
 		}
 		if (next.index() > this.floor.index() && next.index() <= index) {
 			this.floor = next;
-			this.store.batch().put(Bucket.META, JournalEntries.HEADER, JournalEntries.header(this.id, next));
+			this.store.batch().put(Bucket.META, JournalEntries.HEADER, JournalEntries.header(next));
 		}
 		// The entries of this batch are not in the storage yet.
 		long obsolete = Math.min(this.floor.index(), this.view.appliedIndex());
@@ -273,7 +249,7 @@ public final class BackupJournal implements CommitListener {
 			this.compacted = CompactedChanges.none(copies.last());
 		}
 		if (view.revision() > this.view.revision() || this.stagedIndex > this.lastIndex) {
-			this.moments.add(positionOf(view), this.store.writtenBytes());
+			this.moments.add(positionOf(view), this.store.writtenBytes(), this.live.getAsBoolean());
 			this.lastIndex = this.stagedIndex;
 		}
 		this.view = view;

@@ -18,7 +18,7 @@ import static java.util.Objects.requireNonNull;
  * contain:
  *
  * <pre>
- *   journal                   id, index and revision of the floor
+ *   journal                   eight unused bytes, index and revision of the floor
  *   journal/ index number     revision, table, whether deleted, length of the key, key, value
  * </pre>
  */
@@ -33,12 +33,8 @@ final class JournalEntries {
 	private JournalEntries() {
 	}
 
-	static byte[] header(long id, StorePosition floor) {
-		return ByteBuffer.allocate(3 * Long.BYTES).putLong(id).putLong(floor.index()).putLong(floor.revision()).array();
-	}
-
-	static long id(byte[] header) {
-		return ByteBuffer.wrap(header).getLong();
+	static byte[] header(StorePosition floor) {
+		return ByteBuffer.allocate(3 * Long.BYTES).putLong(0).putLong(floor.index()).putLong(floor.revision()).array();
 	}
 
 	static StorePosition floor(byte[] header) {

@@ -34,20 +34,24 @@ final class Moments {
 	Moments(Clock clock, StorePosition start) {
 		Instant now = clock.now();
 		this.clock = clock;
-		this.rows.add(new Row(start, 0, now, 0));
+		this.rows.add(new Row(start, 0, now, 0, false));
 	}
 
-	/** Notes a batch with changes. {@code bytes} is the size of all since the start. */
-	synchronized void add(StorePosition position, long bytes) {
+	/**
+	 * Notes a batch with changes. {@code bytes} is the size of all since the start. A
+	 * batch is live unless the member repeats its log.
+	 */
+	synchronized void add(StorePosition position, long bytes, boolean live) {
 		long nowNanos = this.clock.nanoTime();
 		if (this.open && nowNanos - this.rowNanos < ROW_NANOS) {
-			this.rows.set(this.rows.size() - 1, new Row(position, bytes, last().begin, nowNanos - this.rowNanos));
+			this.rows.set(this.rows.size() - 1,
+					new Row(position, bytes, last().begin, nowNanos - this.rowNanos, last().exact));
 			return;
 		}
 		if (this.rows.size() >= ROWS_MAX) {
 			thin();
 		}
-		this.rows.add(new Row(position, bytes, this.clock.now(), 0));
+		this.rows.add(new Row(position, bytes, this.clock.now(), 0, live));
 		this.rowNanos = nowNanos;
 		this.open = true;
 	}
@@ -57,7 +61,9 @@ final class Moments {
 		for (int i = 0; i < this.rows.size(); i++) {
 			// The second row has the time of the oldest change that waits.
 			if (i < 2 || i % 2 == 1 || i >= ROWS_MAX / 2) {
-				kept.add(this.rows.get(i));
+				Row row = this.rows.get(i);
+				kept.add((i < 2 || i >= ROWS_MAX / 2) ? row
+						: new Row(row.position, row.bytes, row.begin, row.nanos, false));
 			}
 		}
 		this.rows = kept;
@@ -81,7 +87,7 @@ final class Moments {
 		List<StoreMoment> taken = new ArrayList<>();
 		for (int i = first; i < this.rows.size() && bytesBefore(i) - bytesBefore(first) < bytesMax; i++) {
 			Row row = this.rows.get(i);
-			taken.add(new StoreMoment(row.position, row.begin.plusNanos(row.nanos)));
+			taken.add(new StoreMoment(row.position, row.begin.plusNanos(row.nanos), row.exact));
 		}
 		this.open &= first + taken.size() < this.rows.size();
 		return taken;
@@ -115,8 +121,9 @@ final class Moments {
 	 * @param bytes the size of all changes up to its end
 	 * @param begin the time of its first change
 	 * @param nanos the time from there to its last one
+	 * @param exact see {@link StoreMoment#exact()}
 	 */
-	private record Row(StorePosition position, long bytes, Instant begin, long nanos) {
+	private record Row(StorePosition position, long bytes, Instant begin, long nanos, boolean exact) {
 
 	}
 

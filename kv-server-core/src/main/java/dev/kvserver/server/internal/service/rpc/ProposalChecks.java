@@ -1,8 +1,10 @@
 package dev.kvserver.server.internal.service.rpc;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.log.Nesting;
 import dev.kvserver.server.internal.replication.log.RequestKind;
@@ -35,7 +37,8 @@ public final class ProposalChecks {
 			require(!request.hasMemberAdd() || request.getMemberAdd().getID() != 0, "adds a member without an id");
 			return;
 		}
-		require(RequestKind.of(request) != RequestKind.MEMBERS, "has no known request");
+		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery(), "has no known request");
+		request.getRecovery().getReplacedList().forEach(History::decode);
 		checkKeys(request);
 		require(!request.hasLeaseGrant() || request.getLeaseGrant().getID() != 0, "grants a lease without an id");
 		require(request.getAlarm().getAlarm() != AlarmType.UNRECOGNIZED, "has an unknown alarm");

@@ -426,6 +426,16 @@ public final class MvccStore implements AutoCloseable {
 		this.batch.put(Bucket.META, MetaKeys.SCHEDULED_COMPACT_REV, Revision.encode(at, 0, false));
 	}
 
+	/**
+	 * Continues at a higher revision, and compacts all earlier ones. As in etcd, the mark
+	 * of the compaction keeps the revision through a restart.
+	 * @param next a revision above the current one
+	 */
+	public void skipTo(long next) {
+		this.revision = next;
+		compact(next, null);
+	}
+
 	/** Whether {@link #compactSome} has anything to do. Apply thread. */
 	public boolean isCompacting() {
 		return this.compaction.isReady();

@@ -18,7 +18,13 @@ import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.replicapb.EpochState;
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
@@ -26,10 +32,8 @@ import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.StoredEpochs;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Imports etcd's database into an empty store. The file is either a snapshot that was
@@ -73,6 +77,9 @@ public final class DatabaseImport implements AutoCloseable {
 	private final BoltReader reader;
 
 	private final long bumpRevision;
+
+	/** None unless the file was restored from backups. */
+	private @Nullable History history;
 
 	private final DatabaseCheck check;
 
@@ -288,6 +295,16 @@ public final class DatabaseImport implements AutoCloseable {
 	 * @throws RestoreException if the file has changed since it was checked
 	 */
 	public long into(Storage storage) {
+		return into(storage, false);
+	}
+
+	/**
+	 * Like {@link #into(Storage)}.
+	 * @param recovering whether the revision has to be raised before the data is served,
+	 * unless that was done for the file
+	 */
+	public long into(Storage storage, boolean recovering) {
+		long origin;
 		logger.info("Restoring {}: {} entries, {}", this.path, this.check.entries(), this.check.summary());
 		try (WriteBatch batch = storage.newBatch()) {
 			for (DatabaseBucket bucket : DatabaseBucket.values()) {
@@ -299,6 +316,15 @@ public final class DatabaseImport implements AutoCloseable {
 			if (this.bumpRevision > 0) {
 				bump(batch, this.check.revision() + this.bumpRevision);
 			}
+			origin = this.content.putLong(this.bumpRevision).hash().asLong() | 1;
+			// Restored data counts as a write, even if it only has users.
+			StoredEpochs.putOtherWrites(batch, 1);
+			StoredEpochs.put(batch,
+					EpochState.newBuilder()
+						.setEnded(((this.history != null) ? this.history : History.BLANK).epochs())
+						.setOpenId(origin)
+						.setRecoveryDue(recovering && this.history == null && this.bumpRevision == 0)
+						.build());
 			storage.write(batch);
 		}
 		catch (BoltFormatException ex) {
@@ -306,7 +332,7 @@ public final class DatabaseImport implements AutoCloseable {
 					"Cannot restore: " + ex.getMessage() + ". The file has changed since it was checked", ex);
 		}
 		storage.flush();
-		return this.content.putLong(this.bumpRevision).hash().asLong() | 1;
+		return origin;
 	}
 
 	/**
@@ -321,6 +347,9 @@ public final class DatabaseImport implements AutoCloseable {
 	}
 
 	private void add(WriteBatch batch, DatabaseBucket bucket, byte[] key, byte[] value) {
+		if (bucket == DatabaseBucket.META && MetaNames.REPLACED.equals(new String(key, StandardCharsets.ISO_8859_1))) {
+			this.history = History.decode(new String(value, StandardCharsets.ISO_8859_1));
+		}
 		Bucket stored = (bucket == DatabaseBucket.META && isCompaction(key)) ? Bucket.META : bucket.copyOf();
 		if (stored != null) {
 			batch.put(stored, key, value);

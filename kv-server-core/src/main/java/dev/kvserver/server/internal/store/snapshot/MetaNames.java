@@ -17,8 +17,12 @@ final class MetaNames {
 
 	static final String STORAGE_VERSION = "storageVersion";
 
+	/** Only in a file that was restored from backups: the histories that it replaces. */
+	static final String REPLACED = "kvserverReplaced";
+
 	/** Keys that the store has with the same values. */
-	static final Set<String> STORED = Set.of(CONSISTENT_INDEX, TERM, SCHEDULED_COMPACT_REV, FINISHED_COMPACT_REV);
+	static final Set<String> STORED = Set.of(CONSISTENT_INDEX, TERM, SCHEDULED_COMPACT_REV, FINISHED_COMPACT_REV,
+			REPLACED);
 
 	private MetaNames() {
 	}

@@ -20,6 +20,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.backup.History;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltLayout;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
@@ -75,14 +76,18 @@ public final class SnapshotMerge {
 	}
 
 	/** See {@code KvSnapshotFiles.merge}. */
-	public static void write(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision, Path target,
-			LongConsumer progress) throws IOException {
+	public static void write(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
+			@Nullable History history, Path target, LongConsumer progress) throws IOException {
 		SnapshotMerge merge = new SnapshotMerge(snapshot, changes, revision, progress);
 		try (Storage others = new MemoryStorage();
 				FileChannel file = FileChannel.open(target,
 						Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
 						FileDisk.ownerOnly())) {
 			merge.findLast(others);
+			if (history != null) {
+				set(others, Bucket.META, MetaNames.REPLACED.getBytes(StandardCharsets.US_ASCII),
+						history.encode().getBytes(StandardCharsets.US_ASCII));
+			}
 			merge.writePages(others, file);
 			HashingInputStream content = new HashingInputStream(Hashing.sha256(),
 					new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));

@@ -1,53 +1,20 @@
 package dev.kvserver.server.internal.store.storage;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import dev.kvserver.server.failure.RestoreException;
-import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.failure.RestoreException;
+import dev.kvserver.server.failure.StorageException;
+
 /**
- * The directory with all durable data, used by one server at a time:
- *
- * <pre>
- *   LOCK     held while a server runs; the directory of the log has one as well
- *   meta     format version, cluster id, member id: see {@link MetaFile}
- *   log/     the log, unless another directory is configured
- *   db/      the store
- *   index    checkpoint of the index, for a faster start; may be deleted
- *   times    when the store had which revision, for periodic compaction; may be deleted
- *   applied  when revisions were applied, to show it with the history; may be deleted
- *   progress of a member of a cluster, with a copy in db/: see {@link ProgressFiles}
- *   backup-work/  temporary files of backups; may be deleted
- *   restore  exists while data is being restored, and if that was interrupted
- * </pre>
- *
- * The autopilot adds further files, see {@link MemberData}. The meta file is written
- * last. If it exists, everything else must exist, too, and is lost if it does not. If it
- * does not exist, nothing has been acknowledged.
+ * The directory with all durable data, used by one server at a time. {@link DataFile}
+ * lists its content. The meta file is written last. If it exists, everything else must
+ * exist, too, and is lost if it does not. If it does not exist, nothing has been
+ * acknowledged.
  */
 public final class DataDirectory implements AutoCloseable {
-
-	static final String LOCK = "LOCK";
-
-	private static final String META = "meta";
-
-	private static final String LOG = "log";
-
-	private static final String DATABASE = "db";
-
-	private static final String INDEX = "index";
-
-	private static final String SNAPSHOT = "snapshot";
-
-	private static final String RESTORE = "restore";
-
-	private static final String PROGRESS = "progress";
-
-	/** Created by some file systems in their root directory. */
-	private static final String LOST_AND_FOUND = "lost+found";
 
 	/** Exists in every data directory of etcd. */
 	private static final String ETCD = "member";
@@ -73,10 +40,10 @@ public final class DataDirectory implements AutoCloseable {
 		this.directory = directory;
 		this.logDirectory = logDirectory;
 		this.lock = lock;
-		Path meta = directory.resolve(META);
+		Path meta = DataFile.META.in(directory);
 		List<Path> present = disk.list(directory);
 		this.fresh = !present.contains(meta);
-		if (this.fresh && !restoring && present.contains(directory.resolve(RESTORE))) {
+		if (this.fresh && !restoring && present.contains(DataFile.RESTORE.in(directory))) {
 			throw new RestoreException(
 					"Restoring data into the data directory %s was interrupted. Restore again, or ".formatted(directory)
 							+ "empty the directory",
@@ -87,16 +54,6 @@ public final class DataDirectory implements AutoCloseable {
 		this.format = content.format();
 		disk.createDirectories(logDirectory);
 		disk.createDirectories(databaseDirectory());
-	}
-
-	/**
-	 * Whether no server has completed its first start with a directory. Blocks on the
-	 * disk.
-	 * @param directory the directory, which may be missing
-	 * @return {@code true} if it has no member yet
-	 */
-	public static boolean isNew(Path directory) {
-		return !Files.exists(directory.resolve(META));
 	}
 
 	/**
@@ -134,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
 	private static DataDirectory open(Disk disk, Path directory, @Nullable Path walDirectory, MemberIdentity computed,
 			boolean restoring) {
 		Path absolute = directory.toAbsolutePath().normalize();
-		Path logDirectory = logDirectory(absolute, walDirectory);
+		Path logDirectory = DataLayout.of(absolute, walDirectory).log();
 		Disk.Lock lock = lock(disk, absolute, logDirectory);
 		boolean opened = false;
 		try {
@@ -178,7 +135,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static void requireNotOfEtcd(Disk disk, Path directory) {
 		List<Path> present = disk.list(directory);
-		if (present.contains(directory.resolve(ETCD)) && !present.contains(directory.resolve(META))) {
+		if (present.contains(directory.resolve(ETCD)) && !present.contains(DataFile.META.in(directory))) {
 			throw new StorageException("The data directory %s belongs to etcd, and this server cannot read its files. "
 				.formatted(directory)
 					+ "Choose another data directory, into which %s can be restored"
@@ -196,7 +153,7 @@ public final class DataDirectory implements AutoCloseable {
 			return;
 		}
 		for (Path above = logDirectory; above != null; above = above.getParent()) {
-			if (MetaFile.isOne(disk, above.resolve(META))) {
+			if (MetaFile.isOne(disk, DataFile.META.in(above))) {
 				throw new StorageException(
 						"The directory of the log %s lies in the data directory %s of another server. Choose another "
 							.formatted(logDirectory, above) + "directory of the log for this one",
@@ -207,7 +164,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	static Disk.Lock lock(Disk disk, Path directory, String name) {
 		disk.createDirectories(directory);
-		Disk.Lock lock = disk.tryLock(directory.resolve(LOCK));
+		Disk.Lock lock = disk.tryLock(DataFile.LOCK.in(directory));
 		if (lock == null) {
 			throw new StorageException("The %s %s is in use by another server. Stop that server, or choose another %s "
 				.formatted(name, directory, name) + "for this one", null);
@@ -215,33 +172,14 @@ public final class DataDirectory implements AutoCloseable {
 		return lock;
 	}
 
-	/**
-	 * Whether a server has used a directory. Blocks on the disk.
-	 * @param directory the directory, which may not exist
-	 * @return {@code true} if it has the ids of a server
-	 */
-	public static boolean isUsed(Path directory) {
-		return Files.exists(directory.resolve(META));
-	}
-
-	/**
-	 * The directory of the log.
-	 * @param directory the data directory
-	 * @param walDirectory the configured directory, or {@code null} for the default
-	 * @return the directory of the log
-	 */
-	public static Path logDirectory(Path directory, @Nullable Path walDirectory) {
-		return (walDirectory != null) ? walDirectory.toAbsolutePath().normalize() : directory.resolve(LOG);
-	}
-
 	private static void beginRestore(Disk disk, Path directory, Path logDirectory) {
 		disk.createDirectories(logDirectory);
 		requireRestorable(disk, directory, logDirectory);
-		Path mark = directory.resolve(RESTORE);
+		Path mark = DataFile.RESTORE.in(directory);
 		if (disk.list(directory).contains(mark)) {
-			deleteFiles(disk, directory.resolve(DATABASE));
+			deleteFiles(disk, DataFile.DATABASE.in(directory));
 			deleteFiles(disk, logDirectory);
-			disk.delete(directory.resolve(PROGRESS));
+			disk.delete(DataFile.PROGRESS.in(directory));
 		}
 		else {
 			disk.create(mark).close();
@@ -253,7 +191,7 @@ public final class DataDirectory implements AutoCloseable {
 		disk.createDirectories(directory);
 		List<Path> files = disk.list(directory);
 		for (int i = 0; i < files.size(); i++) {
-			if (!files.get(i).endsWith(LOST_AND_FOUND) && !files.get(i).endsWith(LOCK)) {
+			if (!DataFile.outlivesData(files.get(i))) {
 				disk.delete(files.get(i));
 			}
 		}
@@ -271,10 +209,10 @@ public final class DataDirectory implements AutoCloseable {
 	public static void requireRestorable(Disk disk, Path directory, @Nullable Path walDirectory) {
 		Path absolute = directory.toAbsolutePath().normalize();
 		List<Path> present = disk.list(absolute);
-		if (present.contains(absolute.resolve(RESTORE)) && !present.contains(absolute.resolve(META))) {
+		if (present.contains(DataFile.RESTORE.in(absolute)) && !present.contains(DataFile.META.in(absolute))) {
 			return;
 		}
-		Path logDirectory = logDirectory(absolute, walDirectory);
+		Path logDirectory = DataLayout.of(absolute, walDirectory).log();
 		requireEmpty(absolute, present, logDirectory);
 		if (walDirectory != null || present.contains(logDirectory)) {
 			requireEmpty(logDirectory, disk.list(logDirectory), logDirectory);
@@ -284,7 +222,7 @@ public final class DataDirectory implements AutoCloseable {
 	private static void requireEmpty(Path directory, List<Path> present, Path logDirectory) {
 		for (int i = 0; i < present.size(); i++) {
 			Path file = present.get(i);
-			if (!MemberData.KEPT.contains(String.valueOf(file.getFileName())) && !file.equals(logDirectory)) {
+			if (!DataFile.outlivesData(file) && !file.equals(logDirectory)) {
 				throw new RestoreException(
 						"The directory %s is not empty: it contains %s. Data can only be restored into an empty "
 							.formatted(directory, file.getFileName())
@@ -308,7 +246,7 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public void identify(MemberIdentity next) {
 		if (!next.equals(this.identity)) {
-			MetaFile.write(this.disk, this.directory.resolve(META), next, Math.max(this.format, MetaFile.FORMAT));
+			MetaFile.write(this.disk, DataFile.META.in(this.directory), next, Math.max(this.format, MetaFile.FORMAT));
 			this.identity = next;
 		}
 	}
@@ -335,7 +273,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return an existing directory
 	 */
 	public Path databaseDirectory() {
-		return this.directory.resolve(DATABASE);
+		return DataFile.DATABASE.in(this.directory);
 	}
 
 	/**
@@ -344,7 +282,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return the directory, which may be missing
 	 */
 	public Path snapshotDirectory() {
-		return this.directory.resolve(SNAPSHOT);
+		return DataFile.SNAPSHOT.in(this.directory);
 	}
 
 	/**
@@ -352,7 +290,7 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return the file, which may be missing
 	 */
 	public Path indexFile() {
-		return this.directory.resolve(INDEX);
+		return DataFile.INDEX.in(this.directory);
 	}
 
 	/**
@@ -370,7 +308,7 @@ public final class DataDirectory implements AutoCloseable {
 	public void complete() {
 		if (this.format < MetaFile.FORMAT) {
 			setFormat(MetaFile.FORMAT);
-			this.disk.delete(this.directory.resolve(RESTORE));
+			this.disk.delete(DataFile.RESTORE.in(this.directory));
 			this.disk.syncDirectory(this.directory);
 			Path parent = this.directory.getParent();
 			if (parent != null) {
@@ -381,7 +319,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private void setFormat(int next) {
 		if (this.format != next) {
-			MetaFile.write(this.disk, this.directory.resolve(META), this.identity, next);
+			MetaFile.write(this.disk, DataFile.META.in(this.directory), this.identity, next);
 			this.format = next;
 		}
 	}
@@ -392,33 +330,10 @@ public final class DataDirectory implements AutoCloseable {
 	 * @return the files, to be closed
 	 */
 	public ProgressFiles progress(boolean replacing) {
-		List<Path> paths = progressPaths(this.directory);
+		List<Path> paths = new DataLayout(this.directory, this.logDirectory).progress();
 		int expected = (this.format != MetaFile.MEMBER_FORMAT) ? 0 : replacing ? 1 : paths.size();
 		return new ProgressFiles(paths, this.identity, paths.subList(0, expected),
 				() -> setFormat(MetaFile.MEMBER_FORMAT));
-	}
-
-	static List<Path> progressPaths(Path directory) {
-		return List.of(directory.resolve(PROGRESS), directory.resolve(DATABASE).resolve(PROGRESS));
-	}
-
-	/**
-	 * Whether anything apart from the log shows that a directory belongs to a member of a
-	 * cluster. Blocks on the disk.
-	 * @param directory the directory, which may not exist
-	 */
-	public static boolean isOfMember(Path directory) {
-		return progressPaths(directory).stream().anyMatch(Files::exists)
-				|| MetaFile.isOfMember(new FileDisk(), directory.resolve(META));
-	}
-
-	/**
-	 * Whether the progress of a member shows an election or restored data. Blocks on the
-	 * disk.
-	 * @param directory the directory, which may not exist
-	 */
-	public static boolean hasTerm(Path directory) {
-		return ProgressFiles.hasTerm(progressPaths(directory));
 	}
 
 	/**

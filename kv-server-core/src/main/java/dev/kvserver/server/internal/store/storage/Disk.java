@@ -46,6 +46,26 @@ public interface Disk {
 	List<Path> list(Path directory);
 
 	/**
+	 * Whether there is a file or a directory.
+	 * @param path its absolute path
+	 * @return {@code false} if it is missing
+	 */
+	boolean exists(Path path);
+
+	/**
+	 * Reads a small file.
+	 * @param file an existing file
+	 * @return its content
+	 */
+	default ByteBuffer read(Path file) {
+		try (DiskFile open = open(file)) {
+			ByteBuffer content = ByteBuffer.allocate((int) open.size());
+			open.read(content, 0);
+			return content.flip();
+		}
+	}
+
+	/**
 	 * Renames a file atomically, replacing an existing one.
 	 * @param from the existing file
 	 * @param to its new name, in the same directory
@@ -54,6 +74,12 @@ public interface Disk {
 
 	/** Deletes a file if it exists. */
 	void delete(Path file);
+
+	/**
+	 * Deletes a directory with all that it contains. Links are not followed.
+	 * @param directory an existing directory
+	 */
+	void deleteTree(Path directory);
 
 	/** Makes the list of files in a directory durable. */
 	void syncDirectory(Path directory);

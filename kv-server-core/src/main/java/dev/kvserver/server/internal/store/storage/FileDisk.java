@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
@@ -21,8 +22,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.failure.StorageException;
 
 /**
  * The disk of the machine.
@@ -106,6 +108,11 @@ public final class FileDisk implements Disk {
 	}
 
 	@Override
+	public boolean exists(Path path) {
+		return Files.exists(path);
+	}
+
+	@Override
 	public void rename(Path from, Path to) {
 		try {
 			Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -123,6 +130,14 @@ public final class FileDisk implements Disk {
 		catch (IOException ex) {
 			throw failed("deleting " + file, ex);
 		}
+	}
+
+	@Override
+	public void deleteTree(Path directory) {
+		if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+			list(directory).forEach(this::deleteTree);
+		}
+		delete(directory);
 	}
 
 	@Override

@@ -1,198 +1,219 @@
 package dev.kvserver.server.internal.store.storage;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-import dev.kvserver.server.failure.StorageException;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.failure.StorageException;
+
+import static java.util.Objects.requireNonNull;
+
 /**
- * The files of a member, as the autopilot sees them from outside. It sets them aside when
- * the member is replaced:
- *
- * <pre>
- *   set-aside/20270101T120000.000Z/  a complete data directory
- *   set-aside/moving/                exists while files are moved, and after a crash
- *   force-done                       names the member whose forced cluster is history
- * </pre>
- *
- * A separate directory of the log gets its own {@code set-aside}, since it can be on
- * another file system. All methods block on the disk.
+ * The files of a server from outside: reads their {@link DirectoryState}, notes forced
+ * clusters, and sets data aside. All methods block on the disk.
  */
 public final class MemberData {
-
-	/** The directory for the temporary files of backups. */
-	public static final String BACKUP_WORK = "backup-work";
-
-	/** What a data directory can contain although it has no member. */
-	static final Set<String> KEPT = Set.of("LOCK", "lost+found", "set-aside", "force-done", "force-done.tmp",
-			BACKUP_WORK);
-
-	static final Set<String> OF_MEMBER = Set.of("meta", "log", "db", "index", "times", "applied", "snapshot",
-			"progress", "restore", "forced");
-
-	/** The files of the log, whose directory can have others, too. */
-	private static final Pattern OF_LOG = Pattern.compile("raft|spare\\.tmp|[0-9a-f]{16}-[0-9a-f]{16}\\.log");
 
 	static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'")
 		.withZone(ZoneOffset.UTC);
 
-	private static final Disk DISK = new FileDisk();
+	private final Disk disk;
 
-	private final Path directory;
+	private final DataLayout layout;
 
-	private final @Nullable Path walDirectory;
+	private final Predicate<Path> neverVoted;
 
-	/** Takes directories that may not exist; {@code null} for the default of the log. */
-	public MemberData(Path directory, @Nullable Path walDirectory) {
-		this.directory = directory;
-		this.walDirectory = walDirectory;
+	/**
+	 * Creates it.
+	 * @param disk the disk
+	 * @param layout the directories, which may not exist
+	 * @param neverVoted whether the directory of the consensus is before its first term
+	 */
+	public MemberData(Disk disk, DataLayout layout, Predicate<Path> neverVoted) {
+		this.disk = disk;
+		this.layout = layout;
+		this.neverVoted = neverVoted;
+	}
+
+	public DataLayout layout() {
+		return this.layout;
+	}
+
+	/** Changes nothing. Damage is only reported when the directory is opened. */
+	public DirectoryState read() {
+		MemberIdentity identity = identity(this.disk, this.layout.root());
+		HistoryFile.Content history = HistoryFile.read(this.disk, this.layout.path(DataFile.HISTORY));
+		return new DirectoryState(kind(), identity, (identity != null) ? progress(identity) : null,
+				history.position().history(), history.written(), has(DataFile.FORCED), text(DataFile.FORCE_DONE));
 	}
 
 	/** Returns the ids, {@code null} if they are missing or damaged. */
-	public @Nullable MemberIdentity identity() {
-		try {
-			return MetaFile.read(DISK, this.directory.resolve("meta")).identity();
-		}
-		catch (StorageException ex) {
-			return null;
-		}
+	static @Nullable MemberIdentity identity(Disk disk, Path directory) {
+		Path meta = DataFile.META.in(directory);
+		return disk.exists(meta) ? unlessDamaged(() -> MetaFile.read(disk, meta).identity()) : null;
 	}
 
-	/**
-	 * Returns what the member has promised, {@code null} if that is missing or damaged.
-	 */
-	public @Nullable MemberProgress progress() {
-		MemberIdentity identity = identity();
-		try {
-			return (identity != null)
-					? new ProgressFiles(DataDirectory.progressPaths(this.directory), identity, List.of(), () -> {
-					}).read() : null;
+	/** Returns what a member has promised, {@code null} if that is missing or damaged. */
+	public @Nullable MemberProgress progress(MemberIdentity identity) {
+		return unlessDamaged(() -> ProgressFiles.read(this.disk, this.layout.progress(), identity));
+	}
+
+	private DirectoryState.Kind kind() {
+		if (!has(DataFile.META) && has(DataFile.RESTORE)) {
+			return DirectoryState.Kind.RESTORING;
 		}
-		catch (StorageException ex) {
-			return null;
+		Path consensus = this.layout.consensus();
+		// A single server that was killed while it became a member has both.
+		if (this.disk.exists(consensus) && !hasOwnLog()) {
+			boolean waiting = Boolean.TRUE
+				.equals(unlessDamaged(() -> !ProgressFiles.hasTerm(this.disk, this.layout.progress())
+						&& this.neverVoted.test(consensus)));
+			return waiting ? DirectoryState.Kind.WAITING : DirectoryState.Kind.MEMBER;
 		}
+		return hasFilesOfMember() ? DirectoryState.Kind.MEMBER
+				: has(DataFile.META) ? DirectoryState.Kind.SINGLE : DirectoryState.Kind.EMPTY;
 	}
 
-	/** Whether a restore was interrupted. */
-	public boolean isRestoring() {
-		return DataDirectory.isNew(this.directory) && Files.exists(this.directory.resolve("restore"));
-	}
-
-	/** Whether a new cluster was forced, or is being forced, with these files. */
-	public boolean wasForced() {
-		return Files.exists(this.directory.resolve("forced"));
-	}
-
-	/** Whether the request to force a cluster on a member has been dealt with. */
-	public boolean isForceDone(String member) {
-		Path file = this.directory.resolve("force-done");
-		if (!Files.exists(file)) {
-			return false;
-		}
-		try (DiskFile open = DISK.open(file)) {
-			ByteBuffer content = ByteBuffer.allocate((int) open.size());
-			open.read(content, 0);
-			return content.flip().equals(StandardCharsets.UTF_8.encode(member));
-		}
-	}
-
-	/**
-	 * Notes that a request has been dealt with; {@code null} if there is none any more.
-	 */
-	public void setForceDone(@Nullable String member) {
-		Path file = this.directory.resolve("force-done");
-		if (member != null) {
-			DISK.createDirectories(this.directory);
-			DISK.replace(file, StandardCharsets.UTF_8.encode(member));
-		}
-		else if (Files.exists(file)) {
-			DISK.delete(file);
-		}
-	}
-
-	/** Whether {@link #setAside()} was interrupted, and has to be called again. */
-	public boolean isMoving() {
-		return Files.exists(moving(this.directory));
-	}
-
-	static Path moving(Path root) {
-		return root.resolve("set-aside").resolve("moving");
-	}
-
-	/**
-	 * Moves the files away, so that the directory is new.
-	 * @return the directories that have them now, first that of the data
-	 * @throws StorageException if a server uses the directory, or the disk fails
-	 */
-	@SuppressWarnings("try") // the lock is only held
-	public List<Path> setAside() {
-		String name = NAME.format(Instant.now());
-		Path wal = this.walDirectory;
-		boolean shared = DataDirectory.logDirectory(this.directory, wal)
-			.equals(this.directory.toAbsolutePath().normalize());
-		try (Disk.Lock lock = DataDirectory.lock(DISK, this.directory, "data directory")) {
-			DISK.createDirectories(moving(this.directory));
-			Path ofLog = null;
-			if (wal != null && Files.isDirectory(wal) && !shared) {
-				ofLog = move(wal, DISK.list(wal).stream().filter(MemberData::isOfLog).toList(), name);
-			}
-			List<Path> files = DISK.list(this.directory)
-				.stream()
-				.filter((file) -> OF_MEMBER.contains(name(file).replaceFirst("\\.tmp$", ""))
-						|| (shared && isOfLog(file)))
-				.toList();
-			Path ofData = move(this.directory, files, name);
-			return (ofLog != null && Files.exists(ofLog)) ? List.of(ofData, ofLog) : List.of(ofData);
-		}
-	}
-
-	static boolean isOfLog(Path file) {
-		return OF_LOG.matcher(name(file)).matches();
+	/** Whether a member of a cluster has written any of its own files. */
+	public boolean hasFilesOfMember() {
+		return !list(this.layout.consensus()).isEmpty() || this.layout.progress().stream().anyMatch(this.disk::exists)
+				|| (has(DataFile.META) && MetaFile.isOfMember(this.disk, this.layout.path(DataFile.META)));
 	}
 
 	/** Whether the directory of the log has the entries of a single server. */
 	public boolean hasOwnLog() {
-		Path log = DataDirectory.logDirectory(this.directory, this.walDirectory);
-		return Files.isDirectory(log)
-				&& DISK.list(log).stream().anyMatch((file) -> isOfLog(file) && name(file).endsWith(".log"));
+		return list(this.layout.log()).stream().anyMatch(DataLayout::isSegment);
 	}
 
-	private static String name(Path file) {
-		return String.valueOf(file.getFileName());
+	/** Returns the members without which a cluster is forced, {@code null} if none is. */
+	public @Nullable Set<Long> forcedWithout() {
+		try {
+			return has(DataFile.FORCED) ? text(DataFile.FORCED).lines()
+				.map((id) -> Long.parseUnsignedLong(id, 16))
+				.collect(Collectors.toSet()) : null;
+		}
+		catch (NumberFormatException ex) {
+			throw new StorageException(this.layout.path(DataFile.FORCED) + " is damaged", ex);
+		}
 	}
 
-	private static Path move(Path root, List<Path> files, String name) {
-		Path moving = moving(root);
-		DISK.createDirectories(moving);
-		files.forEach((file) -> DISK.rename(file, moving.resolve(name(file))));
-		DISK.syncDirectory(moving);
-		DISK.syncDirectory(root);
+	/** Notes that a cluster is being forced without some members. */
+	public void beginForce(Set<Long> others) {
+		write(DataFile.FORCED, others.stream().map(Long::toHexString).collect(Collectors.joining("\n")));
+	}
+
+	/** Notes that no cluster is being forced. */
+	public void endForce() {
+		write(DataFile.FORCED, null);
+	}
+
+	/** Notes which request to force has been dealt with; {@code null} for none. */
+	public void setForceDone(@Nullable String member) {
+		write(DataFile.FORCE_DONE, member);
+	}
+
+	/** Whether {@link #setAside} was interrupted, and has to be called again. */
+	public boolean isMoving() {
+		return this.disk.exists(DataLayout.moving(this.layout.root()));
+	}
+
+	/**
+	 * Moves the data away, so that the directory is new. A separate directory of the log
+	 * gets its own {@code set-aside}, since it can be on another file system.
+	 * @param now names the new place
+	 * @return the directories that have the files now, first that of the data
+	 * @throws StorageException if a server uses the directory, or the disk fails
+	 */
+	@SuppressWarnings("try") // the lock is only held
+	public List<Path> setAside(Instant now) {
+		Path root = this.layout.root();
+		Path log = this.layout.log();
+		try (Disk.Lock lock = DataDirectory.lock(this.disk, root, "data directory")) {
+			Instant unused = now;
+			while (this.disk.exists(DataLayout.moving(root).resolveSibling(NAME.format(unused)))) {
+				unused = unused.plusMillis(1);
+			}
+			String name = NAME.format(unused);
+			this.disk.createDirectories(DataLayout.moving(root));
+			boolean separate = !log.equals(root) && !log.equals(DataFile.LOG.in(root)) && this.disk.exists(log);
+			if (separate) {
+				collect(log, DataLayout::isOfLog);
+			}
+			collect(root, (file) -> DataFile.isData(file) || (log.equals(root) && DataLayout.isOfLog(file)));
+			Path ofLog = (separate && this.disk.exists(log)) ? complete(log, name) : null;
+			Path ofData = complete(root, name);
+			return (ofLog != null) ? List.of(ofData, ofLog) : List.of(ofData);
+		}
+	}
+
+	private void collect(Path directory, Predicate<Path> moved) {
+		Path moving = DataLayout.moving(directory);
+		this.disk.createDirectories(moving);
+		list(directory).stream()
+			.filter(moved)
+			.forEach((file) -> this.disk.rename(file, moving.resolve(directory.relativize(file))));
+		this.disk.syncDirectory(moving);
+		this.disk.syncDirectory(directory);
+	}
+
+	private Path complete(Path directory, String name) {
+		Path moving = DataLayout.moving(directory);
 		Path target = moving.resolveSibling(name);
-		DISK.rename(moving, target);
-		DISK.syncDirectory(root.resolve("set-aside"));
+		this.disk.rename(moving, target);
+		this.disk.syncDirectory(DataFile.SET_ASIDE.in(directory));
 		return target;
 	}
 
-	/** Deletes files that contain nothing of value. A crash leaves them aside. */
-	public void discard() {
-		setAside().forEach(MemberData::delete);
+	/** Deletes data that contains nothing of value. A crash leaves it aside. */
+	public void discard(Instant now) {
+		for (Path place : setAside(now)) {
+			this.disk.deleteTree(place);
+			Path parent = requireNonNull(place.getParent());
+			if (list(parent).isEmpty()) {
+				this.disk.deleteTree(parent);
+			}
+		}
 	}
 
-	private static void delete(Path path) {
-		if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-			DISK.list(path).forEach(MemberData::delete);
+	private boolean has(DataFile file) {
+		return this.disk.exists(this.layout.path(file));
+	}
+
+	private List<Path> list(Path directory) {
+		return this.disk.exists(directory) ? this.disk.list(directory) : List.of();
+	}
+
+	private String text(DataFile file) {
+		return has(file) ? StandardCharsets.UTF_8.decode(this.disk.read(this.layout.path(file))).toString() : "";
+	}
+
+	private void write(DataFile file, @Nullable String text) {
+		if (text != null) {
+			this.disk.createDirectories(this.layout.root());
+			this.disk.replace(this.layout.path(file), StandardCharsets.UTF_8.encode(text));
 		}
-		DISK.delete(path);
+		else if (has(file)) {
+			this.disk.delete(this.layout.path(file));
+			this.disk.syncDirectory(this.layout.root());
+		}
+	}
+
+	private static <T> @Nullable T unlessDamaged(Supplier<@Nullable T> reader) {
+		try {
+			return reader.get();
+		}
+		catch (StorageException ex) {
+			return null;
+		}
 	}
 
 }

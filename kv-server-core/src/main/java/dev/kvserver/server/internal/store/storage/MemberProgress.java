@@ -15,7 +15,7 @@ import java.security.SecureRandom;
  * @param committedIndex the index up to which the entries in its log are known to be
  * committed
  */
-public record MemberProgress(long owner, History history, long term, long votedFor, long lastIndex, long lastTerm,
+public record MemberProgress(long owner, LogIdentity history, long term, long votedFor, long lastIndex, long lastTerm,
 		long committedIndex) {
 
 	/**
@@ -25,12 +25,12 @@ public record MemberProgress(long owner, History history, long term, long votedF
 
 	/** The progress of a member that has not taken part in a cluster yet. */
 	public static MemberProgress ofNewMember() {
-		return ofNewMember(History.EMPTY, 0);
+		return ofNewMember(LogIdentity.EMPTY, 0);
 	}
 
 	/**
 	 * The progress of a member whose data was just restored.
-	 * @param origin the hash of the data, not {@link History#EMPTY}
+	 * @param origin the hash of the data, not {@link LogIdentity#EMPTY}
 	 */
 	public static MemberProgress ofRestored(long origin) {
 		return ofNewMember(origin, RESTORED);
@@ -38,10 +38,11 @@ public record MemberProgress(long owner, History history, long term, long votedF
 
 	private static MemberProgress ofNewMember(long origin, long term) {
 		SecureRandom random = new SecureRandom();
-		return new MemberProgress(random.nextLong(), new History(origin, random.nextLong(), false), term, 0, 0, 0, 0);
+		return new MemberProgress(random.nextLong(), new LogIdentity(origin, random.nextLong(), false), term, 0, 0, 0,
+				0);
 	}
 
-	public MemberProgress withHistory(History next) {
+	public MemberProgress withHistory(LogIdentity next) {
 		return new MemberProgress(this.owner, next, this.term, this.votedFor, this.lastIndex, this.lastTerm,
 				this.committedIndex);
 	}
@@ -66,7 +67,7 @@ public record MemberProgress(long owner, History history, long term, long votedF
 	 * old members, also of those that this one does not know.
 	 */
 	public MemberProgress forced() {
-		History next = new History(this.history.origin, new SecureRandom().nextLong(), true);
+		LogIdentity next = new LogIdentity(this.history.origin, new SecureRandom().nextLong(), true);
 		return withHistory(next).withLast(0, 0).withCommitted(0);
 	}
 
@@ -102,7 +103,7 @@ public record MemberProgress(long owner, History history, long term, long votedF
 	 * @param confirmed whether an entry was committed in this history. Until then, the
 	 * member takes the history of each leader
 	 */
-	public record History(long origin, long id, boolean confirmed) {
+	public record LogIdentity(long origin, long id, boolean confirmed) {
 
 		/** The origin of a cluster that has started without data. */
 		public static final long EMPTY = 0;
@@ -110,7 +111,7 @@ public record MemberProgress(long owner, History history, long term, long votedF
 		/**
 		 * The history of all clusters that have formed with data directories of format 2.
 		 */
-		public static final History UNNAMED = new History(EMPTY, 0, false);
+		public static final LogIdentity UNNAMED = new LogIdentity(EMPTY, 0, false);
 
 		public boolean isRestored() {
 			return this.origin != EMPTY;

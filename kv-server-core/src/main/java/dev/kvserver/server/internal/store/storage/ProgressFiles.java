@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.store.storage.MemberProgress.History;
+import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +56,8 @@ public final class ProgressFiles implements AutoCloseable {
 	}
 
 	/** Whether one of the copies shows that its member has had a term. */
-	static boolean hasTerm(List<Path> paths) {
-		return paths.stream().filter(Files::exists).anyMatch((path) -> read(path).progress.term() > 0);
+	static boolean hasTerm(Disk disk, List<Path> paths) {
+		return paths.stream().filter(disk::exists).anyMatch((path) -> read(disk, path).progress.term() > 0);
 	}
 
 	/**
@@ -84,41 +84,48 @@ public final class ProgressFiles implements AutoCloseable {
 	 * @throws StorageException if one is damaged or belongs to another member
 	 */
 	public @Nullable MemberProgress read() {
+		return read(DISK, this.paths, this.identity);
+	}
+
+	static @Nullable MemberProgress read(Disk disk, List<Path> paths, MemberIdentity identity) {
 		MemberProgress merged = null;
-		for (Path path : this.paths.stream().filter(Files::exists).toList()) {
-			Copy copy = read(path);
+		for (Path path : paths.stream().filter(disk::exists).toList()) {
+			Copy copy = read(disk, path);
 			// The ids of a member can change until its first election.
-			if (copy.progress.term() > 0 && !copy.identity.equals(this.identity)) {
+			if (copy.progress.term() > 0 && !copy.identity.equals(identity)) {
 				throw Damage.ofMember(
-						"%s belongs to %s, but the data directory to %s".formatted(path, copy.identity, this.identity));
+						"%s belongs to %s, but the data directory to %s".formatted(path, copy.identity, identity));
 			}
 			if (merged != null && merged.owner() != copy.progress.owner()) {
-				throw Damage
-					.ofMember("%s and %s come from different data directories".formatted(this.paths.get(0), path));
+				throw Damage.ofMember("%s and %s come from different data directories".formatted(paths.get(0), path));
 			}
 			merged = (merged != null) ? merged.merge(copy.progress) : copy.progress;
 		}
 		return merged;
 	}
 
-	private static Copy read(Path path) {
+	private static Copy read(Disk disk, Path path) {
 		ByteBuffer in = ByteBuffer.allocate(BYTES);
-		try (DiskFile file = DISK.open(path)) {
+		try (DiskFile file = disk.open(path)) {
 			if (file.size() != BYTES || file.read(in, 0) != BYTES || in.getInt(CHECKED_BYTES) != checksum(in)) {
 				throw Damage.ofMember(path + " is damaged: its checksum is wrong");
 			}
 		}
 		in.flip();
 		return new Copy(new MemberIdentity(in.getLong(), in.getLong()),
-				new MemberProgress(in.getLong(), new History(in.getLong(), in.getLong(), in.getLong() != 0),
+				new MemberProgress(in.getLong(), new LogIdentity(in.getLong(), in.getLong(), in.getLong() != 0),
 						in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
 	}
 
 	private ByteBuffer encode(MemberProgress progress) {
-		History history = progress.history();
+		return encode(this.identity, progress);
+	}
+
+	static ByteBuffer encode(MemberIdentity identity, MemberProgress progress) {
+		LogIdentity history = progress.history();
 		ByteBuffer out = ByteBuffer.allocate(BYTES)
-			.putLong(this.identity.clusterId())
-			.putLong(this.identity.memberId())
+			.putLong(identity.clusterId())
+			.putLong(identity.memberId())
 			.putLong(progress.owner())
 			.putLong(history.origin())
 			.putLong(history.id())

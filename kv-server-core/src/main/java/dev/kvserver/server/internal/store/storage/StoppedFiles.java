@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.failure.StorageException;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * The files of a server that does not run, which are only read. All methods block on the
  * disk.
@@ -32,7 +30,7 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 	/** Returns the data that was set aside here, by the time of that. */
 	public SortedMap<Instant, StoppedFiles> listSetAside() {
 		SortedMap<Instant, StoppedFiles> found = new TreeMap<>();
-		for (Path data : list(setAsideIn(this.directory))) {
+		for (Path data : list(DataFile.SET_ASIDE.in(this.directory))) {
 			try {
 				found.put(MemberData.NAME.parse(name(data), Instant::from), new StoppedFiles(data, logOf(data)));
 			}
@@ -43,26 +41,18 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 		return found;
 	}
 
-	private static Path setAsideIn(Path root) {
-		return requireNonNull(MemberData.moving(root).getParent());
-	}
-
-	/** A configured directory in the default place has moved with the data. */
 	private @Nullable Path logOf(Path data) {
-		return Stream.of(logDirectory(), DataDirectory.logDirectory(data, null))
-			.map((root) -> setAsideIn(root).resolve(name(data)))
-			.filter(Files::isDirectory)
-			.findFirst()
-			.orElse(null);
+		Path separate = DataFile.SET_ASIDE.in(logDirectory()).resolve(name(data));
+		return Files.isDirectory(separate) ? separate : null;
 	}
 
 	public Path logDirectory() {
-		return DataDirectory.logDirectory(this.directory, this.walDirectory);
+		return DataLayout.of(this.directory, this.walDirectory).log();
 	}
 
 	/** Returns the ids, {@code null} if they are missing or damaged. */
 	public @Nullable MemberIdentity identity() {
-		return new MemberData(this.directory, this.walDirectory).identity();
+		return MemberData.identity(DISK, this.directory);
 	}
 
 	/** Returns the size of the data and the log. */
@@ -81,7 +71,7 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 	 */
 	@SuppressWarnings("try") // the lock is only held
 	public void copyTo(Path target) throws IOException {
-		if (!DataDirectory.isUsed(this.directory)) {
+		if (!DISK.exists(DataFile.META.in(this.directory))) {
 			throw new StorageException("it has no file 'meta', so it is damaged, or is not the data of a KV Server",
 					null);
 		}
@@ -93,13 +83,13 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 		}
 		try (Disk.Lock lock = lock()) {
 			copy(dataFiles(), target);
-			copy(logFiles(), DataDirectory.logDirectory(target, null));
+			copy(logFiles(), DataFile.LOG.in(target));
 		}
 	}
 
 	/** Data that was set aside has no such file, and a volume can be read-only. */
 	private Disk.Lock lock() {
-		Path file = this.directory.resolve(DataDirectory.LOCK);
+		Path file = DataFile.LOCK.in(this.directory);
 		Disk.Lock lock = Files.isWritable(file) ? DISK.tryLock(file) : () -> {
 		};
 		if (lock == null) {
@@ -127,14 +117,12 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 	}
 
 	private List<Path> dataFiles() {
-		Path log = DataDirectory.logDirectory(this.directory, null);
-		return list(this.directory).stream()
-			.filter((file) -> MemberData.OF_MEMBER.contains(name(file)) && !file.equals(log))
-			.toList();
+		Path log = DataFile.LOG.in(this.directory);
+		return list(this.directory).stream().filter((file) -> DataFile.isData(file) && !file.equals(log)).toList();
 	}
 
 	private List<Path> logFiles() {
-		return list(logDirectory()).stream().filter(MemberData::isOfLog).toList();
+		return list(logDirectory()).stream().filter(DataLayout::isOfLog).toList();
 	}
 
 	private static List<Path> list(Path directory) {

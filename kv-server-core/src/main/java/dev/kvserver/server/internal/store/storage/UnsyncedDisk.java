@@ -48,6 +48,11 @@ public final class UnsyncedDisk implements Disk {
 	}
 
 	@Override
+	public boolean exists(Path path) {
+		return this.disk.exists(path);
+	}
+
+	@Override
 	public void rename(Path from, Path to) {
 		this.disk.rename(from, to);
 	}
@@ -55,6 +60,11 @@ public final class UnsyncedDisk implements Disk {
 	@Override
 	public void delete(Path file) {
 		this.disk.delete(file);
+	}
+
+	@Override
+	public void deleteTree(Path directory) {
+		this.disk.deleteTree(directory);
 	}
 
 	@Override

@@ -96,7 +96,8 @@ class PlanTests {
 			}
 			if (state == 'd' || state == 'g') {
 				silent.put(place(i).getPeerUrls(0),
-						new Silence("down", state == 'g', (state == 'g') ? Plan.GONE : Duration.ZERO));
+						new Silence("down", (state == 'g') ? Survey.Cause.UNKNOWN_HOST : Survey.Cause.UNREACHABLE,
+								(state == 'g') ? Plan.GONE : Duration.ZERO));
 			}
 			else {
 				replicas.add(replica(i, state, row[i].charAt(2) - '0', row.length));

@@ -62,16 +62,16 @@ class SurveyTests {
 	}
 
 	@Test
-	void forcingIsNotAdvisedDuringAnElection() {
+	void forcingIsNotAdvisedDuringAnElectionOrForSilentMembers() {
 		ReplicaState first = member(1, 0, 1, 2, 3).setLastRead(true).setLastIndex(9).addVoters(place("a", "a")).build();
 		ReplicaState second = member(2, 0, 1, 2, 3).setLastRead(true).setLastIndex(8).build();
-		assertThat(warnings(first)).contains("no majority", "force-new-cluster");
+		assertThat(warnings(first)).contains("no majority", "has the newest data").doesNotContain("force-new-cluster");
 		assertThat(warnings(first, second)).isEqualTo("The cluster is electing a leader");
 	}
 
 	private static String warnings(ReplicaState... replicas) {
-		return String.join(". ",
-				new ClusterReport(new Survey(List.of(replicas), Map.of(), true)).status(List.of()).warnings());
+		ClusterReport report = new ClusterReport(new Survey(List.of(replicas), Map.of(), true));
+		return String.join(". ", report.status(report.notices(List.of())).warnings());
 	}
 
 	private static boolean isSuperseded(ReplicaState... replicas) {

@@ -39,7 +39,8 @@ class MemberStatesTests {
 	@Test
 	void autopilotKnowsTheMembersOfItsLastSurvey() {
 		KvClusterStatus piloted = new KvClusterStatus(KvClusterStatus.Role.VOTER, 7, 2,
-				List.of(surveyed(1, false, 40), surveyed(2, true, 100), surveyed(3, false, 0)), 0, false, List.of());
+				List.of(surveyed(1, false, 40), surveyed(2, true, 100), surveyed(3, false, 0)), 0, false, false,
+				List.of());
 
 		assertThat(describe(status(2, Map.of(), Set.of()), piloted)).isEqualTo("0: true 60, true 0, false ?, ? ?");
 		OverviewResponse.Builder response = OverviewResponse.newBuilder();

@@ -54,8 +54,8 @@ class ReplyTests {
 
 	private final MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 100));
 
-	private final ApplyLoop loop = new ApplyLoop(new ReplicatedState(this.store, new Lessor(2),
-			AlarmStore.load(this.storage), Membership.load(this.storage, 2, List.of(), "3.7.0"),
+	private final ApplyLoop loop = new ApplyLoop(ReplicatedState.load(this.storage, this.store, new Lessor(2),
+			Membership.load(this.storage, 2, List.of(), "3.7.0"),
 			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 1, 2);
 
 	@Test

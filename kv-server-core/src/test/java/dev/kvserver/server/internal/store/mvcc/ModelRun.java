@@ -10,12 +10,13 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -30,7 +31,6 @@ import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.options.AuthOptions;
-import org.jspecify.annotations.Nullable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -100,7 +100,7 @@ final class ModelRun {
 		lessor.load(this.storage);
 		this.store.forEachAttached((key, lease) -> lessor.attach(lease, key));
 		lessor.publish();
-		ApplyLoop made = new ApplyLoop(new ReplicatedState(this.store, lessor, AlarmStore.load(this.storage),
+		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, this.store, lessor,
 				Membership.load(this.storage, 0, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 0, 0);
 		made.publishTo(this.checks);

@@ -110,6 +110,11 @@ public final class FaultyDisk implements Disk {
 	}
 
 	@Override
+	public boolean exists(Path path) {
+		return this.disk.exists(path);
+	}
+
+	@Override
 	public void rename(Path from, Path to) {
 		this.disk.rename(from, to);
 	}
@@ -120,6 +125,11 @@ public final class FaultyDisk implements Disk {
 			throw new StorageException("deleting " + file + " failed: Input/output error", null);
 		}
 		this.disk.delete(file);
+	}
+
+	@Override
+	public void deleteTree(Path directory) {
+		this.disk.deleteTree(directory);
 	}
 
 	@Override

@@ -3,16 +3,19 @@ package dev.kvserver.server.internal.store.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 
-import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.StoreOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.StoreOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -30,12 +33,12 @@ class MemberDataTests {
 		use(data, wal);
 		Path other = Files.createFile(this.directory.resolve("notes.txt"));
 		Files.createFile(data.resolve("times.tmp"));
-		MemberData member = new MemberData(data, walName.equals("data/log") ? null : wal);
+		MemberData member = files(data, wal);
 		assertThat(member.hasOwnLog()).isTrue();
-		List<Path> places = member.setAside();
+		List<Path> places = member.setAside(Instant.now());
 		assertThat(member.hasOwnLog()).isFalse();
 		assertThat(member.isMoving()).isFalse();
-		assertThat(DataDirectory.isNew(data)).isTrue();
+		assertThat(member.read()).isEqualTo(DirectoryState.NONE);
 		assertThat(other).exists();
 		assertThat(data.resolve("times.tmp")).doesNotExist();
 		assertThat(places.get(0)).startsWith(data).isDirectoryContaining("glob:**/meta");
@@ -47,7 +50,7 @@ class MemberDataTests {
 	void nothingThatACrashLeavesPreventsARestore(String file) throws IOException {
 		use(this.directory, this.directory.resolve("log"));
 		Files.createFile(this.directory.resolve(file));
-		new MemberData(this.directory, null).setAside();
+		files(this.directory, this.directory.resolve("log")).setAside(Instant.now());
 		assertThatNoException().isThrownBy(() -> DataDirectory.requireRestorable(new FileDisk(), this.directory, null));
 	}
 
@@ -57,6 +60,10 @@ class MemberDataTests {
 		use(this.directory, this.directory.resolve("log"));
 		Files.createDirectory(this.directory.resolve("log").resolve("raft"));
 		assertThat(new KvDataDirectory(this.directory, null).isOfSingleServer()).isTrue();
+	}
+
+	private static MemberData files(Path data, Path wal) {
+		return DataOpener.files(new FileDisk(), DataLayout.of(data, wal));
 	}
 
 	private static void use(Path data, Path wal) {

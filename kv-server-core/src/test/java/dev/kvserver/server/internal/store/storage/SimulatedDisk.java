@@ -217,15 +217,45 @@ public final class SimulatedDisk implements Disk {
 	}
 
 	@Override
+	public boolean exists(Path path) {
+		return this.visible.containsKey(path) || this.directories.contains(path);
+	}
+
+	@Override
 	public void rename(Path from, Path to) {
 		call("renaming " + from);
-		change(new DirectoryChange(from, to, existing(from)));
+		if (!this.directories.contains(from)) {
+			change(new DirectoryChange(from, to, existing(from)));
+			return;
+		}
+		// Like their creation, the renaming of directories is durable at once.
+		this.unsynced.forEach((change) -> change.apply(this.durable));
+		this.unsynced.clear();
+		for (Path file : below(from)) {
+			add(to.resolve(from.relativize(file)), existing(file));
+			lose(file);
+		}
+		for (Path directory : this.directories.stream().filter((path) -> path.startsWith(from)).toList()) {
+			this.directories.remove(directory);
+			this.directories.add(to.resolve(from.relativize(directory)));
+		}
+		crashIfDue("renaming " + from);
+	}
+
+	private List<Path> below(Path directory) {
+		return this.visible.keySet().stream().filter((path) -> path.startsWith(directory)).toList();
 	}
 
 	@Override
 	public void delete(Path file) {
 		call("deleting " + file);
 		change(new DirectoryChange(file, null, null));
+	}
+
+	@Override
+	public void deleteTree(Path directory) {
+		below(directory).forEach(this::delete);
+		this.directories.removeIf((path) -> path.startsWith(directory));
 	}
 
 	private void change(DirectoryChange change) {

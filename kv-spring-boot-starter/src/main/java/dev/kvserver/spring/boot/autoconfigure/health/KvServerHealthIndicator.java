@@ -3,14 +3,16 @@ package dev.kvserver.spring.boot.autoconfigure.health;
 import java.util.List;
 import java.util.Locale;
 
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
+
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
-import org.springframework.boot.health.contributor.AbstractHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.Status;
 
 /**
  * Health of the embedded server: down if the server has failed, if its cluster has no
@@ -36,6 +38,10 @@ final class KvServerHealthIndicator extends AbstractHealthIndicator {
 		KvClusterStatus cluster = this.server.cluster();
 		if (cluster != null && health.readable()) {
 			describe(builder, cluster, health);
+		}
+		KvBackupStatus backup = this.server.backupStatus();
+		if (backup != null && !backup.problems().isEmpty()) {
+			builder.withDetail("backupProblems", backup.problems());
 		}
 		try {
 			if (health.readable()) {

@@ -28,6 +28,8 @@ enum KvMeter {
 			"1 for the current version of the cluster."),
 	FAILURES_TOLERATED(GAUGE, "kv.cluster.failures.tolerated", null, "kvserver_cluster_failures_tolerated",
 			"Voting members that can still fail, or -1 without a majority. Only with the autopilot."),
+	DECISION_NEEDED(GAUGE, "kv.cluster.decision.needed", null, "kvserver_cluster_decision_needed",
+			"1 if the autopilot has stopped, since its next step could lose writes."),
 
 	ALARMS(GAUGE, "kv.alarms", null, "etcd_debugging_server_alarms",
 			"Whether an alarm of a member is active (0 or 1)."),

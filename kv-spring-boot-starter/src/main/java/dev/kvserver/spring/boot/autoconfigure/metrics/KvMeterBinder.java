@@ -3,19 +3,21 @@ package dev.kvserver.spring.boot.autoconfigure.metrics;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.MetricFamily;
 import dev.kvserver.server.report.MetricType;
 import dev.kvserver.server.report.Sample;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the server's metrics as Micrometer meters. They are read from the metrics of
@@ -59,12 +61,14 @@ final class KvMeterBinder implements MeterBinder, AutoCloseable {
 	private @Nullable MetricFamily read(KvMeter meter) {
 		MetricFamily family = this.server.metric(meter.family());
 		KvClusterStatus cluster = this.server.cluster();
-		if (family != null || cluster == null || (meter != KvMeter.LEADER && meter != KvMeter.FAILURES_TOLERATED)
-				|| !this.server.health().readable()) {
+		if (family != null || cluster == null || !this.server.health().readable()) {
 			return family;
 		}
-		int value = (meter == KvMeter.LEADER) ? ((cluster.leaderId() != 0) ? 1 : 0) : cluster.failuresTolerated();
-		return new MetricFamily(meter.family(), MetricType.GAUGE, meter.description(),
+		Integer value = Map
+			.of(KvMeter.LEADER, (cluster.leaderId() != 0) ? 1 : 0, KvMeter.FAILURES_TOLERATED,
+					cluster.failuresTolerated(), KvMeter.DECISION_NEEDED, cluster.decisionNeeded() ? 1 : 0)
+			.get(meter);
+		return (value == null) ? null : new MetricFamily(meter.family(), MetricType.GAUGE, meter.description(),
 				List.of(new Sample("", List.of(), value)), Instant.EPOCH);
 	}
 

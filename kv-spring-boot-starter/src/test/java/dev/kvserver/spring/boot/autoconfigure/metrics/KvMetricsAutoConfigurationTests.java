@@ -57,8 +57,8 @@ class KvMetricsAutoConfigurationTests {
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
 	private static final Set<KvMeter> OF_SINGLE_SERVER = EnumSet
-		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.BACKUP_UNARCHIVED, KvMeter.BACKUP_VERIFIED,
-				KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES));
+		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
+				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES));
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvMetricsAutoConfiguration.class,

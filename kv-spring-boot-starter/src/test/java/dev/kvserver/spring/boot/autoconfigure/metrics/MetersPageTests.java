@@ -57,6 +57,7 @@ class MetersPageTests {
 		Arrays.stream(KvMeter.values()).map(KvMeter::family).forEach(listed::add);
 		// A single server has no autopilot.
 		listed.remove(KvMeter.FAILURES_TOLERATED.family());
+		listed.remove(KvMeter.DECISION_NEEDED.family());
 		// Nor does this one make backups.
 		listed.removeIf((family) -> family.startsWith("kvserver_backup_"));
 		this.contextRunner

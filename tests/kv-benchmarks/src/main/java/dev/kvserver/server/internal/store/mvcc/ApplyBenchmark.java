@@ -14,6 +14,21 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
+
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -21,7 +36,6 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -37,20 +51,6 @@ import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.options.AuthOptions;
-import org.jspecify.annotations.Nullable;
-import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 import static java.util.Objects.requireNonNull;
 
@@ -103,7 +103,7 @@ public class ApplyBenchmark {
 				: RocksStorage.open(this.directory, RocksOptions.DEFAULTS);
 		this.opened = made;
 		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000));
-		ReplicatedState state = new ReplicatedState(this.store, new Lessor(2), AlarmStore.load(made),
+		ReplicatedState state = ReplicatedState.load(made, this.store, new Lessor(2),
 				Membership.load(made, 1, List.of(), "3.7.0"),
 				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0)));
 		this.loop = new ApplyLoop(state, 1, 1);

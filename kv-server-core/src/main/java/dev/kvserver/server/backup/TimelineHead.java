@@ -1,0 +1,16 @@
+package dev.kvserver.server.backup;
+
+import java.time.Duration;
+
+/**
+ * The end of a timeline that no other timeline continues. The server or cluster with that
+ * history owns the location.
+ *
+ * @param name the name of the timeline
+ * @param history the writes of its owner
+ * @param sequence a number that changes whenever the owner writes
+ * @param responseTime the time within which a living owner writes after a
+ * {@linkplain KvBackup#probe probe}; zero if it has stopped in order
+ */
+public record TimelineHead(String name, History history, long sequence, Duration responseTime) {
+}

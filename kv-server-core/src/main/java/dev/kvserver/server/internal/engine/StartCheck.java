@@ -1,0 +1,184 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.internal.engine.startup.DataOpener;
+import dev.kvserver.server.internal.engine.startup.Launch;
+import dev.kvserver.server.internal.engine.startup.LocationReader;
+import dev.kvserver.server.internal.engine.startup.LocationView;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.storage.EpochPosition;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Keeps an engine from serving until its data has passed the {@link StartAdmission}, and
+ * makes the recovery that this asks for. A member of a cluster votes meanwhile, since
+ * only a leader knows which writes the cluster has.
+ */
+final class StartCheck implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(StartCheck.class);
+
+	private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+	/** As long as a linearizable read waits for a leader. */
+	private static final Executor AFTER_TIMEOUT = CompletableFuture.delayedExecutor(7, TimeUnit.SECONDS, Runnable::run);
+
+	private final KvServerOptions options;
+
+	private final DataOpener opener;
+
+	private final ReplicatedState state;
+
+	private final Consensus consensus;
+
+	private final LocationReader location;
+
+	private final Set<ReadBarrier.Reader> waiting = ConcurrentHashMap.newKeySet();
+
+	private final boolean forced;
+
+	private volatile boolean caughtUp;
+
+	private volatile boolean passed;
+
+	private volatile String reason = "";
+
+	private volatile boolean refused;
+
+	StartCheck(KvServerOptions options, DataOpener opener, Launch launch, ReplicatedState state, Consensus consensus) {
+		this.options = options;
+		this.opener = opener;
+		this.state = state;
+		this.consensus = consensus;
+		this.location = opener.location(options);
+		// Without the autopilot, a forced cluster keeps its revision, as in etcd.
+		this.forced = launch.force() && options.cluster().autopilot() != null;
+		this.location.forget();
+		this.passed = launch.admitted() || decide(this.location.view()) instanceof StartAdmission.Granted;
+	}
+
+	boolean hasPassed() {
+		return this.passed;
+	}
+
+	/** Returns why the engine does not serve, or nothing. Any thread. */
+	String reason() {
+		return this.reason;
+	}
+
+	/** Whether the operator has to decide. Any thread. */
+	boolean isRefused() {
+		return this.refused;
+	}
+
+	/** Returns linearizable reads that also wait for this check. */
+	Consumer<ReadBarrier.Reader> before(Consumer<ReadBarrier.Reader> read) {
+		return (reader) -> {
+			if (this.passed) {
+				read.accept(reader);
+			}
+			else {
+				ReadBarrier.Reader later = ReadBarrier.Reader.of(() -> read.accept(reader), reader::failed);
+				this.consensus.readIndex(ReadBarrier.Reader.of(() -> hold(later), reader::failed));
+			}
+		};
+	}
+
+	private void hold(ReadBarrier.Reader reader) {
+		this.caughtUp = true;
+		this.waiting.add(reader);
+		AFTER_TIMEOUT.execute(() -> {
+			if (this.waiting.remove(reader)) {
+				reader.failed(EtcdError.TIMEOUT.exception());
+			}
+		});
+		if (this.passed) {
+			release();
+		}
+	}
+
+	private void release() {
+		List.copyOf(this.waiting).stream().filter(this.waiting::remove).forEach(ReadBarrier.Reader::ready);
+	}
+
+	/**
+	 * Checks a single server. Blocks.
+	 * @throws HistoryException if its data is refused
+	 */
+	void complete() {
+		while (!this.passed) {
+			take(this.location.await(this::decide));
+		}
+	}
+
+	@Override
+	public int doWork() {
+		if (this.passed || !this.caughtUp || !this.state.membership().isFounded()
+				|| !this.state.membership().abandoned().isEmpty()) {
+			return 0;
+		}
+		try {
+			// The member must be at least as current as the view of the location.
+			LocationView view = this.location.view();
+			if (!view.pending()) {
+				Recoveries.catchUp(this.consensus);
+			}
+			take(decide(view));
+		}
+		catch (CompletionException ex) {
+			logger.debug("The cluster has lost its leader. The check of the data is repeated", ex);
+		}
+		return 0;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.passed ? Long.MAX_VALUE : this.refused ? TimeUnit.SECONDS.toNanos(1) : INTERVAL_NANOS;
+	}
+
+	private StartAdmission decide(LocationView view) {
+		EpochPosition position = this.state.epochs().published();
+		return StartAdmission.of(position.history(), this.forced || position.state().getRecoveryDue(),
+				this.options.store().discardedBranches(), view);
+	}
+
+	private void take(StartAdmission admission) {
+		this.refused = admission instanceof StartAdmission.Refused;
+		if (admission instanceof StartAdmission.Refused refusal) {
+			if (!refusal.message().equals(this.reason)) {
+				logger.error("This member does not serve. {}", refusal.message());
+			}
+			this.reason = refusal.message();
+			this.location.refresh();
+		}
+		else if (admission instanceof StartAdmission.Pending pending) {
+			this.reason = pending.reason();
+			this.location.refresh();
+		}
+		else if (!(admission instanceof StartAdmission.Recovery recovery)
+				|| Recoveries.propose(recovery, this.forced, this.state, this.consensus, this.options.clock())) {
+			this.opener.admitted(this.options);
+			this.reason = "";
+			this.passed = true;
+			release();
+		}
+	}
+
+}

@@ -1,0 +1,80 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+
+/** What a replica does next with its member. {@link Decision} chooses it. */
+sealed interface StartAction {
+
+	/** All is as it should be. */
+	StartAction NONE = new Wait("", false);
+
+	/** Returns why, as a text for the operator. */
+	String reason();
+
+	/**
+	 * Does nothing, since the situation changes by itself.
+	 *
+	 * @param reason what is waited for, or nothing
+	 * @param forLocation whether the backup location has to be read
+	 */
+	record Wait(String reason, boolean forLocation) implements StartAction {
+	}
+
+	/**
+	 * Does nothing, since every step could lose writes.
+	 *
+	 * @param reason the doubt, and how the operator can decide
+	 * @param forLocation whether the backup location has to be read again
+	 */
+	record Refuse(String reason, boolean forLocation) implements StartAction {
+	}
+
+	/** Forms a new cluster with the other voters, empty or from the configured file. */
+	record Form(String reason) implements StartAction {
+	}
+
+	/** Begins alone with the newest backup. Forms a new cluster if there is none. */
+	record Restore(String reason) implements StartAction {
+	}
+
+	/** Starts the member that the leader has added. */
+	record Join(String reason, List<Member> members) implements StartAction {
+	}
+
+	/**
+	 * Starts the member with its data.
+	 *
+	 * @param reason why
+	 * @param admitted whether its cluster is serving already
+	 */
+	record Resume(String reason, boolean admitted) implements StartAction {
+	}
+
+	/** Continues alone with the data. */
+	record Force(String reason) implements StartAction {
+	}
+
+	/** Closes the member, whose data cannot be used in the cluster. The data is kept. */
+	record Leave(String reason) implements StartAction {
+	}
+
+	/** Asks the other history to replace this one, as the operator has decided. */
+	record Yield(String reason) implements StartAction {
+	}
+
+	/** Lets the leader remove the member. */
+	record Release(String reason) implements StartAction {
+	}
+
+	/**
+	 * Moves the data away, so that the replica can join again.
+	 *
+	 * @param reason why
+	 * @param loss whether it has writes that the cluster has given up
+	 */
+	record SetAside(String reason, boolean loss) implements StartAction {
+	}
+
+}

@@ -1,0 +1,45 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.util.List;
+
+import dev.kvserver.server.backup.History;
+
+/**
+ * What a starting server knows of its backup location.
+ *
+ * @param pending whether the location has neither responded nor failed yet
+ * @param owners its owners; none if it is empty, unreachable or not configured
+ */
+public record LocationView(boolean pending, List<Owner> owners) {
+
+	/** There is nothing to compare with. */
+	public static final LocationView NONE = new LocationView(false, List.of());
+
+	/** The location is being read. */
+	public static final LocationView PENDING = new LocationView(true, List.of());
+
+	/**
+	 * A server or cluster whose history ends at the location.
+	 *
+	 * @param timeline the name of its timeline
+	 * @param history its writes
+	 * @param presence whether it still runs
+	 */
+	public record Owner(String timeline, History history, Presence presence) {
+	}
+
+	/** Whether an owner still runs. */
+	public enum Presence {
+
+		/** It was not probed, or still has time to respond. */
+		UNKNOWN,
+
+		/** It has responded. */
+		ALIVE,
+
+		/** It has stopped in order, or has not responded in time. */
+		GONE
+
+	}
+
+}

@@ -1,0 +1,134 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
+import dev.kvserver.server.backup.History;
+
+/**
+ * Whether data may be served, given what its backup location has. Every start passes this
+ * pure function, wherever its data comes from: a server does not serve less than the
+ * location has, and does not take the location from an owner that runs.
+ */
+public sealed interface StartAdmission {
+
+	/** How messages name the option that decides between two histories. */
+	static String discardOption(String branch) {
+		return "'kv.server.store.discard-history=" + branch + "' (etcd: --discard-history)";
+	}
+
+	/** Whether the operator has named a branch that only the first history has. */
+	static boolean discards(Collection<String> branches, History history, History kept) {
+		return branches.stream().anyMatch((branch) -> history.hasBranch(branch) && !kept.hasBranch(branch));
+	}
+
+	/**
+	 * Decides.
+	 * @param own the writes of the data
+	 * @param recovering whether the data was forced or restored, and needs a recovery
+	 * @param discarded the branches whose loss the operator has accepted
+	 * @param location what is known of the location
+	 */
+	static StartAdmission of(History own, boolean recovering, Collection<String> discarded, LocationView location) {
+		List<LocationView.Owner> owners = location.owners();
+		List<History> histories = owners.stream().map(LocationView.Owner::history).toList();
+		boolean newcomer = recovering
+				|| histories.stream().noneMatch((each) -> each.id() == own.id() && own.contains(each));
+		StartAdmission takeOver = (newcomer || location.pending()) ? ofTakeOver(location) : new Granted();
+		if (!(takeOver instanceof Granted)) {
+			return takeOver;
+		}
+		List<History> replaced = histories.stream()
+			.filter((each) -> !own.contains(each) && discards(discarded, each, own))
+			.toList();
+		// One of two rivals goes on with its own timeline, and its backups report that.
+		if (!owners.isEmpty() && replaced.isEmpty() && histories.stream().noneMatch(own::contains)) {
+			return behind(own, owners.get(owners.size() - 1));
+		}
+		long known = histories.stream().mapToLong(History::revision).max().orElse(0);
+		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known) : new Granted();
+	}
+
+	/** Decides whether a new history may begin at a location. */
+	static StartAdmission ofTakeOver(LocationView location) {
+		for (LocationView.Owner owner : location.owners()) {
+			if (owner.presence() == LocationView.Presence.ALIVE) {
+				return new Refused(
+						"Another server or cluster is running, and writes the timeline " + owner.timeline()
+								+ " to the backup location",
+						"To start with a copy of its data, set 'kv.backup.restore=read-only' (etcd: --backup-restore). "
+								+ "Otherwise, give this one its own 'kv.backup.location' (etcd: --backup-location). "
+								+ "If it is to replace the other one, stop that first");
+			}
+			if (owner.presence() == LocationView.Presence.UNKNOWN) {
+				return new Pending("Waiting to learn whether the owner of the timeline " + owner.timeline()
+						+ " at the backup location still runs");
+			}
+		}
+		return location.pending() ? new Pending("Reading the backup location") : new Granted();
+	}
+
+	private static StartAdmission behind(History own, LocationView.Owner owner) {
+		String problem = "The backup has writes that this server lacks: the timeline " + owner.timeline()
+				+ " ends at revision " + owner.history().revision() + (own.isBlank() ? ", and this server has no data"
+						: ", and the data here at revision " + own.revision());
+		if (!owner.history().contains(own)) {
+			problem += ". The backup lacks writes of this server, too";
+		}
+		return new Refused(problem,
+				"To continue with the backup, move the data directories of all members away, remove "
+						+ "the options that force a cluster or restore a file, and set 'kv.backup.restore=if-empty' "
+						+ "(etcd: --backup-restore). To give those writes up, set "
+						+ discardOption(owner.history().branch(own)));
+	}
+
+	/** The data may be served. */
+	record Granted() implements StartAdmission {
+	}
+
+	/**
+	 * The location has to be read again.
+	 *
+	 * @param reason what is waited for
+	 */
+	record Pending(String reason) implements StartAdmission {
+	}
+
+	/**
+	 * The operator has to decide.
+	 *
+	 * @param problem why the data is not served
+	 * @param action what can be done
+	 */
+	record Refused(String problem, String action) implements StartAdmission {
+
+		public String message() {
+			return this.problem + ". " + this.action;
+		}
+
+	}
+
+	/**
+	 * The data may be served when its revision is above all that were given out.
+	 *
+	 * @param replaced the histories whose loss was accepted
+	 * @param knownRevision the highest revision of any other history
+	 */
+	record Recovery(List<History> replaced, long knownRevision) implements StartAdmission {
+
+		/** Returns the entry of the log, which begins the epoch with a random id. */
+		public RecoveryRequest request(History own, boolean forced, long id, Instant now) {
+			return RecoveryRequest.newBuilder()
+				.setPreviousId(own.id())
+				.setId(id)
+				.setRevision(History.safeRevision(Math.max(own.revision(), this.knownRevision), now))
+				.setForcedMillis(forced ? now.toEpochMilli() : 0)
+				.addAllReplaced(this.replaced.stream().map(History::encode).toList())
+				.build();
+		}
+
+	}
+
+}

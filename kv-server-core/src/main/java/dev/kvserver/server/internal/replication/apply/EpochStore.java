@@ -1,0 +1,109 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.function.Consumer;
+
+import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
+import dev.kvserver.proto.replicapb.EpochState;
+import dev.kvserver.server.backup.History;
+import dev.kvserver.server.internal.replication.log.LogEntry;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.storage.EpochPosition;
+import dev.kvserver.server.internal.store.storage.Storage;
+import dev.kvserver.server.internal.store.storage.StoredEpochs;
+
+/**
+ * The {@link History} of the replicated state. The first entry of each term has a random
+ * number in its field {@code ID}, which begins an epoch. The apply thread changes it, and
+ * any thread can read it.
+ */
+public final class EpochStore {
+
+	private final MvccStore store;
+
+	private long otherWrites;
+
+	private EpochState state;
+
+	private long term;
+
+	private volatile EpochPosition published;
+
+	private Consumer<EpochPosition> listener = (position) -> {
+	};
+
+	/** Loads the epochs, after the keys. Blocks on the disk. */
+	public EpochStore(Storage storage, MvccStore store) {
+		this.store = store;
+		this.otherWrites = StoredEpochs.readOtherWrites(storage);
+		this.state = StoredEpochs.read(storage);
+		this.term = store.view().appliedTerm();
+		if (store.view().appliedIndex() > 0) {
+			beginUnrecorded();
+		}
+		this.published = position();
+	}
+
+	/** Returns the position that readers see. */
+	public EpochPosition published() {
+		return this.published;
+	}
+
+	/** Sets what learns of writes before their callers do. Called before the replay. */
+	public void reportTo(Consumer<EpochPosition> next) {
+		this.listener = next;
+		next.accept(this.published);
+	}
+
+	private EpochPosition position() {
+		return new EpochPosition(this.state, this.store.revision(), this.otherWrites);
+	}
+
+	void applying(LogEntry entry) {
+		if (entry.term() == this.term) {
+			return;
+		}
+		this.term = entry.term();
+		long id = entry.request().getID();
+		if (id != 0) {
+			History ended = position().history();
+			begin((ended.id() != 0) ? ended : ended.withId(id), id, this.state.getRecoveryDue());
+		}
+		else {
+			beginUnrecorded();
+		}
+	}
+
+	/** Data of a version without epochs must get the same id on all members. */
+	private void beginUnrecorded() {
+		if (this.state.equals(EpochState.getDefaultInstance())) {
+			this.state = EpochState.newBuilder().setEnded(History.BLANK.withId(1).then(0, 1, 1).epochs()).build();
+		}
+	}
+
+	/** Counts a write that the revision may not show. */
+	void countWrite() {
+		StoredEpochs.putOtherWrites(this.store.batch(), ++this.otherWrites);
+	}
+
+	void recover(RecoveryRequest recovery) {
+		History before = position().history();
+		History after = before.after(recovery);
+		if (after.id() != before.id()) {
+			this.store.skipTo(after.revision());
+			begin(after, after.id(), false);
+		}
+	}
+
+	private void begin(History ended, long id, boolean recoveryDue) {
+		this.state = EpochState.newBuilder().setEnded(ended.epochs()).setOpenId(id).setRecoveryDue(recoveryDue).build();
+		this.otherWrites = 0;
+		StoredEpochs.put(this.store.batch(), this.state);
+		StoredEpochs.putOtherWrites(this.store.batch(), 0);
+	}
+
+	void publish() {
+		this.published = position();
+		this.listener.accept(this.published);
+	}
+
+}

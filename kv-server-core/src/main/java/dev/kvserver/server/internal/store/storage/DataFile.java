@@ -1,0 +1,88 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Everything that a data directory can contain. */
+public enum DataFile {
+
+	/** The format and the ids, see {@link MetaFile}. */
+	META("meta", true),
+
+	/** The log, unless another directory is configured. */
+	LOG("log", true),
+
+	/** The store. */
+	DATABASE("db", true),
+
+	/** A checkpoint of the index, for a faster start. It may be deleted. */
+	INDEX("index", true),
+
+	/** When the store had which revision, for compactions. It may be deleted. */
+	TIMES("times", true),
+
+	/** When revisions were applied, for the console. It may be deleted. */
+	APPLIED("applied", true),
+
+	/** The snapshots that members send to each other. */
+	SNAPSHOT("snapshot", true),
+
+	/** What a member has promised, see {@link ProgressFiles}. The store has a copy. */
+	PROGRESS("progress", true),
+
+	/** The writes that a member has applied, see {@link HistoryFile}. */
+	HISTORY("history", true),
+
+	/** Exists while data is being restored, and if that was interrupted. */
+	RESTORE("restore", true),
+
+	/** The ids of the members without which a cluster is being forced. */
+	FORCED("forced", true),
+
+	/** The name in a request to force a cluster that has been dealt with. */
+	FORCE_DONE("force-done", false),
+
+	/** The data of former members, each in a directory that is named after the time. */
+	SET_ASIDE("set-aside", false),
+
+	/** The temporary files of backups. They may be deleted. */
+	BACKUP_WORK("backup-work", false),
+
+	/** Held while a server runs. The directory of the log has one as well. */
+	LOCK("LOCK", false),
+
+	/** Created by some file systems in their root directory. */
+	LOST_AND_FOUND("lost+found", false);
+
+	private final String fileName;
+
+	private final boolean data;
+
+	DataFile(String fileName, boolean data) {
+		this.fileName = fileName;
+		this.data = data;
+	}
+
+	public String fileName() {
+		return this.fileName;
+	}
+
+	public Path in(Path directory) {
+		return directory.resolve(this.fileName);
+	}
+
+	/** Whether a file is a part of the data, or is about to replace such a part. */
+	static boolean isData(Path file) {
+		return Stream.of(values()).anyMatch((each) -> each.data && each.is(file));
+	}
+
+	/** Whether a directory without data can contain a file. */
+	static boolean outlivesData(Path file) {
+		return Stream.of(values()).anyMatch((each) -> !each.data && each.is(file));
+	}
+
+	private boolean is(Path file) {
+		return file.endsWith(this.fileName) || file.endsWith(this.fileName + ".tmp");
+	}
+
+}

@@ -1,0 +1,58 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.time.Instant;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.backup.History;
+
+/**
+ * What a data directory contains, as far as that can be seen without opening it.
+ *
+ * @param kind whose data it is
+ * @param identity the ids, {@code null} if they are missing or damaged
+ * @param progress what a member has promised, {@code null} if that is missing or damaged
+ * @param history the writes that a member with autopilot has applied; blank if unknown
+ * @param lastWrite when it has applied the last of them
+ * @param forcing whether a cluster is being forced with this data
+ * @param forceDone the name in a request to force that has been dealt with, or nothing
+ */
+public record DirectoryState(Kind kind, @Nullable MemberIdentity identity, @Nullable MemberProgress progress,
+		History history, Instant lastWrite, boolean forcing, String forceDone) {
+
+	/** The state of a server without a data directory. */
+	public static final DirectoryState NONE = new DirectoryState(Kind.EMPTY, null, null, History.BLANK, Instant.EPOCH,
+			false, "");
+
+	/** Whether it belongs to a member of a cluster, even if a part of it was lost. */
+	public boolean isOfMember() {
+		return this.kind == Kind.MEMBER || this.kind == Kind.WAITING;
+	}
+
+	/** Whether it has entries of a log, or may have had some before it was damaged. */
+	public boolean hasData() {
+		return (this.kind == Kind.MEMBER || this.kind == Kind.SINGLE)
+				&& (this.progress == null || this.progress.hasEntries());
+	}
+
+	/** Whose data a directory has. */
+	public enum Kind {
+
+		/** No server has completed its first start with it. */
+		EMPTY,
+
+		/** A restore was interrupted. */
+		RESTORING,
+
+		/** A member waits for the others of a new cluster, and has promised nothing. */
+		WAITING,
+
+		/** A single server has used it. */
+		SINGLE,
+
+		/** A member of a cluster has used it. */
+		MEMBER
+
+	}
+
+}

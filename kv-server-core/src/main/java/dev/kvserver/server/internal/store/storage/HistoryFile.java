@@ -1,0 +1,125 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.zip.CRC32C;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.replicapb.EpochState;
+import dev.kvserver.server.backup.History;
+
+/**
+ * Keeps the furthest {@link History} that a member has applied. Its store lacks the last
+ * writes after a crash, and cannot be read while the member is closed or damaged.
+ * <p>
+ * The file is replaced when an epoch begins. Each batch of writes overwrites its head,
+ * without a sync. So after a power failure it can be behind, but never ahead.
+ * <p>
+ * One thread writes, and blocks on the disk. Any thread can call {@link #history()}.
+ */
+public final class HistoryFile implements AutoCloseable {
+
+	/**
+	 * The end of the open epoch, the time, the checksum of the rest and that of the head.
+	 */
+	private static final int HEAD_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
+
+	private final Disk disk;
+
+	private final Path path;
+
+	private final Clock clock;
+
+	private volatile Content content;
+
+	/** None until the member has passed what the file had at its start. */
+	private @Nullable DiskFile file;
+
+	private int stateChecksum;
+
+	public HistoryFile(Disk disk, Path path, Clock clock) {
+		this.disk = disk;
+		this.path = path;
+		this.clock = clock;
+		this.content = read(disk, path);
+	}
+
+	/** A file that is missing or damaged proves no write. */
+	static Content read(Disk disk, Path path) {
+		if (!disk.exists(path)) {
+			return Content.NONE;
+		}
+		ByteBuffer in = disk.read(path);
+		int checked = HEAD_BYTES - Integer.BYTES;
+		if (in.limit() < HEAD_BYTES || in.getInt(checked) != checksum(in.slice(0, checked))) {
+			return Content.NONE;
+		}
+		ByteBuffer state = in.slice(HEAD_BYTES, in.limit() - HEAD_BYTES);
+		try {
+			return (in.getInt(checked - Integer.BYTES) != checksum(state.duplicate())) ? Content.NONE
+					: new Content(new EpochPosition(EpochState.parseFrom(state), in.getLong(), in.getLong()),
+							Instant.ofEpochMilli(in.getLong()));
+		}
+		catch (InvalidProtocolBufferException ex) {
+			return Content.NONE;
+		}
+	}
+
+	public History history() {
+		return this.content.position.history();
+	}
+
+	/** Notes a position, unless the member only repeats its log. */
+	public void write(EpochPosition position) {
+		EpochPosition last = this.content.position;
+		if ((this.file == null) ? history().contains(position.history())
+				: position.revision() == last.revision() && (position.otherWrites() == 0 || position.equals(last))) {
+			return;
+		}
+		this.content = new Content(position, this.clock.now());
+		if (this.file != null && position.state().getOpenId() == last.state().getOpenId()) {
+			this.file.write(head(0).flip(), 0);
+			return;
+		}
+		close();
+		byte[] state = position.state().toByteArray();
+		this.stateChecksum = checksum(ByteBuffer.wrap(state));
+		this.disk.replace(this.path, head(state.length).put(state).flip());
+		this.file = this.disk.open(this.path);
+	}
+
+	private ByteBuffer head(int furtherBytes) {
+		ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + furtherBytes)
+			.putLong(this.content.position.revision())
+			.putLong(this.content.position.otherWrites())
+			.putLong(this.content.written.toEpochMilli())
+			.putInt(this.stateChecksum);
+		return out.putInt(checksum(out.slice(0, out.position())));
+	}
+
+	private static int checksum(ByteBuffer bytes) {
+		CRC32C crc = new CRC32C();
+		crc.update(bytes);
+		return (int) crc.getValue();
+	}
+
+	@Override
+	public void close() {
+		if (this.file != null) {
+			this.file.close();
+			this.file = null;
+		}
+	}
+
+	record Content(EpochPosition position, Instant written) {
+
+		static final Content NONE = new Content(new EpochPosition(EpochState.getDefaultInstance(), 1, 0),
+				Instant.EPOCH);
+
+	}
+
+}

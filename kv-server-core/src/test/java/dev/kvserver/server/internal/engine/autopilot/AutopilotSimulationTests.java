@@ -1,0 +1,56 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.util.List;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.Simulations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Runs the decisions of the autopilot in {@link ClusterSimulation}s, as Kafka's
+ * {@code RaftEventSimulationTest} does for its Raft.
+ */
+class AutopilotSimulationTests {
+
+	private final Logger engine = (Logger) LoggerFactory.getLogger("dev.kvserver.server.internal.engine");
+
+	/** A failure has a trace of its own. */
+	@BeforeEach
+	void silence() {
+		this.engine.setLevel(Level.OFF);
+	}
+
+	@AfterEach
+	void logAgain() {
+		this.engine.setLevel(null);
+	}
+
+	@Test
+	void noStepDiscardsWritesAndTheAdviceLeadsToOneCluster() {
+		Simulations.run(400, (seed) -> {
+			ClusterSimulation simulation = new ClusterSimulation(seed);
+			// The simulated operator cannot restore by hand.
+			assertThat(simulation.run()).as(() -> String.join("\n", simulation.trace()))
+				.matches("|.*Two clusters have written to the location.*");
+		});
+	}
+
+	@Test
+	void aSeedRepeatsARun() {
+		Simulations.run(2, (seed) -> assertThat(trace(seed)).isEqualTo(trace(seed)));
+	}
+
+	private static List<String> trace(long seed) {
+		ClusterSimulation simulation = new ClusterSimulation(seed);
+		simulation.run();
+		return simulation.trace();
+	}
+
+}
