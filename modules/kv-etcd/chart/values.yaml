@@ -38,7 +38,7 @@ restore:
   file: ""
   # A volume that all pods can read, such as {persistentVolumeClaim: {claimName: backups}}.
   volume: {}
-  # How much the revision is increased, so that clients do not miss events. Also compacts the history.
+  # How much the revision is increased before the autopilot raises it to a safe one.
   bumpRevision: 0
 
 # How members recognize each other. By default, by a secret that is generated at the installation.

@@ -142,6 +142,11 @@ public record History(Epochs epochs) {
 		return !contains(other) && !other.contains(this);
 	}
 
+	/** Whether neither continues the other, even if the loss of one was accepted. */
+	public boolean hasPartedFrom(History other) {
+		return !continues(other) && !other.continues(this);
+	}
+
 	private static boolean reaches(List<Epoch> epochs, Epoch goal) {
 		return end(epochs, goal.getId()) >= end(goal);
 	}

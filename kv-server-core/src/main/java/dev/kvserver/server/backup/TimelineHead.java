@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param sequence a number that changes whenever the owner writes
  * @param responseTime the time within which a living owner writes after a
  * {@linkplain KvBackup#probe probe}; zero if it has stopped in order
+ * @param damaged whether its manifest is lost. No server contains the history then
  */
-public record TimelineHead(String name, History history, long sequence, Duration responseTime) {
+public record TimelineHead(String name, History history, long sequence, Duration responseTime, boolean damaged) {
 }

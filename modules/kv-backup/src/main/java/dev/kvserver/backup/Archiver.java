@@ -95,7 +95,7 @@ final class Archiver {
 		if (own == null && uploading) {
 			readOthers(true);
 			// The timeline can be ahead because another member leads now.
-			if (!this.source.owner().single()) {
+			if (!this.source.owner().single() && this.source.leadingTerm() != 0) {
 				this.source.catchUp();
 			}
 			own = findOwn();
@@ -151,10 +151,11 @@ final class Archiver {
 	}
 
 	/**
-	 * Makes the next round note that the owner has stopped, so that no successor waits.
+	 * Notes that the owner has stopped, so that no successor waits.
 	 */
-	synchronized void resign() {
+	synchronized void resign() throws IOException {
 		this.responseTime = Duration.ZERO;
+		run(true);
 	}
 
 	private History history() {

@@ -124,8 +124,7 @@ final class Catalog {
 		History unknown = History.BLANK.then(last.name().hashCode(), requireNonNull(last.end()).position().revision(),
 				0);
 		History history = heads().stream().map(Manifest::history).reduce(unknown, History::replacing);
-		return List
-			.of(new TimelineHead(last.name() + " (its manifest is missing or damaged)", history, 0, Duration.ZERO));
+		return List.of(new TimelineHead(last.name(), history, 0, Duration.ZERO, true));
 	}
 
 	private List<Manifest> heads() {

@@ -105,7 +105,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	}
 
 	TimelineHead asHead() {
-		return new TimelineHead(this.name, history(), this.writer.sequence, this.writer.responseTime);
+		return new TimelineHead(this.name, history(), this.writer.sequence, this.writer.responseTime, false);
 	}
 
 	History history() {

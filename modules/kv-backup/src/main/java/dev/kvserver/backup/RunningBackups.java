@@ -101,11 +101,7 @@ final class RunningBackups implements KvBackup.Running {
 		boolean uploading = term != 0 || (last && this.roundTerm > 0);
 		Parts open = open();
 		BackupSource.Backlog backlog = backlog(open.archiver().current());
-		boolean resigning = last && this.source.owner().single();
-		if (resigning) {
-			open.archiver().resign();
-		}
-		if (last ? uploading && (resigning || backlog != null || this.roundTerm < 0)
+		if (last ? uploading && (backlog != null || this.roundTerm < 0)
 				: retry || term != this.roundTerm || isDue(backlog)) {
 			this.roundNanos = System.nanoTime();
 			// A directory that vanishes later has probably been unmounted.
@@ -124,6 +120,9 @@ final class RunningBackups implements KvBackup.Running {
 			open.keeper().uploadSnapshot(manifest.name());
 		}
 		this.finished = last;
+		if (last && uploading && this.source.owner().single()) {
+			open.archiver().resign();
+		}
 	}
 
 	private Duration probeInterval() {

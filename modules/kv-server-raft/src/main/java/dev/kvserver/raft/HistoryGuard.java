@@ -127,9 +127,7 @@ final class HistoryGuard implements RaftServerService {
 
 	/** Either member can be behind the other one. */
 	private boolean hasParted(String group) {
-		History mine = this.history.get();
-		History theirs = Named.parseHistory(group);
-		return !mine.continues(theirs) && !theirs.continues(mine);
+		return this.history.get().hasPartedFrom(Named.parseHistory(group));
 	}
 
 	private boolean isComplete(RequestVoteRequest candidate) {

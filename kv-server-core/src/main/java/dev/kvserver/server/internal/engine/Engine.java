@@ -248,8 +248,9 @@ public final class Engine implements AutoCloseable {
 	 */
 	public void recover(History other, StartAdmission.Recovery recovery) {
 		Recoveries.catchUp(consensus());
-		if (!history().contains(other)) {
-			Recoveries.propose(recovery, false, this.state, consensus(), clock());
+		History own = history();
+		if (!own.contains(other)) {
+			Recoveries.propose(own, recovery, false, this.state, consensus(), clock());
 		}
 	}
 

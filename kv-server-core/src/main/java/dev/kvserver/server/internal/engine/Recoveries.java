@@ -40,9 +40,8 @@ final class Recoveries {
 	}
 
 	/** Returns {@code false} if the recovery of another member has come first. */
-	static boolean propose(StartAdmission.Recovery recovery, boolean forced, ReplicatedState state, Consensus consensus,
-			Clock clock) {
-		History own = state.epochs().published().history();
+	static boolean propose(History own, StartAdmission.Recovery recovery, boolean forced, ReplicatedState state,
+			Consensus consensus, Clock clock) {
 		RecoveryRequest request = recovery.request(own, forced, new SecureRandom().nextLong(), clock.now());
 		CompletableFuture<Message> done = new CompletableFuture<>();
 		consensus.proposer()

@@ -71,7 +71,8 @@ final class StartCheck implements Agent {
 		// Without the autopilot, a forced cluster keeps its revision, as in etcd.
 		this.forced = launch.force() && options.cluster().autopilot() != null;
 		this.location.forget();
-		this.passed = launch.admitted() || decide(this.location.view()) instanceof StartAdmission.Granted;
+		this.passed = launch.admitted()
+				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
 	}
 
 	boolean hasPassed() {
@@ -124,7 +125,8 @@ final class StartCheck implements Agent {
 	 */
 	void complete() {
 		while (!this.passed) {
-			take(this.location.await(this::decide));
+			EpochPosition position = this.state.epochs().published();
+			take(position, this.location.await((view) -> decide(position, view)));
 		}
 	}
 
@@ -140,7 +142,8 @@ final class StartCheck implements Agent {
 			if (!view.pending()) {
 				Recoveries.catchUp(this.consensus);
 			}
-			take(decide(view));
+			EpochPosition position = this.state.epochs().published();
+			take(position, decide(position, view));
 		}
 		catch (CompletionException ex) {
 			logger.debug("The cluster has lost its leader. The check of the data is repeated", ex);
@@ -153,13 +156,12 @@ final class StartCheck implements Agent {
 		return this.passed ? Long.MAX_VALUE : this.refused ? TimeUnit.SECONDS.toNanos(1) : INTERVAL_NANOS;
 	}
 
-	private StartAdmission decide(LocationView view) {
-		EpochPosition position = this.state.epochs().published();
+	private StartAdmission decide(EpochPosition position, LocationView view) {
 		return StartAdmission.of(position.history(), this.forced || position.state().getRecoveryDue(),
 				this.options.store().discardedBranches(), view);
 	}
 
-	private void take(StartAdmission admission) {
+	private void take(EpochPosition position, StartAdmission admission) {
 		this.refused = admission instanceof StartAdmission.Refused;
 		if (admission instanceof StartAdmission.Refused refusal) {
 			if (!refusal.message().equals(this.reason)) {
@@ -172,8 +174,8 @@ final class StartCheck implements Agent {
 			this.reason = pending.reason();
 			this.location.refresh();
 		}
-		else if (!(admission instanceof StartAdmission.Recovery recovery)
-				|| Recoveries.propose(recovery, this.forced, this.state, this.consensus, this.options.clock())) {
+		else if (!(admission instanceof StartAdmission.Recovery recovery) || Recoveries.propose(position.history(),
+				recovery, this.forced, this.state, this.consensus, this.options.clock())) {
 			this.opener.admitted(this.options);
 			this.reason = "";
 			this.passed = true;

@@ -73,6 +73,9 @@ final class Decision {
 		if (decision.isDiscarded() || decision.survey.others().anyMatch(decision::hasReplacedThis)) {
 			return new StartAction.Leave("another history takes the place of its own");
 		}
+		if (now.own().directory().forcing() && decision.self.getLeaderId() == 0 && decision.leader != null) {
+			return new StartAction.Leave("the others have a leader, although this member has begun to force a cluster");
+		}
 		return now.own().open() ? decision.withMember() : decision.withStoredData();
 	}
 
@@ -102,6 +105,9 @@ final class Decision {
 		}
 		if (this.now.superseded().compareTo(this.peers.electionTimeout().multipliedBy(ELECTIONS_SUPERSEDED)) > 0) {
 			return new StartAction.Leave(UNLISTED);
+		}
+		if (this.leader == null && this.history.isBlank() && this.survey.others().anyMatch(Survey::leads)) {
+			return new StartAction.Leave("it has no writes, and the others have formed another cluster");
 		}
 		return (this.leader == null && this.self.getLeaderId() == 0 && !this.self.getForcing())
 				? ForceDecision.of(this.now, StartAction.NONE) : StartAction.NONE;

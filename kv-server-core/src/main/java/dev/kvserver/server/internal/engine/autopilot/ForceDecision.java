@@ -31,6 +31,10 @@ final class ForceDecision {
 		if (!survey.self().getHasData() || !(now.isNamedToForce() || isChosen(survey)) || survey.hasMajority()) {
 			return otherwise;
 		}
+		String leaders = Survey.names(survey.others().filter(Survey::leads));
+		if (!leaders.isEmpty()) {
+			return refuse(leaders + " leads a cluster with another id");
+		}
 		for (Map.Entry<String, Survey.Silence> silent : survey.silent().entrySet()) {
 			if (silent.getValue().isRefusal()) {
 				return refuse(("a server at %s is alive, and may have a majority: %s. Mend that, and remove %s. "

@@ -94,7 +94,9 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 		state.setLastRead(this.progressRead);
 		MemberProgress known = this.progress;
 		if (known != null) {
-			state.setLastTerm(known.lastTerm()).setLastIndex(known.lastIndex());
+			state.setLastTerm(known.lastTerm())
+				.setLastIndex(known.lastIndex())
+				.setLogId(known.history().confirmed() ? known.history().id() : 0);
 		}
 		if (engine != null && engine.isUp()) {
 			describe(engine, state);

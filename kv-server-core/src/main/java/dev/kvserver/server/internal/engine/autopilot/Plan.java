@@ -98,6 +98,9 @@ final class Plan {
 			return Optional.of(new Step(Action.PROMOTE, learner, "which has caught up"));
 		}
 		boolean blocks = add().isPresent() || this.members.stream().anyMatch(this::isLost);
+		if (blocks && this.survey.withSpares() && this.survey.isSpare(learner) && !this.survey.isWanted(learner)) {
+			return Optional.of(new Step(Action.REMOVE, learner, "which is beyond the size of the cluster"));
+		}
 		return (blocks && isSilent(learner, (silence) -> silence.duration().compareTo(GONE) >= 0))
 				? Optional.of(new Step(Action.REMOVE, learner, "which does not run and holds up others"))
 				: Optional.empty();

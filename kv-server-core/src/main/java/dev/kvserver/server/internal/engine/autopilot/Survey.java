@@ -93,44 +93,67 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 			.orElse(null);
 	}
 
-	/** Within one history, logs are compared as in an election. */
+	/** Logs with the same identity are compared as in an election. */
 	static boolean isAhead(ReplicaState replica, ReplicaState other) {
-		if (history(replica).id() != history(other).id() || history(replica).divergesFrom(history(other))) {
+		if (!hasSameLog(replica, other) || history(replica).hasPartedFrom(history(other))) {
 			return !history(other).contains(history(replica));
 		}
 		return (replica.getLastTerm() != other.getLastTerm()) ? replica.getLastTerm() > other.getLastTerm()
 				: replica.getLastIndex() > other.getLastIndex();
 	}
 
-	/** Returns the voting members, or the configured ones while no member runs. */
-	private List<Member> voters() {
-		List<Member> members = self().getRunning() ? self().getMembersList() : members();
-		return members.isEmpty() ? self().getVotersList().stream().map(Survey::asMember).toList()
-				: members.stream().filter((each) -> !each.getIsLearner()).toList();
+	/**
+	 * Returns the voters that a replica knows, or the configured ones if it does not run.
+	 */
+	private List<Member> voters(ReplicaState replica) {
+		return (replica.getMembersCount() > 0)
+				? replica.getMembersList().stream().filter((each) -> !each.getIsLearner()).toList()
+				: self().getVotersList().stream().map(Survey::asMember).toList();
 	}
 
-	/** Whether a majority responds with usable data of this history. */
+	/**
+	 * Whether the replicas that respond can elect a leader for the history of this one.
+	 */
 	boolean hasMajority() {
-		List<Member> voters = voters();
-		return 2 * voters.stream().filter(this::hasData).count() > voters.size();
+		return holders().filter((each) -> !each.getVacant() && !history(each).divergesFrom(history(self())))
+			.anyMatch((candidate) -> {
+				List<Member> voters = voters(candidate);
+				return voters.stream().anyMatch((voter) -> is(candidate, voter))
+						&& 2 * voters.stream().filter((voter) -> votesFor(voter, candidate)).count() > voters.size();
+			});
 	}
 
 	/**
 	 * Silence proves nothing: only a replica that responds can show a member to be lost.
 	 */
 	boolean isMajorityLost() {
-		List<Member> voters = voters();
-		long lost = voters.stream()
-			.filter((voter) -> !hasData(voter)
-					&& this.replicas.stream().anyMatch((each) -> isAt(voter, each.getPlace())))
-			.count();
-		return !voters.isEmpty() && 2 * lost >= voters.size()
-				&& this.silent.values().stream().noneMatch(Silence::isRefusal);
+		ReplicaState newest = newest();
+		if (newest == null || others().anyMatch(Survey::leads)
+				|| this.silent.values().stream().anyMatch(Silence::isRefusal)) {
+			return false;
+		}
+		List<Member> voters = voters(newest);
+		List<Member> responding = voters.stream()
+			.filter((voter) -> this.replicas.stream().anyMatch((each) -> isAt(voter, each.getPlace())))
+			.toList();
+		long lost = responding.stream().filter((voter) -> !votesFor(voter, newest)).count();
+		return !voters.isEmpty() && (2 * lost >= voters.size() || (responding.equals(voters) && !hasMajority()));
 	}
 
-	private boolean hasData(Member voter) {
-		return holders().anyMatch((each) -> !each.getVacant() && !history(each).divergesFrom(history(self()))
-				&& ((voter.getID() != 0) ? each.getMemberId() == voter.getID() : isAt(voter, each.getPlace())));
+	private boolean votesFor(Member voter, ReplicaState candidate) {
+		return holders().filter((each) -> is(each, voter))
+			.filter((each) -> !each.getVacant() && !history(each).hasPartedFrom(history(candidate)))
+			.anyMatch((each) -> !each.getLastRead() || !candidate.getLastRead()
+					|| (hasSameLog(each, candidate) && !isAhead(each, candidate)));
+	}
+
+	/** A configured voter has no id. */
+	private static boolean is(ReplicaState replica, Member voter) {
+		return (voter.getID() != 0) ? replica.getMemberId() == voter.getID() : isAt(voter, replica.getPlace());
+	}
+
+	private static boolean hasSameLog(ReplicaState replica, ReplicaState other) {
+		return replica.getLogId() == other.getLogId() || replica.getLogId() == 0 || other.getLogId() == 0;
 	}
 
 	/**

@@ -50,7 +50,7 @@ public final class LocationReader {
 	/** When the last reading has begun or ended. */
 	private long readNanos;
 
-	private boolean warned;
+	private String warning = "";
 
 	/** Takes {@code null} for a server without backups. */
 	public LocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
@@ -126,7 +126,7 @@ public final class LocationReader {
 			long beginNanos = this.clock.nanoTime();
 			for (TimelineHead head : location.heads()) {
 				owners.add(new LocationView.Owner(head.name(), head.history(),
-						presence(location, head, probing, beginNanos)));
+						presence(location, head, probing, beginNanos), head.damaged()));
 			}
 			end(new LocationView(false, owners));
 		}
@@ -150,8 +150,9 @@ public final class LocationReader {
 				location.probe(this.self);
 			}
 			catch (RuntimeException ex) {
-				// A server that cannot write there cannot disturb the owner, either.
-				logger.debug("The owner of the backups could not be probed", ex);
+				// An owner that was not asked must not count as gone.
+				warnOnce("its owner cannot be asked whether it runs. " + ex.getMessage());
+				return presence;
 			}
 			this.probes.put(head.name(), new Probe(head.sequence(), this.clock.nanoTime(), presence));
 		}
@@ -160,11 +161,15 @@ public final class LocationReader {
 
 	/** What the location was seen to have stays true when it fails. */
 	private synchronized LocationView unreachable(String reason) {
-		if (!this.warned) {
-			this.warned = true;
-			logger.warn("The data of this server cannot be compared with its backups now: {}", reason);
-		}
+		warnOnce(reason);
 		return this.view.pending() ? LocationView.NONE : this.view;
+	}
+
+	private synchronized void warnOnce(String reason) {
+		if (!reason.equals(this.warning)) {
+			this.warning = reason;
+			logger.warn("The data of this server cannot be compared with its backup location now: {}", reason);
+		}
 	}
 
 	private synchronized void end(LocationView result) {

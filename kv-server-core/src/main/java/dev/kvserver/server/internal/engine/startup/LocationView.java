@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.startup;
 import java.util.List;
 
 import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.TimelineHead;
 
 /**
  * What a starting server knows of its backup location.
@@ -24,8 +25,9 @@ public record LocationView(boolean pending, List<Owner> owners) {
 	 * @param timeline the name of its timeline
 	 * @param history its writes
 	 * @param presence whether it still runs
+	 * @param damaged see {@link TimelineHead#damaged()}
 	 */
-	public record Owner(String timeline, History history, Presence presence) {
+	public record Owner(String timeline, History history, Presence presence, boolean damaged) {
 	}
 
 	/** Whether an owner still runs. */

@@ -25,8 +25,10 @@ record ReceivedState(Path files, long index) {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
 
-	/** Throws a {@link StorageException} unless the files are intact and new enough. */
-	/** Returns the most that the state can have: its last epoch has no end. */
+	/**
+	 * Throws a {@link StorageException} unless the files are intact and new enough.
+	 * Returns the most that the state can have: its last epoch has no end.
+	 */
 	History verify() {
 		try (Storage saved = RocksStorage.openSaved(this.files)) {
 			long applied = AppliedIndex.read(saved);

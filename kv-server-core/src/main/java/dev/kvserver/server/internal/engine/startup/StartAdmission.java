@@ -19,9 +19,12 @@ public sealed interface StartAdmission {
 		return "'kv.server.store.discard-history=" + branch + "' (etcd: --discard-history)";
 	}
 
-	/** Whether the operator has named a branch that only the first history has. */
+	/**
+	 * Whether the operator has named exactly the writes that another history lacks. Data
+	 * that is further behind would give up more than that.
+	 */
 	static boolean discards(Collection<String> branches, History history, History kept) {
-		return branches.stream().anyMatch((branch) -> history.hasBranch(branch) && !kept.hasBranch(branch));
+		return !branches.isEmpty() && !kept.contains(history) && branches.contains(history.branch(kept));
 	}
 
 	/**
@@ -40,9 +43,7 @@ public sealed interface StartAdmission {
 		if (!(takeOver instanceof Granted)) {
 			return takeOver;
 		}
-		List<History> replaced = histories.stream()
-			.filter((each) -> !own.contains(each) && discards(discarded, each, own))
-			.toList();
+		List<History> replaced = histories.stream().filter((each) -> discards(discarded, each, own)).toList();
 		// One of two rivals goes on with its own timeline, and its backups report that.
 		if (!owners.isEmpty() && replaced.isEmpty() && histories.stream().noneMatch(own::contains)) {
 			return behind(own, owners.get(owners.size() - 1));
@@ -71,6 +72,14 @@ public sealed interface StartAdmission {
 	}
 
 	private static StartAdmission behind(History own, LocationView.Owner owner) {
+		if (owner.damaged()) {
+			return new Refused(
+					("The data at revision %d cannot be compared with the backup at revision %d, since the "
+							+ "manifest of the timeline %s is missing or damaged")
+						.formatted(own.revision(), owner.history().revision(), owner.timeline()),
+					"If this is the current data, set " + discardOption(owner.history().branch(own))
+							+ ". Otherwise, restore that timeline by hand");
+		}
 		String problem = "The backup has writes that this server lacks: the timeline " + owner.timeline()
 				+ " ends at revision " + owner.history().revision() + (own.isBlank() ? ", and this server has no data"
 						: ", and the data here at revision " + own.revision());

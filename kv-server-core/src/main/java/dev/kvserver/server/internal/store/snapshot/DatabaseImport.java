@@ -301,7 +301,7 @@ public final class DatabaseImport implements AutoCloseable {
 	/**
 	 * Like {@link #into(Storage)}.
 	 * @param recovering whether the revision has to be raised before the data is served,
-	 * unless that was done for the file
+	 * unless the file was restored from backups
 	 */
 	public long into(Storage storage, boolean recovering) {
 		long origin;
@@ -323,7 +323,7 @@ public final class DatabaseImport implements AutoCloseable {
 					EpochState.newBuilder()
 						.setEnded(((this.history != null) ? this.history : History.BLANK).epochs())
 						.setOpenId(origin)
-						.setRecoveryDue(recovering && this.history == null && this.bumpRevision == 0)
+						.setRecoveryDue(recovering && this.history == null)
 						.build());
 			storage.write(batch);
 		}

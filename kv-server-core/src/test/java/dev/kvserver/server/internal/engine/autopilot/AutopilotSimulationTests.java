@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.Simulations;
@@ -34,12 +36,22 @@ class AutopilotSimulationTests {
 
 	@Test
 	void noStepDiscardsWritesAndTheAdviceLeadsToOneCluster() {
-		Simulations.run(400, (seed) -> {
-			ClusterSimulation simulation = new ClusterSimulation(seed);
-			// The simulated operator cannot restore by hand.
-			assertThat(simulation.run()).as(() -> String.join("\n", simulation.trace()))
-				.matches("|.*Two clusters have written to the location.*");
-		});
+		Simulations.run(400, AutopilotSimulationTests::simulate);
+	}
+
+	/** Each of them has found a fault. */
+	@ParameterizedTest
+	@ValueSource(longs = { 6834, 7051, 9286, 9325, 9707, 13278, 18435, 23838 })
+	void rareRunsEndWell(long seed) {
+		simulate(seed);
+	}
+
+	private static void simulate(long seed) {
+		ClusterSimulation simulation = new ClusterSimulation(seed);
+		// The simulated operator cannot restore by hand.
+		assertThat(simulation.run()).as(() -> String.join("\n", simulation.trace()))
+			.matches(
+					"|.*(Two clusters have written|cannot open its member: the member has been permanently removed).*");
 	}
 
 	@Test

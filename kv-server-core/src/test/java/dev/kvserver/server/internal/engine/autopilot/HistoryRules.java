@@ -53,7 +53,9 @@ final class HistoryRules {
 	void onAdviceToForce(SimulatedReplica replica) {
 		require(!isRefused(replica), "forcing is advised although a peer is alive");
 		// The model lacks the votes by which a first leader can go on after a crash.
-		require(this.volumeLost || this.histories.isEmpty(), "forcing is advised although all members have their data");
+		require(this.volumeLost
+				|| this.world.clusterOf(replica).stream().allMatch((each) -> each.log == null || each.log.index() == 1),
+				"forcing is advised although all members have their data");
 	}
 
 	void onForce(SimulatedReplica replica, boolean again) {

@@ -131,20 +131,18 @@ final class ModelMember {
 			this.replica.fail(MembershipException.ofRemoved());
 			return;
 		}
-		peers.removeIf((each) -> each.hasLeader() || (each.replica.log != null
-				? each.last().logId() != last().logId() || last().isBehind(each.last()) || hasParted(each)
-				: hasLostItsLog(each)));
+		peers.removeIf(
+				(each) -> each.hasLeader()
+						|| (each.replica.log != null
+								? each.last().logId() != last().logId() || last().isBehind(each.last())
+										|| this.file.history().hasPartedFrom(each.file.history())
+								: hasLostItsLog(each)));
 		Member self = last().member(id());
 		if (self != null && !self.getIsLearner() && last().isMajority(peers)) {
 			this.replica.term = 1 + peers.stream().mapToLong((each) -> each.replica.term).max().orElseThrow();
 			this.leader = this;
 			commit((entry) -> entry.inTerm(this.replica.term, this.world.random.nextLong(), false));
 		}
-	}
-
-	private boolean hasParted(ModelMember peer) {
-		return !this.file.history().continues(peer.file.history())
-				&& !peer.file.history().continues(this.file.history());
 	}
 
 	private boolean hasLostItsLog(ModelMember peer) {

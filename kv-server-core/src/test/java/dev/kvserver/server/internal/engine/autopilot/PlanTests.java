@@ -43,6 +43,7 @@ class PlanTests {
 			the first is added before the second | Vr5 Vr5 Vr5 Ve5 -e5 | ADD 4
 			and votes before the second          | Vr5 Vr5 Vr5 Ve5 Lb5 |
 			unless it is gone                    | Vr5 Vr5 Vr5 Ve5 Lg5 | REMOVE 4
+			a spare does not hold up voters      | Vr3 -e3 -e3 Lr3     | REMOVE 3
 			no growth while a pod is old         | Vr3 Vr5 Vr5 -e5 -e5 |
 			growth in the order of the pods      | Vr5 Vr5 Vr5 -e5 -e5 | ADD 3
 			a lost member first makes room       | Vr5 Ve5 Vr5 -e5 -e5 | REMOVE 1

@@ -80,7 +80,7 @@ final class SimulatedLocation implements KvBackup {
 		return this.timelines.entrySet()
 			.stream()
 			.map((each) -> new TimelineHead(each.getKey(), each.getValue().history(),
-					this.sequences.getOrDefault(each.getKey(), 0L), RESPONSE_TIME))
+					this.sequences.getOrDefault(each.getKey(), 0L), RESPONSE_TIME, false))
 			.toList();
 	}
 

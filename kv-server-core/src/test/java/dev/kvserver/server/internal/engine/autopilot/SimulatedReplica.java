@@ -189,7 +189,7 @@ final class SimulatedReplica implements Placement.Host {
 		ReplicaState.Builder state = process.configured.toBuilder().setLastRead(true);
 		process.placement.describe(state);
 		if (this.log != null && state.getHasData()) {
-			state.setLastTerm(this.log.term()).setLastIndex(this.log.index());
+			state.setLastTerm(this.log.term()).setLastIndex(this.log.index()).setLogId(this.log.logId());
 		}
 		if (this.member != null) {
 			this.member.describe(state);
