@@ -11,7 +11,16 @@ import java.util.function.Supplier;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.MessageLite;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
 import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
@@ -21,13 +30,6 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the call of a client with one to a member, which has its deadline. A message
@@ -147,7 +149,13 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void connect() {
 		this.routes.await(Routes.ANY, this.deadlineNanos).whenComplete((route, failure) -> run(() -> {
 			if (failure != null) {
-				close(Statuses.of(Throwables.getRootCause(failure)).getStatus());
+				Throwable cause = Throwables.getRootCause(failure);
+				// Go's client ends a watch for good at "no leader", which etcd only sends
+				// to
+				// streams that require one. After a timeout, it opens the stream again.
+				boolean again = !this.oneRequest && cause instanceof EtcdException known
+						&& known.error() == EtcdError.NO_LEADER;
+				close(again ? EtcdError.TIMEOUT.status() : Statuses.of(cause).getStatus());
 			}
 			else {
 				open(route);
