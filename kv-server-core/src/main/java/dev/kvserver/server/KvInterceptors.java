@@ -5,15 +5,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.service.rpc.CallAudit;
-import dev.kvserver.server.internal.service.rpc.CallRefusal;
+import dev.kvserver.server.internal.service.guard.CallAudit;
+import dev.kvserver.server.internal.service.guard.GuardInterceptor;
 import dev.kvserver.server.internal.service.rpc.RateLimit;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are
- * thread-safe and do not block.
+ * thread-safe, and all but {@link #guard} are
+ * {@linkplain KvServerInterceptor#isNonBlocking() non-blocking}.
  */
 public final class KvInterceptors {
 
@@ -23,9 +25,10 @@ public final class KvInterceptors {
 	}
 
 	/**
-	 * Logs every write, login and snapshot with its user, its address and its status, in
-	 * the category {@code dev.kvserver.audit}. Values, passwords and tokens are not
-	 * logged. It also logs the calls that later interceptors refuse.
+	 * Logs every write, login and snapshot with its user, its address, each key that it
+	 * writes, its status and its revision, in the category {@code dev.kvserver.audit}.
+	 * Values, passwords and tokens are not logged. It also logs the calls that later
+	 * interceptors refuse.
 	 * @return the interceptor
 	 */
 	public static KvServerInterceptor audit() {
@@ -39,14 +42,24 @@ public final class KvInterceptors {
 	 * @return the interceptor
 	 */
 	public static KvServerInterceptor readOnly() {
-		return CallRefusal.ofChanges();
+		return GuardInterceptor.readOnly();
 	}
 
 	/**
-	 * Refuses methods with {@code etcdserver: permission denied}. A transaction is also
-	 * refused if it contains a range, a put or a delete, and that method is denied. With
-	 * {@code etcdserverpb.KV/Range}, all methods of {@code inspectpb.Inspect} except
-	 * {@code Overview} are refused, since they show keys.
+	 * Refuses the requests that a guard does not allow. It should follow the interceptors
+	 * that authenticate callers or change requests.
+	 * @param guard the guard
+	 * @return the interceptor
+	 */
+	public static KvServerInterceptor guard(KvGuard guard) {
+		return GuardInterceptor.of(guard);
+	}
+
+	/**
+	 * Refuses methods with {@code etcdserver: permission denied}. Four methods stand for
+	 * their effect, whichever request has it: {@code Range} for reading a key,
+	 * {@code Put} for putting one, {@code DeleteRange} for deleting one or attaching it
+	 * to a lease, and {@code LeaseGrant} for creating a lease.
 	 * @param methods full names such as {@code etcdserverpb.KV/Compact}, with {@code *}
 	 * after the slash for all methods of a service; unknown ones have no effect
 	 * @return the interceptor
@@ -57,7 +70,7 @@ public final class KvInterceptors {
 			.filter((name) -> name.endsWith(ALL_METHODS))
 			.map((name) -> name.substring(0, name.length() - ALL_METHODS.length()))
 			.collect(Collectors.toUnmodifiableSet());
-		return CallRefusal.ofMethods((method) -> names.contains(method)
+		return GuardInterceptor.deny((method) -> names.contains(method)
 				|| (!services.isEmpty() && services.contains(method.substring(0, method.lastIndexOf('/')))));
 	}
 

@@ -35,11 +35,12 @@ class ArchitectureTests {
 	/** From top to bottom; the empty name is the root package. */
 	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine.autopilot",
 			"engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
-			"transport.port", "transport.http2", "transport.http", "service.inspect", "service.coordination",
-			"service.rpc", "service.watch", "replication.compact", "replication.journal", "replication.consensus",
-			"replication.apply", "replication.log", "store.snapshot", "store.auth", "store.mvcc", "store.lease",
-			"store.storage", "store.bolt", "store.key", "extension", "options", "backup", "tls", "support.loop",
-			"support.memory", "support.metrics", "support.pem", "support.url", "report", "failure", "flags");
+			"transport.port", "transport.http2", "transport.http", "service.guard", "service.inspect",
+			"service.coordination", "service.rpc", "service.watch", "replication.compact", "replication.journal",
+			"replication.consensus", "replication.apply", "replication.log", "store.snapshot", "store.auth",
+			"store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "extension", "options", "backup",
+			"tls", "support.loop", "support.memory", "support.metrics", "support.pem", "support.url", "report",
+			"failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a

@@ -145,9 +145,13 @@ class LargeResponsesTests {
 			assertThat(get(this.store.txn(txn.build())).getSucceeded()).isTrue();
 			txn.addSuccessBuilder().getRequestPutBuilder().setKey(utf8(key)).setIgnoreValue(true);
 		}
-		assertTooLarge(this.store.txn(txn.build()));
-		assertTooLarge(this.store.txn(
-				TxnRequest.newBuilder().addSuccess(PUT).addFailure(RequestOp.newBuilder().setRequestTxn(txn)).build()));
+		TxnRequest.Builder nested = TxnRequest.newBuilder()
+			.addSuccess(PUT)
+			.addFailure(RequestOp.newBuilder().setRequestTxn(txn));
+		for (TxnRequest.Builder each : List.of(txn, nested)) {
+			assertThatThrownBy(() -> get(this.store.txn(each.build())))
+				.hasMessageContaining("use several transactions");
+		}
 		assertThat(get(this.store.range(ALL.toBuilder().setCountOnly(true).build())).getHeader().getRevision())
 			.isEqualTo(KEYS + 4);
 	}

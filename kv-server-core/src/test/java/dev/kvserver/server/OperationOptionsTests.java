@@ -7,13 +7,18 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
@@ -30,7 +35,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.UnlockRequest;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
-import dev.kvserver.server.internal.service.rpc.CallAudit;
+import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
@@ -41,17 +46,6 @@ import dev.kvserver.server.options.OptionalServices;
 import dev.kvserver.server.options.RequestLogOptions;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.MetricFamily;
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
@@ -190,13 +184,12 @@ class OperationOptionsTests {
 			AuthServer.call(alice, KVGrpc.getTxnMethod(), TxnRequest.newBuilder().addSuccess(write).build());
 			assertThat(logged.lines()).map((line) -> line.replaceFirst("client=/127\\.0\\.0\\.1:\\d+", "client=C"))
 				.containsExactly("user=- client=C method=etcdserverpb.Auth/Authenticate name=\"alice\" status=OK",
-						"user=\"alice\" client=C method=etcdserverpb.KV/Put key=\"a\\x22\\x0a\" status=OK",
-						"user=\"alice\" client=C method=etcdserverpb.KV/Put key=\"z\" status=PERMISSION_DENIED",
-						"user=? client=C method=etcdserverpb.KV/Put key=\"z\" status=UNAUTHENTICATED",
+						"user=\"alice\" client=C method=etcdserverpb.KV/Put put=\"a\\x22\\x0a\" status=OK revision=2",
+						"user=\"alice\" client=C method=etcdserverpb.KV/Put put=\"z\" status=PERMISSION_DENIED",
+						"user=? client=C method=etcdserverpb.KV/Put put=\"z\" status=UNAUTHENTICATED",
 						"user=\"alice\" client=C method=etcdserverpb.Auth/UserChangePassword name=\"alice\""
 								+ " status=PERMISSION_DENIED",
-						"user=\"alice\" client=C method=etcdserverpb.KV/Txn success={ request_put={ key=\"aa\" } }"
-								+ " status=OK");
+						"user=\"alice\" client=C method=etcdserverpb.KV/Txn put=\"aa\" status=OK revision=3");
 		}
 	}
 
@@ -210,7 +203,7 @@ class OperationOptionsTests {
 			assertThat(logged.lines()).map((line) -> line.replaceFirst("client=/127\\.0\\.0\\.1:\\d+", "client=C"))
 				.containsExactly(
 						"user=- client=C method=etcdserverpb.Auth/Authenticate name=\"root\" status=INVALID_ARGUMENT",
-						"user=- client=C method=etcdserverpb.KV/Put key=\"a\" status=INVALID_ARGUMENT");
+						"user=- client=C method=etcdserverpb.KV/Put put=\"a\" status=INVALID_ARGUMENT");
 		}
 	}
 
@@ -234,52 +227,6 @@ class OperationOptionsTests {
 			AuthServer.call(server.anonymous(), KVGrpc.getPutMethod(), put("a", "b"));
 			assertThat(logged.lines()).singleElement().asString().contains("KV/Put");
 		}
-	}
-
-	/** Records the lines of a logger. */
-	private static final class Logged implements AutoCloseable {
-
-		private final Logger logger;
-
-		private final @Nullable Level before;
-
-		/** The methods that were running when the lines were logged. */
-		private final List<String> callers = new CopyOnWriteArrayList<>();
-
-		private final ListAppender<ILoggingEvent> events = new ListAppender<>() {
-
-			@Override
-			protected void append(ILoggingEvent event) {
-				StackWalker.getInstance()
-					.forEach((frame) -> Logged.this.callers.add(frame.getClassName() + "." + frame.getMethodName()));
-				super.append(event);
-			}
-
-		};
-
-		Logged(String category) {
-			this.logger = (Logger) LoggerFactory.getLogger(category);
-			this.events.list = new CopyOnWriteArrayList<>();
-			this.before = this.logger.getLevel();
-			this.logger.setLevel(Level.INFO);
-			this.events.start();
-			this.logger.addAppender(this.events);
-		}
-
-		List<String> lines() {
-			return this.events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-		}
-
-		void clear() {
-			this.events.list.clear();
-		}
-
-		@Override
-		public void close() {
-			this.logger.setLevel(this.before);
-			this.logger.detachAppender(this.events);
-		}
-
 	}
 
 }

@@ -16,7 +16,8 @@ public interface KvServerInterceptor extends ServerInterceptor {
 	 * Whether this interceptor asks to be called on the threads of the server, which
 	 * saves several changes of the thread for each call. These are event loops and the
 	 * thread that applies writes, so all clients wait while it runs. It only has an
-	 * effect if all interceptors ask for it and there is no {@link KvAuthenticator}.
+	 * effect if all interceptors ask for it and there is no {@link KvAuthenticator}. The
+	 * methods LeaseRevoke and LeaseTimeToLive always use the pool.
 	 * @return {@code false} unless overridden
 	 */
 	default boolean isNonBlocking() {

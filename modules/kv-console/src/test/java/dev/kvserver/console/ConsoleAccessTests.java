@@ -119,7 +119,8 @@ class ConsoleAccessTests {
 			assertThat(audit.list).last()
 				.extracting(ILoggingEvent::getFormattedMessage)
 				.asString()
-				.matches("user=\"alice\" client=/127.* method=etcdserverpb.KV/DeleteRange.* status=" + status);
+				.matches("user=\"alice\" client=/127.* method=etcdserverpb.KV/DeleteRange.* status=" + status
+						+ "( revision=\\d+)?");
 		}
 		finally {
 			logger.detachAppender(audit);

@@ -64,6 +64,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
@@ -74,6 +75,7 @@ import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -163,7 +165,8 @@ class ForwardingTests {
 			.withDeclaration(AuthDeclaration.ENABLED.withRole("a", new DeclaredRole(Set.of("a/"), Set.of("a/")))
 				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))));
 		this.cluster.extensions = new KvServerExtensions(List.of(), List.of(),
-				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant"))),
+				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
+						KvInterceptors.guard((effect) -> !effect.writes("a/guarded") || effect.user().equals("root"))),
 				(call, headers) -> user(headers), false, EmptyWebUi.UI, List.of());
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
@@ -248,6 +251,20 @@ class ForwardingTests {
 		assertThat(outcome(() -> LeaseGrpc.newBlockingStub(certified)
 			.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(9).build())))
 			.isEqualTo(EtcdError.PERMISSION_DENIED.text());
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, CLIENT })
+	void aGuardSeesTheKeysOfALeaseEverywhere(int replica) {
+		KvStore store = this.cluster.get(1).store();
+		long lease = store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).join().getID();
+		store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a/guarded")).setLease(lease).build()).join();
+		LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+		Channel alice = loggedIn(plain(replica));
+		assertThat(outcome(() -> LeaseGrpc.newBlockingStub(alice).leaseRevoke(revoke)))
+			.isEqualTo(EtcdError.PERMISSION_DENIED.text());
+		Channel allowed = with(plain(replica), KNOWN, "root");
+		assertThat(outcome(() -> LeaseGrpc.newBlockingStub(allowed).leaseRevoke(revoke))).isEqualTo("OK");
 	}
 
 	/** Adds what a replica tells a member. */

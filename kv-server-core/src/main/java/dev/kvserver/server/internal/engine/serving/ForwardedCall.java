@@ -24,7 +24,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
 import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
-import dev.kvserver.server.internal.service.rpc.Changes;
+import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -313,8 +313,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			}
 			if (size > budget.bytesMax()) {
 				// The member has carried out the request.
-				boolean read = Changes.isRead(ForwardedCall.this.call.getMethodDescriptor().getFullMethodName(),
-						ForwardedCall.this.request);
+				boolean read = MethodEffects.isReadOnly(
+						ForwardedCall.this.call.getMethodDescriptor().getFullMethodName(), ForwardedCall.this.request);
 				throw read ? ResponseMemory.tooLarge(size, budget.bytesMax()) : EtcdError.RESPONSE_LOST.exception();
 			}
 			long bytes = Math.min(RESPONSE_FACTOR * size, budget.bytesMax());

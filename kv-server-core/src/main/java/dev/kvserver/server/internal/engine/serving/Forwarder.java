@@ -8,14 +8,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.StringValue;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
-import dev.kvserver.server.internal.service.rpc.Changes;
+import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.rpc.ClosedCalls;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
@@ -26,11 +34,6 @@ import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the calls of clients to another member while this replica has none that can
@@ -43,11 +46,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder implements AutoCloseable {
 
-	private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
+	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
 	/** The methods about a member besides those of the service Maintenance. */
 	private static final Set<String> OF_MEMBER = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
 			InspectGrpc.SERVICE_NAME + "/Load");
+
+	/** The method that only the leader executes. */
+	private static final String OF_LEADER = InspectGrpc.SERVICE_NAME + "/BackUp";
 
 	private final Autopilot autopilot;
 
@@ -91,9 +97,14 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
-		return new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers, IDENTIFY_TIMEOUT)
+		return new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers, LOOKUP_TIMEOUT)
 			.send(this.autopilot.routes(), Routes.ANY)
 			.thenApply(StringValue::getValue);
+	}
+
+	private CompletableFuture<LeaseKeys> leaseKeys(long id) {
+		return new MemberCall<>(LeaseLookup.METHOD, Int64Value.of(id), Metadata::new, LOOKUP_TIMEOUT)
+			.send(this.autopilot.routes(), Routes.ANY);
 	}
 
 	/**
@@ -104,6 +115,7 @@ public final class Forwarder implements AutoCloseable {
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		if (!added.isEmpty() || this.hasAuthenticator) {
 			interceptors.add(this.auth.first());
+			interceptors.add(new LeaseLookup(this::leaseKeys));
 			interceptors.addAll(this.threads.around(added));
 			interceptors.add(new ClosedCalls());
 		}
@@ -132,7 +144,7 @@ public final class Forwarder implements AutoCloseable {
 	private <Q, A> ServerCall.Listener<Q> divert(ServerInterceptor before, ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		String method = call.getMethodDescriptor().getFullMethodName();
-		if (method.equals(Changes.BACK_UP) && isLedByOther()) {
+		if (method.equals(OF_LEADER) && isLedByOther()) {
 			// The routes prefer the leader.
 			return start(before, call, headers);
 		}

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,6 +30,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.service.coordination.ElectionService;
 import dev.kvserver.server.internal.service.coordination.LockService;
+import dev.kvserver.server.internal.service.guard.LeaseLookup;
 import dev.kvserver.server.internal.service.inspect.InspectService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
@@ -105,9 +107,12 @@ public final class Services {
 		if (options.cluster().autopilot() != null) {
 			// No other server has replicas, and so need not load these classes.
 			offered.add(InspectGrpc.getServiceDescriptor());
+			offered.add(LeaseLookup.SERVICE);
 		}
 		return new AttachedServices(offered, (engine) -> withoutPort(options, engine, clientUrls, cluster),
-				(engine) -> List.of(new OfReplicas(ofEmbedder(engine), ofForwarded(engine))), null);
+				(engine) -> List.of(new Choice((call, headers) -> ReportedCaller.isIn(headers), ofForwarded(engine),
+						ofEmbedder(engine))),
+				null);
 	}
 
 	/** Returns the services with all permissions, including their interceptors. */
@@ -123,8 +128,13 @@ public final class Services {
 		Services services = new Services(options, engine, clientUrls);
 		services.others.add(ReportedCaller.service(engine.auth().access()));
 		services.others.add(services.inspect(cluster));
+		services.others.add(leaseLookup(engine).service());
 		services.cluster.advertise(clientUrls);
 		return services;
+	}
+
+	private static LeaseLookup leaseLookup(Engine engine) {
+		return LeaseLookup.of(engine.lessor(), engine.barrier(), engine.workers().readers());
 	}
 
 	private static Chain ofEmbedder(Engine engine) {
@@ -194,7 +204,9 @@ public final class Services {
 		if (!added.isEmpty() || authenticator != null) {
 			boolean mayBlock = authenticator != null || added.stream().anyMatch(KvServerInterceptor::mayBlock);
 			interceptors.add(auth.first());
-			interceptors.addAll(mayBlock ? engine.workers().extensions().around(added) : added);
+			interceptors.add(leaseLookup(engine));
+			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
+					new Chain(engine.workers().extensions().around(added)), new Chain(added)));
 			interceptors.add(new ClosedCalls());
 		}
 		interceptors.add(engine.metrics().slowCalls());
@@ -247,13 +259,14 @@ public final class Services {
 		this.watch.drain(EtcdError.STOPPED.status());
 	}
 
-	/** Chooses the interceptors for a call of another replica. */
-	private record OfReplicas(Chain ofEmbedder, Chain ofClient) implements ServerInterceptor {
+	/** Chooses one of two chains for each call. */
+	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, Chain then,
+			Chain otherwise) implements ServerInterceptor {
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 				ServerCallHandler<Q, A> next) {
-			return (ReportedCaller.isIn(headers) ? this.ofClient : this.ofEmbedder).interceptCall(call, headers, next);
+			return (this.condition.test(call, headers) ? this.then : this.otherwise).interceptCall(call, headers, next);
 		}
 
 	}

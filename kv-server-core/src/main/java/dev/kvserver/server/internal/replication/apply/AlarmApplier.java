@@ -26,7 +26,7 @@ final class AlarmApplier implements Applier {
 		if (this.alarms.isStored(AlarmType.CORRUPT) && changesData(request)) {
 			throw EtcdError.CORRUPT.exception();
 		}
-		if (this.alarms.isStored(AlarmType.NOSPACE) && SpaceCost.of(request) > 0) {
+		if (this.alarms.isStored(AlarmType.NOSPACE) && Effect.of(request).cost().storedBytes() > 0) {
 			throw EtcdError.NO_SPACE.exception();
 		}
 		return this.next.apply(request, reply);

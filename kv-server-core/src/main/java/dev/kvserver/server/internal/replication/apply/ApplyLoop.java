@@ -105,8 +105,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets what receives the {@link SpaceCost} of requests that other members have
-	 * admitted, after they are stored. Called before the first entry.
+	 * Sets what receives the cost of requests that other members have admitted, after
+	 * they are stored. Called before the first entry.
 	 */
 	public void onSpaceUsed(LongConsumer listener) {
 		this.spaceUsed = listener;
@@ -220,7 +220,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 			Object response = this.applier.apply(entry.request(), reply);
 			count(entry, true, begin);
 			if (entry.completion() == null) {
-				this.unreportedCost += SpaceCost.of(entry.request());
+				this.unreportedCost += Effect.of(entry.request()).cost().storedBytes();
 			}
 			return (reply.failure() != null) ? reply.failure() : response;
 		}

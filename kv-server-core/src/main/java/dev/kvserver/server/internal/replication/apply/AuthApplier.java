@@ -46,18 +46,8 @@ final class AuthApplier implements Applier {
 	}
 
 	private void check(InternalRaftRequest request, AuthState state, AuthInfo caller) {
-		RequestPermissions permissions = new RequestPermissions(state, caller, this.lessor::attachedKeys);
-		if (request.hasPut()) {
-			permissions.check(request.getPut());
-		}
-		else if (request.hasTxn()) {
-			permissions.check(request.getTxn());
-		}
-		else if (request.hasDeleteRange()) {
-			permissions.check(request.getDeleteRange());
-		}
-		else if (request.hasLeaseRevoke()) {
-			permissions.checkLease(request.getLeaseRevoke().getID());
+		if (request.hasPut() || request.hasTxn() || request.hasDeleteRange() || request.hasLeaseRevoke()) {
+			Effect.of(request).check(state, caller, this.lessor::attachedKeys);
 		}
 		else if (!isOfServer(request) && !isCheckedBefore(request)) {
 			state.checkAdmin(caller);

@@ -69,6 +69,7 @@ final class BackendApplier implements Applier {
 		}
 		if (request.hasTxn()) {
 			WriteTxn txn = this.store.begin();
+			checkCopies(txn, request);
 			Message.Builder response = this.txns.apply(txn, request.getTxn(), reply);
 			txn.end();
 			return response;
@@ -114,6 +115,17 @@ final class BackendApplier implements Applier {
 			return response;
 		}
 		throw new StorageException("The log has an entry of a later version of the server. Upgrade this member", null);
+	}
+
+	/**
+	 * Values can have grown since the transaction was admitted. The limit is in the
+	 * entry, so that all members decide alike.
+	 */
+	private static void checkCopies(WriteTxn txn, InternalRaftRequest request) {
+		long bytesMax = request.getHeader().getCopiedBytesMax();
+		if (bytesMax > 0) {
+			Effect.of(request, txn, 0).cost().checkCopies(bytesMax);
+		}
 	}
 
 	private LeaseGrantResponse.Builder grant(LeaseGrantRequest request) {

@@ -9,7 +9,7 @@ import dev.kvserver.server.options.StoreOptions;
 
 /**
  * Limits the space that the store can use. Reading the size of the storage for each put
- * would be slow, so the costs of admitted requests are added to the last known size, and
+ * would be slow, so the costs of applied requests are added to the last known size, and
  * the size is only read again when this estimate reaches the limit. Thread-safe.
  */
 public final class SpaceQuota {
@@ -108,18 +108,25 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Checks that there is space for a request.
-	 * @param cost the cost of the request, see {@link SpaceCost}; 0 is always admitted
+	 * Checks that there is space for a request, besides what was {@linkplain #add added}.
+	 * @param bytes what the request stores; 0 is always admitted
 	 * @throws dev.kvserver.api.EtcdException {@code NO_SPACE} if there is not enough
 	 * space
 	 */
-	public void require(long cost) {
-		if (cost > 0 && isOutOfSpace()) {
+	public void require(long bytes) {
+		if (bytes > 0 && (isOutOfSpace() || exceeds(bytes))) {
 			throw EtcdError.NO_SPACE.exception();
 		}
-		if (cost > 0 && exceeds(cost, cost)) {
-			throw EtcdError.NO_SPACE.exception();
-		}
+	}
+
+	/** Whether the quota and the heap have room for this many bytes. Raises no alarm. */
+	public boolean hasRoom(long bytes) {
+		return bytes <= this.memory.free() && fits(bytes);
+	}
+
+	/** Adds an upper bound of the bytes that a request has stored to the estimate. */
+	public void add(long bytes) {
+		this.estimate.addAndGet(bytes);
 	}
 
 	/**
@@ -129,21 +136,28 @@ public final class SpaceQuota {
 	 * @param cost the cost of the requests, which are already stored
 	 */
 	public void stored(long cost) {
-		exceeds(cost, 0);
+		add(cost);
+		exceeds(0);
 	}
 
-	/** Adds a cost to the estimate, and reports it if the limit is really reached. */
-	private boolean exceeds(long cost, long unstoredBytes) {
-		if (this.bytesMax == Long.MAX_VALUE || this.estimate.addAndGet(cost) < this.bytesMax) {
+	/** Whether the limit is reached with further bytes, which is then reported. */
+	private boolean exceeds(long bytes) {
+		if (fits(bytes)) {
 			return false;
 		}
-		long size = this.sizeBytes.getAsLong() + unstoredBytes;
-		this.estimate.set(size);
-		if (size >= this.bytesMax) {
-			this.reached = true;
-			this.exceeded.run();
+		this.reached = true;
+		this.exceeded.run();
+		return true;
+	}
+
+	private boolean fits(long bytes) {
+		long estimated = this.estimate.get();
+		if (estimated + bytes < this.bytesMax) {
+			return true;
 		}
-		return size >= this.bytesMax;
+		long size = this.sizeBytes.getAsLong();
+		this.estimate.compareAndSet(estimated, size);
+		return size + bytes < this.bytesMax;
 	}
 
 }

@@ -74,6 +74,23 @@ public final class TxnReader {
 		return response.setHeader(ResponseHeader.newBuilder().setRevision(txn.revision()));
 	}
 
+	/**
+	 * Returns the operations of the branches that a transaction would take now. Blocks on
+	 * the disk if a compare needs a value that is not in memory.
+	 * @param txn the state
+	 * @param request the transaction, which must be valid
+	 * @return a transaction without compares
+	 */
+	public static TxnRequest takenBranches(TxnRead txn, TxnRequest request) {
+		boolean succeeded = TxnCompare.allHold(txn, request.getCompareList());
+		TxnRequest.Builder taken = TxnRequest.newBuilder();
+		for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
+			taken.addAllSuccess(
+					op.hasRequestTxn() ? takenBranches(txn, op.getRequestTxn()).getSuccessList() : List.of(op));
+		}
+		return taken.build();
+	}
+
 	static void checkRange(TxnRead txn, RangeRequest request) {
 		long revision = request.getRevision();
 		if (revision > txn.revision()) {

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.RequestPermissions;
+import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
@@ -59,40 +58,29 @@ public final class Access {
 
 	/** Checks a range before it is read. The result is for {@link #checkUnchanged}. */
 	AuthInfo checkRead(Credentials credentials, RangeRequest request) {
-		AuthState state = this.auth.state();
-		if (!state.enabled()) {
-			return AuthInfo.ANONYMOUS;
-		}
-		AuthInfo info = this.auth.identify(credentials, state);
-		new RequestPermissions(state, info, Access::noKeys).check(request);
-		return info;
+		return this.auth.state().enabled() ? check(credentials, new Effect().add(request)) : AuthInfo.ANONYMOUS;
 	}
 
-	/** Checks a read-only txn. */
-	AuthInfo checkRead(Credentials credentials, TxnRequest request) {
+	/** Checks the keys that a request names, and returns the caller. */
+	AuthInfo check(Credentials credentials, Effect effect) {
 		AuthState state = this.auth.state();
 		if (!state.enabled()) {
 			return AuthInfo.ANONYMOUS;
 		}
 		AuthInfo info = this.auth.identify(credentials, state);
-		new RequestPermissions(state, info, Access::noKeys).check(request);
+		effect.check(state, info, (lease) -> List.of());
 		return info;
 	}
 
 	/**
-	 * Checks a txn before it is logged. Permissions for leases are checked when it is
-	 * applied.
+	 * Checks a write before it is logged, and returns the caller for its entry. It is
+	 * checked again when it is applied, then also with the keys of its leases.
 	 */
-	void checkWrite(Credentials credentials, TxnRequest request) {
-		AuthState state = this.auth.state();
-		if (state.enabled()) {
-			new RequestPermissions(state, this.auth.identify(credentials, state), (lease) -> List.of()).check(request);
+	AuthInfo checkWrite(Credentials credentials, Effect effect) {
+		if (effect.keys().isEmpty()) {
+			checkUser(credentials);
 		}
-	}
-
-	/** Reads do not attach keys to leases, so this is never called. */
-	private static List<byte[]> noKeys(long lease) {
-		throw new IllegalStateException("lease " + lease + " (expected: a request that only reads)");
+		return credentials.isEmbedder() ? AuthInfo.EMBEDDER : check(credentials, effect);
 	}
 
 	/** Checks that users and roles have not changed since a read was allowed. */
@@ -128,14 +116,15 @@ public final class Access {
 	/**
 	 * Checks that the caller has the role {@code root}.
 	 * @param credentials the caller's credentials
+	 * @return the caller
 	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN},
 	 * {@code USER_EMPTY}, {@code USER_NOT_FOUND} or {@code PERMISSION_DENIED}
 	 */
-	public void checkAdmin(Credentials credentials) {
+	public AuthInfo checkAdmin(Credentials credentials) {
 		AuthState state = this.auth.state();
-		if (state.enabled()) {
-			state.checkAdmin(this.auth.identify(credentials, state));
-		}
+		AuthInfo info = this.auth.identify(credentials, state);
+		state.checkAdmin(info);
+		return info;
 	}
 
 	/**

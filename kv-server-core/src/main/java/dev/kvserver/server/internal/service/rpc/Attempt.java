@@ -3,11 +3,16 @@ package dev.kvserver.server.internal.service.rpc;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
 
 /**
  * Runs a step of a request. Whatever it throws is sent to the client, including an
@@ -46,6 +51,27 @@ final class Attempt {
 		catch (RejectedExecutionException ex) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 		}
+	}
+
+	/**
+	 * Runs the step that proposes a write if the caller is permitted, so that strangers
+	 * add nothing to the log. This member may not have applied the latest change of users
+	 * yet, so the check is repeated after the read barrier before the caller is refused.
+	 */
+	static void ifPermitted(ReadBarrier barrier, Completion completion, Supplier<AuthInfo> check,
+			Consumer<AuthInfo> step) {
+		AuthInfo caller;
+		try {
+			caller = check.get();
+		}
+		catch (EtcdException ex) {
+			if (ex.error() == EtcdError.INVALID_AUTH_TOKEN) {
+				throw ex;
+			}
+			barrier.await(afterLoggedRead(completion, () -> step.accept(check.get())));
+			return;
+		}
+		step.accept(caller);
 	}
 
 	/** Runs the step after the read barrier. */

@@ -216,7 +216,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
 	private <T extends Message> void propose(InternalRaftRequest.Builder request, StreamObserver<T> observer) {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
-		Attempt.now(completion, () -> this.access.propose(this.proposer, this.access.ofCall(), request, completion));
+		Credentials credentials = this.access.ofCall();
+		Attempt.now(completion,
+				() -> Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkAdmin(credentials),
+						(admin) -> this.access.propose(this.proposer, credentials, request, completion)));
 	}
 
 	/**

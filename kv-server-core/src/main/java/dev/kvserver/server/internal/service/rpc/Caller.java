@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Tells interceptors the user of a call, although they run before the
  * {@link AuthInterceptor}. One for each call of etcd's services. Thread-safe.
  */
-final class Caller {
+public final class Caller {
 
-	static final Context.Key<@Nullable Caller> CURRENT = Context.key("kv-caller");
+	/** The caller of the current call; none for services of the application. */
+	public static final Context.Key<@Nullable Caller> CURRENT = Context.key("kv-caller");
 
 	private final Users users;
 
@@ -35,7 +36,7 @@ final class Caller {
 	 * @return the name, empty without a user and while auth is disabled
 	 * @throws EtcdException if the token is invalid
 	 */
-	String user(ServerCall<?, ?> call, Metadata headers) {
+	public String user(ServerCall<?, ?> call, Metadata headers) {
 		return this.users.user(call, headers, this.checked);
 	}
 

@@ -39,4 +39,9 @@ final class CountedCompletion implements Completion {
 		return this.memory;
 	}
 
+	@Override
+	public boolean isAbandoned() {
+		return this.completion.isAbandoned();
+	}
+
 }

@@ -7,15 +7,10 @@ import java.util.function.Consumer;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.TxnCost;
-import dev.kvserver.server.internal.replication.apply.TxnWork;
-import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
-import static java.util.Objects.requireNonNull;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
  * Limits how long transactions over many keys delay other writes. Only one of them is in
@@ -24,8 +19,8 @@ import static java.util.Objects.requireNonNull;
  */
 final class ExpensiveTxns {
 
-	/** The steps of {@link TxnWork} that take about as long as a write. */
-	private static final long CHEAP_STEPS_MAX = 10_000;
+	/** The steps that take about as long as a write, and may run on an event loop. */
+	static final long CHEAP_STEPS_MAX = 10_000;
 
 	/** The limit grows with the number of operations that a transaction may have. */
 	private static final long STEPS_PER_OP = 80_000;
@@ -35,11 +30,7 @@ final class ExpensiveTxns {
 	/** As many as etcd lets wait to be applied. */
 	private static final int WAITING_MAX = 5_000;
 
-	private final MvccStore store;
-
 	private final Executor readers;
-
-	private final LargeResponses large;
 
 	private final long stepsMax;
 
@@ -49,38 +40,23 @@ final class ExpensiveTxns {
 	/** Prevents a deep recursion if all fail at once. */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
-	ExpensiveTxns(MvccStore store, Executor readers, LargeResponses large, int maxTxnOps) {
-		this.large = large;
-		this.store = store;
+	ExpensiveTxns(Executor readers, int maxTxnOps) {
 		this.readers = readers;
 		this.stepsMax = STEPS_PER_OP * Math.max(OPS_MIN, maxTxnOps);
 	}
 
-	/** Whether a transaction is too expensive for an event loop, or to share a batch. */
-	boolean isExpensive(TxnRequest request) {
-		return exceeds(request, CHEAP_STEPS_MAX);
-	}
-
-	private boolean exceeds(TxnRequest request, long steps) {
-		return requireNonNull(this.store.readInMemory((txn) -> TxnWork.steps(txn, request, steps))) > steps;
-	}
-
-	private void requireAffordable(TxnRequest request) {
-		if (exceeds(request, this.stepsMax)) {
-			// If both apply, the other error is more helpful.
-			this.large
-				.requireFit(requireNonNull(this.store.readInMemory((txn) -> TxnCost.atMost(txn, request))).bytes());
-			throw EtcdError.TOO_MANY_OPS.exception();
-		}
+	/** The steps above which a transaction is refused. */
+	long stepsMax() {
+		return this.stepsMax;
 	}
 
 	/**
 	 * Proposes a transaction when the previous ones have ended.
-	 * @param propose receives the completion to use
+	 * @param propose runs on a reader, and receives the completion to use
 	 * @throws dev.kvserver.api.EtcdException {@code TOO_MANY_REQUESTS}
 	 */
-	void add(TxnRequest request, Completion completion, Consumer<Completion> propose) {
-		Waiting waiting = new Waiting(request, completion, propose);
+	void add(Completion completion, Consumer<Completion> propose) {
+		Waiting waiting = new Waiting(completion, propose);
 		synchronized (this.queue) {
 			if (this.queue.size() >= WAITING_MAX) {
 				throw EtcdError.TOO_MANY_REQUESTS.exception();
@@ -95,14 +71,11 @@ final class ExpensiveTxns {
 
 	private final class Waiting implements Completion {
 
-		private final TxnRequest request;
-
 		private final Completion completion;
 
 		private final Consumer<Completion> propose;
 
-		Waiting(TxnRequest request, Completion completion, Consumer<Completion> propose) {
-			this.request = request;
+		Waiting(Completion completion, Consumer<Completion> propose) {
 			this.completion = completion;
 			this.propose = propose;
 		}
@@ -112,7 +85,6 @@ final class ExpensiveTxns {
 				if (isAbandoned()) {
 					throw EtcdError.TIMEOUT.exception();
 				}
-				requireAffordable(this.request);
 				this.propose.accept(this);
 			});
 		}

@@ -14,13 +14,12 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.replication.apply.SpaceCost;
+import dev.kvserver.server.internal.replication.apply.Cost;
+import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
-import dev.kvserver.server.internal.replication.apply.TxnCost;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -28,7 +27,7 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.AuthInfo;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.store.mvcc.ReadCost;
+import dev.kvserver.server.internal.store.mvcc.RangeSize;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.MemoryShortageException;
@@ -37,11 +36,9 @@ import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.StoreMetrics;
 import dev.kvserver.server.options.KvServerOptions;
 
-import static java.util.Objects.requireNonNull;
-
 /**
  * Executes the KV requests of the gRPC service and of the embedded store: validates a
- * request, then reads it from the latest view or proposes it to the log.
+ * request, then reads it from the latest view or passes it to {@link KvWrites}.
  * <p>
  * Any thread. Small reads from memory are executed on the calling thread, large reads and
  * those from the disk by the reader pool. If that has too many tasks, the calling thread
@@ -64,13 +61,11 @@ public final class KvRequests {
 
 	private final RequestChecks checks;
 
-	private final SpaceQuota quota;
-
 	private final Executor readers;
 
 	private final LargeResponses large;
 
-	private final ExpensiveTxns expensive;
+	private final KvWrites writes;
 
 	private final Access access;
 
@@ -92,26 +87,30 @@ public final class KvRequests {
 	 */
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
 			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
-		this(store, proposer, barrier, headers, new RequestChecks(options), quota, readers,
-				new LargeResponses(memory, readers),
-				new ExpensiveTxns(store, readers, new LargeResponses(memory, readers), options.maxTxnOps()), access,
-				new Traffic(options.clock()), Credentials.NONE);
-	}
-
-	private KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
-			RequestChecks checks, SpaceQuota quota, Executor readers, LargeResponses large, ExpensiveTxns expensive,
-			Access access, Traffic traffic, Credentials credentials) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
 		this.headers = headers;
-		this.checks = checks;
-		this.quota = quota;
+		this.checks = new RequestChecks(options.maxTxnOps());
 		this.readers = readers;
-		this.large = large;
-		this.expensive = expensive;
+		this.large = new LargeResponses(memory, readers);
+		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, access);
 		this.access = access;
-		this.traffic = traffic;
+		this.traffic = new Traffic(options.clock());
+		this.credentials = Credentials.NONE;
+	}
+
+	private KvRequests(KvRequests other, Credentials credentials) {
+		this.store = other.store;
+		this.proposer = other.proposer;
+		this.barrier = other.barrier;
+		this.headers = other.headers;
+		this.checks = other.checks;
+		this.readers = other.readers;
+		this.large = other.large;
+		this.writes = other.writes;
+		this.access = other.access;
+		this.traffic = other.traffic;
 		this.credentials = credentials;
 	}
 
@@ -121,9 +120,7 @@ public final class KvRequests {
 	 * @return an instance that uses these credentials
 	 */
 	public KvRequests as(Credentials caller) {
-		return (caller == this.credentials) ? this
-				: new KvRequests(this.store, this.proposer, this.barrier, this.headers, this.checks, this.quota,
-						this.readers, this.large, this.expensive, this.access, this.traffic, caller);
+		return (caller == this.credentials) ? this : new KvRequests(this, caller);
 	}
 
 	/**
@@ -164,12 +161,12 @@ public final class KvRequests {
 	private void read(RangeRequest request, long begin, Completion completion) {
 		RangeResponse.Builder found;
 		AuthInfo info;
-		ReadCost cost;
+		RangeSize size;
 		try {
 			this.barrier.requireOpen();
 			info = this.access.checkRead(this.credentials, request);
-			cost = request.getRangeEnd().isEmpty() ? ReadCost.NONE : this.store.view().cost(request);
-			found = isSmall(cost) ? readInMemory(request) : null;
+			size = request.getRangeEnd().isEmpty() ? RangeSize.NONE : this.store.view().size(request);
+			found = isSmall(size.keys(), size.bytes()) ? readInMemory(request) : null;
 		}
 		catch (RuntimeException ex) {
 			this.store.metrics().read(StoreMetrics.RANGE, false, begin);
@@ -181,13 +178,13 @@ public final class KvRequests {
 		else {
 			// A single value can be large, too. Thousands of such reads must wait for
 			// memory, and not in front of the small ones.
-			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().cost(request) : cost).bytes();
+			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().size(request) : size).bytes();
 			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}
 	}
 
-	private static boolean isSmall(ReadCost cost) {
-		return cost.keys() <= KEYS_INLINE_MAX && cost.bytes() <= BYTES_INLINE_MAX;
+	private static boolean isSmall(long keys, long bytes) {
+		return keys <= KEYS_INLINE_MAX && bytes <= BYTES_INLINE_MAX;
 	}
 
 	private RangeResponse.@Nullable Builder readInMemory(RangeRequest request) {
@@ -254,11 +251,8 @@ public final class KvRequests {
 	 */
 	public void put(PutRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> {
-			this.quota.require(SpaceCost.of(request));
-			RequestChecks.check(request);
-			propose(InternalRaftRequest.newBuilder().setPut(request), completion);
-		});
+		Attempt.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setPut(request),
+				this.credentials, completion));
 	}
 
 	/**
@@ -268,17 +262,8 @@ public final class KvRequests {
 	 */
 	public void deleteRange(DeleteRangeRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> {
-			RequestChecks.check(request);
-			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setDeleteRange(request);
-			if (request.getPrevKv() || !request.getRangeEnd().isEmpty()) {
-				RequestOp.Builder only = RequestOp.newBuilder().setRequestDeleteRange(request);
-				proposeWithin(entry, TxnRequest.newBuilder().addSuccess(only).build(), completion);
-			}
-			else {
-				propose(entry, completion);
-			}
-		});
+		Attempt.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setDeleteRange(request),
+				this.credentials, completion));
 	}
 
 	/**
@@ -290,12 +275,13 @@ public final class KvRequests {
 		Completion completion = this.traffic.sample(request, caller);
 		Attempt.now(completion, () -> {
 			RequestChecks.checkNesting(request);
-			this.quota.require(SpaceCost.of(request));
-			this.checks.check(request);
+			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setTxn(request);
 			if (!TxnReader.isReadOnly(request)) {
-				write(request, completion);
+				this.writes.admit(entry, this.credentials, completion);
+				return;
 			}
-			else if (TxnReader.isSerializable(request)) {
+			this.checks.check(entry);
+			if (TxnReader.isSerializable(request)) {
 				read(request, Histogram.begin(), completion);
 			}
 			else {
@@ -305,26 +291,17 @@ public final class KvRequests {
 		});
 	}
 
-	private void write(TxnRequest request, Completion completion) {
-		InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setTxn(request);
-		if (this.expensive.isExpensive(request)) {
-			// Checked before, since the size of the data must not be revealed.
-			this.access.checkWrite(this.credentials, request);
-			this.expensive.add(request, completion, (inTurn) -> proposeWithin(entry, request, inTurn));
-		}
-		else {
-			proposeWithin(entry, request, completion);
-		}
-	}
-
 	/**
 	 * As in etcd, the metrics do not count an error that occurs before the store is read.
 	 */
 	private void read(TxnRequest request, long begin, Completion completion) {
 		this.barrier.requireOpen();
-		AuthInfo info = this.access.checkRead(this.credentials, request);
-		ReadCost cost = costAtMost(request);
-		TxnResponse.Builder found = (isSmall(cost) && !this.expensive.isExpensive(request))
+		Effect effect = KvWrites.effect(this.store, InternalRaftRequest.newBuilder().setTxn(request),
+				ExpensiveTxns.CHEAP_STEPS_MAX);
+		AuthInfo info = this.access.check(this.credentials, effect);
+		Cost cost = effect.cost();
+		boolean small = isSmall(cost.responseKeys(), cost.responseBytes());
+		TxnResponse.Builder found = (small && cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX)
 				? noted(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
 		if (found != null) {
 			completeTxn(found, info, begin, completion);
@@ -333,62 +310,13 @@ public final class KvRequests {
 		Consumer<Completion> read = (counted) -> completeTxn(
 				noted(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory()))), info,
 				begin, counted);
-		if (isSmall(cost)) {
-			this.large.read(cost.bytes(), completion, read);
+		if (small) {
+			this.large.read(cost.responseBytes(), completion, read);
 		}
 		else {
-			Attempt.on(this.readers, completion, () -> this.large.read(bytes(request), completion, read));
-		}
-	}
-
-	/** The maximum cost of the txn, without evaluating its compares. */
-	private ReadCost costAtMost(TxnRequest request) {
-		return requireNonNull(this.store.readInMemory((txn) -> TxnCost.atMost(txn, request)));
-	}
-
-	/** The cost of the branch that would be executed now. */
-	private long bytes(TxnRequest request) {
-		return this.store.read((txn) -> TxnCost.of(txn, request)).bytes();
-	}
-
-	/**
-	 * Proposes a request when there is enough memory for the keys that it deletes or
-	 * copies, and for its response.
-	 */
-	private void proposeWithin(InternalRaftRequest.Builder entry, TxnRequest txn, Completion completion) {
-		ReadCost cost = costAtMost(txn);
-		if (cost.equals(ReadCost.NONE)) {
-			propose(entry, completion);
-		}
-		else if (cost.bytes() <= ResponseMemory.FREE_BYTES) {
-			this.large.whenFree(cost.bytes(), completion, (counted) -> proposeIfFits(entry, txn, counted));
-		}
-		else {
-			// Checked before, since the size of the data must not be revealed.
-			this.access.checkWrite(this.credentials, txn);
 			Attempt.on(this.readers, completion,
-					() -> this.large.whenFree(bytes(txn), completion, (counted) -> proposeIfFits(entry, txn, counted)));
+					() -> this.large.read(KvWrites.responseBytes(this.store, request), completion, read));
 		}
-	}
-
-	/** Values can have grown while the request has waited, or this member was behind. */
-	private void proposeIfFits(InternalRaftRequest.Builder entry, TxnRequest txn, Completion completion) {
-		if (copiedBytes(txn) == 0) {
-			propose(entry, completion);
-			return;
-		}
-		this.barrier.await(Attempt.afterBarrier(completion, () -> {
-			long bytes = copiedBytes(txn);
-			if (bytes > ResponseMemory.FREE_BYTES) {
-				this.access.checkWrite(this.credentials, txn);
-				this.large.requireFit(bytes);
-			}
-			propose(entry, completion);
-		}));
-	}
-
-	private long copiedBytes(TxnRequest request) {
-		return requireNonNull(this.store.readInMemory((txn) -> TxnCost.copiedBytes(txn, request)));
 	}
 
 	private <T extends @Nullable Object> T noted(long begin, Supplier<T> read) {
@@ -416,12 +344,9 @@ public final class KvRequests {
 	public void compact(CompactionRequest request, Completion completion) {
 		Attempt.now(completion, () -> {
 			this.access.checkAdmin(this.credentials);
-			propose(InternalRaftRequest.newBuilder().setCompaction(request), completion);
+			this.access.propose(this.proposer, this.credentials,
+					InternalRaftRequest.newBuilder().setCompaction(request), completion);
 		});
-	}
-
-	private void propose(InternalRaftRequest.Builder request, Completion completion) {
-		this.access.propose(this.proposer, this.credentials, request, completion);
 	}
 
 }

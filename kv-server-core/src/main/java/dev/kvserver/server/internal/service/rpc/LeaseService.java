@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -23,7 +26,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseStatus;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.kvserver.server.internal.replication.apply.SpaceCost;
+import dev.kvserver.server.internal.replication.apply.Cost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -31,8 +34,6 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 
 /**
  * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
@@ -119,7 +120,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
 			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
 		Attempt.now(completion, () -> {
-			quota.require(SpaceCost.LEASE);
+			quota.require(Cost.LEASE.storedBytes());
+			quota.add(Cost.LEASE.storedBytes());
 			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
 			if (request.getID() == 0) {
 				complete.setID(randomId());

@@ -46,6 +46,7 @@ enum MethodRule {
 		rules("inspectpb.Inspect", USER, "Overview", "Children", "Search", "History", "Difference", "Leases", "Queues");
 		rules("inspectpb.Inspect", ADMIN, "Load", "BackUp");
 		rules("replicapb.Callers", USER, "Identify");
+		rules("replicapb.Leases", ADMIN, "Keys");
 		rules("grpc.health.v1.Health", ANYONE, "Check", "List", "Watch");
 		rules("grpc.reflection.v1.ServerReflection", ANYONE, "ServerReflectionInfo");
 		rules("grpc.reflection.v1alpha.ServerReflection", ANYONE, "ServerReflectionInfo");

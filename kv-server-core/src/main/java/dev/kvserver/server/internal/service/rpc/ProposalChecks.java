@@ -39,7 +39,8 @@ public final class ProposalChecks {
 		}
 		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery(), "has no known request");
 		request.getRecovery().getReplacedList().forEach(History::decode);
-		checkKeys(request);
+		// The limit of operations is that of the member that has received it.
+		new RequestChecks(Integer.MAX_VALUE).check(request);
 		require(!request.hasLeaseGrant() || request.getLeaseGrant().getID() != 0, "grants a lease without an id");
 		require(request.getAlarm().getAlarm() != AlarmType.UNRECOGNIZED, "has an unknown alarm");
 		if (request.hasClusterVersionSet()) {
@@ -53,20 +54,6 @@ public final class ProposalChecks {
 	private static boolean isRequest(FieldDescriptor field) {
 		return field.getNumber() != InternalRaftRequest.HEADER_FIELD_NUMBER
 				&& field.getNumber() != InternalRaftRequest.ID_FIELD_NUMBER;
-	}
-
-	private static void checkKeys(InternalRaftRequest request) {
-		if (request.hasPut()) {
-			RequestChecks.check(request.getPut());
-		}
-		if (request.hasDeleteRange()) {
-			RequestChecks.check(request.getDeleteRange());
-		}
-		if (request.hasTxn()) {
-			// The limit of operations is that of the member that has received it.
-			RequestChecks.check(request.getTxn(), Integer.MAX_VALUE);
-			TxnKeys.check(request.getTxn());
-		}
 	}
 
 	private static void requireVersion(String version) {

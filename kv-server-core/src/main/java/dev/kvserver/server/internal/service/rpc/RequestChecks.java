@@ -5,23 +5,23 @@ import java.util.List;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.log.Nesting;
-import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check
  * throws the error of etcd.
  */
-final class RequestChecks {
+public final class RequestChecks {
 
 	private final int maxTxnOps;
 
-	RequestChecks(KvServerOptions options) {
-		this.maxTxnOps = options.maxTxnOps();
+	RequestChecks(int maxTxnOps) {
+		this.maxTxnOps = maxTxnOps;
 	}
 
 	static void check(RangeRequest request) {
@@ -34,7 +34,7 @@ final class RequestChecks {
 		}
 	}
 
-	static void check(PutRequest request) {
+	private static void check(PutRequest request) {
 		if (request.getKey().isEmpty()) {
 			throw EtcdError.EMPTY_KEY.exception();
 		}
@@ -46,25 +46,34 @@ final class RequestChecks {
 		}
 	}
 
-	static void check(DeleteRangeRequest request) {
+	private static void check(DeleteRangeRequest request) {
 		if (request.getKey().isEmpty()) {
 			throw EtcdError.EMPTY_KEY.exception();
 		}
 	}
 
 	/** Must be the first check of a txn, since the others are recursive. */
-	static void checkNesting(TxnRequest request) {
+	public static void checkNesting(TxnRequest request) {
 		if (!Nesting.fits(request)) {
 			throw EtcdError.NESTED_TOO_DEEP.exception();
 		}
 	}
 
-	void check(TxnRequest request) {
-		check(request, this.maxTxnOps);
-		TxnKeys.check(request);
+	/** Checks the put, the deletion or the txn of an entry. */
+	void check(InternalRaftRequestOrBuilder request) {
+		if (request.hasPut()) {
+			check(request.getPut());
+		}
+		if (request.hasDeleteRange()) {
+			check(request.getDeleteRange());
+		}
+		if (request.hasTxn()) {
+			check(request.getTxn(), this.maxTxnOps);
+			TxnKeys.check(request.getTxn());
+		}
 	}
 
-	static void check(TxnRequest request, int opsMax) {
+	private static void check(TxnRequest request, int opsMax) {
 		int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
 		if (ops > opsMax) {
 			throw EtcdError.TOO_MANY_OPS.exception();

@@ -113,8 +113,8 @@ public final class SlowCalls implements ServerInterceptor {
 			Q known = this.request;
 			return "client=" + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + " method="
 					+ getMethodDescriptor().getFullMethodName()
-					+ ((known instanceof Message message) ? AuditText.of(message) : "") + " request-size=" + size(known)
-					+ " response-size=" + this.responseBytes;
+					+ ((known instanceof Message message) ? RequestText.of(message) : "") + " request-size="
+					+ size(known) + " response-size=" + this.responseBytes;
 		}
 
 		private static int size(@Nullable Object message) {

@@ -3,14 +3,16 @@ package dev.kvserver.server.internal.service.rpc;
 import java.util.EnumMap;
 import java.util.Map;
 
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
 
@@ -37,7 +39,8 @@ public final class Statuses {
 	/**
 	 * Returns the status for the client. A failure that is not one of etcd's errors is
 	 * logged, and the client gets its message with code UNKNOWN, as from etcd; or
-	 * RESOURCE_EXHAUSTED if there is no memory. Any thread.
+	 * RESOURCE_EXHAUSTED if there is no memory. A {@link KvException} keeps its code. Any
+	 * thread.
 	 * @param failure why the request failed
 	 * @return the status to end the call with
 	 */
@@ -48,6 +51,9 @@ public final class Statuses {
 					: new Refusal(error.status().withDescription(refused.text()));
 		}
 		FAILURES.report("A request failed", failure);
+		if (failure instanceof KvException known) {
+			return new Refusal(known.code().toStatus().withDescription(known.getMessage()));
+		}
 		String message = failure.getMessage();
 		Status status = (failure instanceof OutOfMemoryError) ? Status.RESOURCE_EXHAUSTED : Status.UNKNOWN;
 		return new Refusal(status.withDescription((message != null) ? message : failure.toString()));

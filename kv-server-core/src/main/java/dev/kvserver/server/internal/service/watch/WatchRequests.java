@@ -21,7 +21,19 @@ import org.jspecify.annotations.Nullable;
  * never lower than one that the client has already seen, and a progress response includes
  * these revisions.
  */
-final class WatchRequests {
+public final class WatchRequests {
+
+	/**
+	 * Takes the place of a request that a guard has refused. As with roles, only that
+	 * watcher is refused, in the order of the requests, and also behind a replica that
+	 * forwards the stream.
+	 */
+	public static final WatchRequest DENIED = WatchRequest.newBuilder()
+		.setCreateRequest(WatchCreateRequest.newBuilder().setStartRevision(Long.MIN_VALUE).setWatchId(Long.MIN_VALUE))
+		.build();
+
+	private static final String PERMISSION_DENIED = "rpc error: code = PermissionDenied desc = "
+			+ EtcdError.PERMISSION_DENIED.text();
 
 	/** The watch ID in responses that are not about a single watcher. */
 	static final long NO_ID = -1;
@@ -113,8 +125,7 @@ final class WatchRequests {
 	 * since clients resume there after a reconnect.
 	 */
 	private void create(WatchStream stream, WatchCreateRequest request, long revision) {
-		ByteString key = request.getKey().isEmpty() ? SMALLEST_KEY : request.getKey();
-		KeyRange range = KeyRange.of(key, request.getRangeEnd());
+		KeyRange range = KeyRange.of(key(request), request.getRangeEnd());
 		String refusal = refusal(stream, request, range);
 		WatchResponse.Builder created = WatchResponse.newBuilder()
 			.setHeader(this.writer.header(revision))
@@ -129,9 +140,14 @@ final class WatchRequests {
 		this.loop.add(new Watcher(stream, id, range, request, revision));
 	}
 
+	/** Returns the first key that a request watches. */
+	public static ByteString key(WatchCreateRequest request) {
+		return request.getKey().isEmpty() ? SMALLEST_KEY : request.getKey();
+	}
+
 	private @Nullable String refusal(WatchStream stream, WatchCreateRequest request, KeyRange range) {
 		if (request.getStartRevision() < 0) {
-			return EtcdError.COMPACTED.text();
+			return request.equals(DENIED.getCreateRequest()) ? PERMISSION_DENIED : EtcdError.COMPACTED.text();
 		}
 		String notAllowed = stream.authorizer().refusal(range);
 		if (notAllowed != null) {

@@ -96,12 +96,12 @@ public final class StoreView {
 	}
 
 	/**
-	 * The cost of reading a range. Takes O(log n).
+	 * The size of a range. Takes O(log n).
 	 * @param request the request, with a key and valid enums
-	 * @return the cost
+	 * @return the size
 	 */
-	public ReadCost cost(RangeRequest request) {
-		return ReadCost.of(this.index, this.revision, request);
+	public RangeSize size(RangeRequest request) {
+		return RangeSize.of(this.index, this.revision, request);
 	}
 
 	/**

@@ -104,28 +104,17 @@ public abstract class TxnRead {
 	}
 
 	/**
-	 * The cost of reading a range.
+	 * The size of a range.
 	 * @param request the request, with a key and valid enums
-	 * @return the cost
+	 * @return the size
 	 */
-	public ReadCost cost(RangeRequest request) {
-		return ReadCost.of(index(), revision(), request);
+	public RangeSize size(RangeRequest request) {
+		return RangeSize.of(index(), revision(), request);
 	}
 
-	/** The cost of reading all keys of a range with their values. */
-	public ReadCost cost(KeyRange range) {
-		return ReadCost.of(index(), range);
-	}
-
-	/**
-	 * The cost of deleting all keys of a range.
-	 * @param range the range
-	 * @param exact whether to visit each key if there are many or large ones; otherwise
-	 * the cost may be too high
-	 * @return the cost, none for a few keys
-	 */
-	public ReadCost deletionCost(KeyRange range, boolean exact) {
-		return ReadCost.ofDeletion(index(), range, exact);
+	/** The size of all keys of a range with their values. */
+	public RangeSize size(KeyRange range) {
+		return RangeSize.of(index(), range);
 	}
 
 	/**

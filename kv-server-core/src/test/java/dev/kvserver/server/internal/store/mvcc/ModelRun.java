@@ -260,8 +260,8 @@ final class ModelRun {
 	private void checkCost(RangeRequest request, RangeResponse response) {
 		if (isStreamable(request) && request.getRevision() == 0 && !request.getKeysOnly()) {
 			long bytes = response.getKvsList().stream().mapToLong(KeyValues::memoryBytes).sum();
-			assertThat(this.store.view().cost(request)).as("%s", request)
-				.isEqualTo(new ReadCost(response.getKvsCount(), bytes));
+			assertThat(this.store.view().size(request)).as("%s", request)
+				.isEqualTo(new RangeSize(response.getKvsCount(), bytes));
 		}
 	}
 

@@ -2,17 +2,21 @@ package dev.kvserver.spring.boot.autoconfigure.interceptor;
 
 import java.util.List;
 
-import dev.kvserver.api.Clock;
-import dev.kvserver.server.KvInterceptors;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
 
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvGuard;
+
 /** Creates the built-in interceptors that the properties enable. */
 final class BuiltInInterceptors {
 
 	static final String OBSERVATION = "observation";
+
+	static final String GUARD = "guard";
 
 	/**
 	 * Those that precede the beans, so that they also see the calls that beans refuse.
@@ -20,7 +24,7 @@ final class BuiltInInterceptors {
 	static final List<String> FIRST = List.of(OBSERVATION, "audit");
 
 	/** Those that follow the beans, which may authenticate the caller. */
-	static final List<String> LAST = List.of("deny", "read-only", "rate-limit");
+	static final List<String> LAST = List.of("deny", "read-only", "rate-limit", GUARD);
 
 	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
 
@@ -38,8 +42,18 @@ final class BuiltInInterceptors {
 			case "deny" -> denied.isEmpty() ? null : KvInterceptors.deny(denied);
 			case "read-only" -> properties.isReadOnly() ? KvInterceptors.readOnly() : null;
 			case "rate-limit" -> rateLimit(properties.getRateLimit());
+			case GUARD -> guard(context);
 			default -> throw new IllegalArgumentException(name);
 		};
+	}
+
+	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
+		List<KvGuard> guards = context.getBeanProvider(KvGuard.class).orderedStream().toList();
+		if (guards.isEmpty()) {
+			return null;
+		}
+		KvGuard all = (effect) -> guards.stream().allMatch((guard) -> guard.allows(effect));
+		return KvInterceptors.guard(InterceptorChain.hasSpringSecurity(context) ? SecurityGuards.withCaller(all) : all);
 	}
 
 	/** Uses the real time, since the clock of a test stands still. */

@@ -32,6 +32,11 @@ public final class InterceptorChain {
 
 	private final List<Link> links;
 
+	/**
+	 * They apply Spring Security's rules for the KV service to the other ways to a key.
+	 */
+	private final List<ServerInterceptor> methodRules;
+
 	private final boolean springObserves;
 
 	private final Supplier<ServerInterceptor> exceptions;
@@ -61,6 +66,9 @@ public final class InterceptorChain {
 		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
 		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
 		this.links = List.copyOf(all);
+		this.methodRules = hasSpringSecurity(context)
+				? all.stream().flatMap((link) -> SecurityGuards.methodRules(link.interceptor()).stream()).toList()
+				: List.of();
 		this.springObserves = beans.springObserves();
 		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
 		this.authenticator = authenticator(principals, context);
@@ -96,13 +104,17 @@ public final class InterceptorChain {
 		if (principals.isEmpty()) {
 			return own;
 		}
-		if (!ClassUtils.isPresent("org.springframework.security.config.ObjectPostProcessor",
-				context.getClassLoader())) {
+		if (!hasSpringSecurity(context)) {
 			throw new InvalidConfigurationPropertyValueException(PrincipalUsers.PROPERTY + "[0].user",
 					principals.get(0).getUser(),
 					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security'.");
 		}
 		return new PrincipalUsers(principals, own);
+	}
+
+	static boolean hasSpringSecurity(ApplicationContext context) {
+		return ClassUtils.isPresent("org.springframework.security.config.ObjectPostProcessor",
+				context.getClassLoader());
 	}
 
 	/**
@@ -151,7 +163,7 @@ public final class InterceptorChain {
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		boolean handled = false;
 		for (Link link : chosen) {
-			if (link.kind() == Kind.BUILT_IN) {
+			if (link.kind() == Kind.BUILT_IN && !link.name().equals(BuiltInInterceptors.GUARD)) {
 				handled = false;
 			}
 			else if (!handled && KvServerInterceptor.mayBlock(link.interceptor())) {
@@ -160,6 +172,10 @@ public final class InterceptorChain {
 			}
 			interceptors.add(link.interceptor());
 		}
+		if (!handled && !this.methodRules.isEmpty()) {
+			interceptors.add(this.exceptions.get());
+		}
+		interceptors.addAll(this.methodRules);
 		return interceptors;
 	}
 

@@ -15,7 +15,8 @@ public class InterceptorProperties {
 	/**
 	 * Interceptors that a call passes first, in this order: names of built-in ones, and
 	 * of ServerInterceptor beans. The others follow in the default order: observation,
-	 * audit, the global interceptors by their own order, deny, read-only, rate-limit.
+	 * audit, the global interceptors by their own order, deny, read-only, rate-limit,
+	 * guard.
 	 */
 	private List<String> order = new ArrayList<>();
 
@@ -102,6 +103,8 @@ public class InterceptorProperties {
 		/**
 		 * Methods that are refused with PERMISSION_DENIED, such as
 		 * 'etcdserverpb.KV/Compact', or 'etcdserverpb.Cluster/*' for a whole service.
+		 * Range, Put, DeleteRange and LeaseGrant also stand for all other requests with
+		 * their effect.
 		 */
 		private List<String> methods = new ArrayList<>();
 

@@ -114,7 +114,7 @@ class InterceptorChainTests {
 	void auditLogHasTheCallsThatLaterInterceptorsRefuse(CapturedOutput output) {
 		this.contextRunner.withPropertyValues(PREFIX + "audit=true", PREFIX + "read-only=true").run((context) -> {
 			assertPutFails(context.getBean(KvServer.class), "PERMISSION_DENIED: etcdserver: permission denied");
-			assertThat(output).contains("method=etcdserverpb.KV/Put status=PERMISSION_DENIED");
+			assertThat(output).contains("method=etcdserverpb.KV/Put put=\"a\" status=PERMISSION_DENIED");
 		});
 	}
 
@@ -144,7 +144,7 @@ class InterceptorChainTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-			order=audti | Known are: observation, audit, deny, read-only, rate-limit, last, own, first, plain.
+			order=audti | Known are: observation, audit, deny, read-only, rate-limit, guard, last, own, first, plain.
 			exclude=Last | There is no interceptor 'Last'
 			deny.methods=etcdserverpb.KV/compact | etcdserverpb.KV/*, etcdserverpb.KV/Compact,
 			deny.methods=Compact | There is no method 'Compact'

@@ -1,0 +1,274 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.LongFunction;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.extension.KvEffect.Operation;
+import dev.kvserver.server.extension.KvKeyRange;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.AuthState;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.TxnRead;
+
+/**
+ * The keys and leases that a request can read and write, and its {@link Cost}.
+ * <p>
+ * Neither the method nor the size of a request says what it does: a few bytes can copy
+ * megabytes, and a lock writes keys like a put. So this class walks a request, and
+ * everything that judges requests uses the result: roles, the quota, the limits for
+ * memory and work, guards and the audit log. Both branches of a transaction count, and
+ * the more expensive one for the cost.
+ * <p>
+ * The keys only depend on the request, so they are the same on a replica without data.
+ * Not thread-safe while operations are added; no method blocks.
+ */
+public final class Effect {
+
+	/** Only set during the walk, so that a waiting request does not keep an old index. */
+	private @Nullable TxnRead state;
+
+	private final List<KeyAccess> keys = new ArrayList<>(2);
+
+	private final List<LeaseAccess> leases = new ArrayList<>(0);
+
+	private Cost cost = Cost.NONE;
+
+	private boolean grantsLease;
+
+	/** Creates an empty effect, whose cost will only have the stored bytes. */
+	public Effect() {
+		this(null);
+	}
+
+	private Effect(@Nullable TxnRead state) {
+		this.state = state;
+	}
+
+	/**
+	 * Describes a request without looking at the store.
+	 * @param request the request; it need not be valid, but its nesting must be limited
+	 * @return the effect, whose cost only has the stored bytes
+	 */
+	public static Effect of(InternalRaftRequestOrBuilder request) {
+		return new Effect().add(request, 0);
+	}
+
+	/**
+	 * Describes a request with its whole cost.
+	 * @param request the request; it need not be valid, but its nesting must be limited
+	 * @param state the store, of which only the index is read
+	 * @param stepsMax steps above this number may not be counted, since that takes time
+	 * @return the effect
+	 */
+	public static Effect of(InternalRaftRequestOrBuilder request, TxnRead state, long stepsMax) {
+		Effect effect = new Effect(state).add(request, stepsMax);
+		effect.state = null;
+		return effect;
+	}
+
+	private Effect add(InternalRaftRequestOrBuilder request, long stepsMax) {
+		if (request.hasPut()) {
+			return add(request.getPut());
+		}
+		if (request.hasTxn()) {
+			return count(walk(request.getTxn(), stepsMax));
+		}
+		if (request.hasDeleteRange()) {
+			return add(request.getDeleteRange());
+		}
+		if (request.hasLeaseRevoke()) {
+			return addLease(Operation.DELETE, request.getLeaseRevoke().getID());
+		}
+		return request.hasLeaseGrant() ? addGrant() : this;
+	}
+
+	/** Adds a range. Like the following methods, it returns this effect. */
+	public Effect add(RangeRequest request) {
+		return count(walk(request, 0));
+	}
+
+	/** Adds a put. */
+	public Effect add(PutRequest request) {
+		return count(walk(request));
+	}
+
+	/** Adds a deletion. */
+	public Effect add(DeleteRangeRequest request) {
+		return count(walk(request));
+	}
+
+	/** Adds a transaction, whose nesting must be limited. */
+	public Effect add(TxnRequest request) {
+		return count(walk(request, 0));
+	}
+
+	/** Adds an operation on a range, without a cost. */
+	public Effect add(Operation operation, KvKeyRange range) {
+		this.keys.add(new KeyAccess(operation, range));
+		return this;
+	}
+
+	/** Adds a put of an unknown key of a range, which is attached to a lease. */
+	public Effect addLeasedPut(KvKeyRange range, ByteString value) {
+		add(Operation.PUT, range).add(Operation.ATTACH, range);
+		return count(Cost.ofPut(PutRequest.newBuilder().setKey(range.key()).setValue(value).build()));
+	}
+
+	/** Adds an operation on all keys of a lease. */
+	public Effect addLease(Operation operation, long id) {
+		this.leases.add(new LeaseAccess(operation, id));
+		return this;
+	}
+
+	/** Adds the creation of a lease. */
+	public Effect addGrant() {
+		this.grantsLease = true;
+		return count(Cost.LEASE);
+	}
+
+	private Effect count(Cost more) {
+		this.cost = this.cost.plus(more);
+		return this;
+	}
+
+	private Cost walk(TxnRequest request, long stepsMax) {
+		Cost compares = Cost.NONE;
+		for (int i = 0; i < request.getCompareCount(); i++) {
+			Compare compare = request.getCompare(i);
+			add(Operation.READ, new KvKeyRange(compare.getKey(), compare.getRangeEnd()));
+			compares = (this.state != null) ? compares.plus(Cost.ofCompare(this.state, compare)) : compares;
+		}
+		long stepsLeft = stepsMax - compares.steps();
+		return compares.plus(walk(request.getSuccessList(), stepsLeft).or(walk(request.getFailureList(), stepsLeft)));
+	}
+
+	private Cost walk(List<RequestOp> ops, long stepsMax) {
+		Cost sum = Cost.NONE;
+		for (int i = 0; i < ops.size(); i++) {
+			RequestOp op = ops.get(i);
+			sum = sum.plus(switch (op.getRequestCase()) {
+				case REQUEST_RANGE -> walk(op.getRequestRange(), stepsMax - sum.steps());
+				case REQUEST_PUT -> walk(op.getRequestPut());
+				case REQUEST_DELETE_RANGE -> walk(op.getRequestDeleteRange());
+				case REQUEST_TXN -> walk(op.getRequestTxn(), stepsMax - sum.steps());
+				case REQUEST_NOT_SET -> Cost.NONE;
+			});
+		}
+		return sum;
+	}
+
+	private Cost walk(RangeRequest request, long stepsMax) {
+		add(Operation.READ, new KvKeyRange(request.getKey(), request.getRangeEnd()));
+		return (this.state != null) ? Cost.ofRange(this.state, request, stepsMax) : Cost.NONE;
+	}
+
+	private Cost walk(PutRequest request) {
+		KvKeyRange key = new KvKeyRange(request.getKey(), ByteString.EMPTY);
+		add(Operation.PUT, key);
+		if (request.getLease() != 0) {
+			add(Operation.ATTACH, key).addLease(Operation.ATTACH, request.getLease());
+		}
+		Cost put = request.getIgnoreValue() ? Cost.ofPut(request).plus(Cost.ofCopy(size(key))) : Cost.ofPut(request);
+		return request.getPrevKv() ? put.plus(readPrevious(key)) : put;
+	}
+
+	private Cost walk(DeleteRangeRequest request) {
+		KvKeyRange range = new KvKeyRange(request.getKey(), request.getRangeEnd());
+		add(Operation.DELETE, range);
+		return request.getPrevKv() ? readPrevious(range) : Cost.NONE;
+	}
+
+	private Cost readPrevious(KvKeyRange range) {
+		add(Operation.READ, range);
+		return Cost.ofResponse(size(range));
+	}
+
+	private RangeSize size(KvKeyRange range) {
+		return (this.state != null) ? this.state.size(KeyRange.of(range.key(), range.rangeEnd())) : RangeSize.NONE;
+	}
+
+	/** Returns the keys that the request names, in its order. Must not be changed. */
+	public List<KeyAccess> keys() {
+		return this.keys;
+	}
+
+	/** Returns the leases that the request names, in its order. Must not be changed. */
+	public List<LeaseAccess> leases() {
+		return this.leases;
+	}
+
+	/** Returns the cost. */
+	public Cost cost() {
+		return this.cost;
+	}
+
+	/** Whether the request creates a lease. */
+	public boolean grantsLease() {
+		return this.grantsLease;
+	}
+
+	/**
+	 * Checks that the roles of a caller allow this effect (etcd-contract section 2.13).
+	 * As in etcd, a put with a lease needs permission to write all keys of the lease.
+	 * @param auth users and roles
+	 * @param caller the caller
+	 * @param keysOfLease returns the keys of a lease, none if it does not exist
+	 * @throws dev.kvserver.api.EtcdException {@code USER_EMPTY},
+	 * {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
+	 */
+	public void check(AuthState auth, AuthInfo caller, LongFunction<List<byte[]>> keysOfLease) {
+		for (KeyAccess access : this.keys) {
+			check(auth, caller, access.operation(), KeyRange.of(access.range().key(), access.range().rangeEnd()));
+		}
+		if (this.leases.isEmpty() || auth.isAdmin(caller)) {
+			return;
+		}
+		// A transaction can name a lease with many keys many times.
+		for (LeaseAccess access : new LinkedHashSet<>(this.leases)) {
+			for (byte[] key : keysOfLease.apply(access.id())) {
+				check(auth, caller, access.operation(), KeyRange.single(key));
+			}
+		}
+	}
+
+	private static void check(AuthState auth, AuthInfo caller, Operation operation, KeyRange range) {
+		if (operation == Operation.READ) {
+			auth.checkRead(caller, range);
+		}
+		else {
+			auth.checkWrite(caller, range);
+		}
+	}
+
+	/**
+	 * An operation on a range.
+	 *
+	 * @param operation the operation
+	 * @param range the range
+	 */
+	public record KeyAccess(Operation operation, KvKeyRange range) {
+	}
+
+	/**
+	 * An operation on the keys of a lease.
+	 *
+	 * @param operation the operation; {@code ATTACH} adds another key to them
+	 * @param id the lease
+	 */
+	public record LeaseAccess(Operation operation, long id) {
+	}
+
+}

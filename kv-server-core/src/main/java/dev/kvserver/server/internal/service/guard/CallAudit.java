@@ -1,0 +1,241 @@
+package dev.kvserver.server.internal.service.guard;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.v3electionpb.CampaignResponse;
+import dev.kvserver.proto.v3lockpb.LockResponse;
+import dev.kvserver.server.extension.KvEffect;
+import dev.kvserver.server.extension.KvEffect.Operation;
+import dev.kvserver.server.extension.KvKeyRange;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.rpc.RequestText;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+
+/**
+ * Logs each call that may change something, with the category {@value #CATEGORY}: the
+ * caller, every key that it writes, its status and its revision. Reads and watches are
+ * not logged, but logins and snapshots are. Values, passwords and tokens are never
+ * logged.
+ */
+public final class CallAudit implements KvServerInterceptor {
+
+	/** The log category. */
+	public static final String CATEGORY = "dev.kvserver.audit";
+
+	private static final Logger logger = LoggerFactory.getLogger(CATEGORY);
+
+	/** Further keys continue in another line, since collectors cut long ones. */
+	private static final int KEYS_LENGTH_MAX = 4_096;
+
+	/** Such a call has written nothing, so one line is enough for any request. */
+	private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED,
+			Status.Code.INVALID_ARGUMENT);
+
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (!MethodEffects.kind(call.getMethodDescriptor().getFullMethodName(), null).isAudited()) {
+			return next.startCall(call, headers);
+		}
+		Audited<Q, A> audited = new Audited<>(call, headers);
+		return new SimpleForwardingServerCallListener<>(next.startCall(audited, headers)) {
+			@Override
+			public void onMessage(Q message) {
+				audited.request = (Message) message;
+				super.onMessage(message);
+			}
+
+			@Override
+			public void onHalfClose() {
+				if (audited.begin()) {
+					super.onHalfClose();
+				}
+			}
+
+			@Override
+			public void onCancel() {
+				audited.cancelled();
+				super.onCancel();
+			}
+		};
+	}
+
+	/** The operations of the branches that a transaction has taken. */
+	private static TxnRequest executed(TxnRequest request, TxnResponse response) {
+		List<RequestOp> ops = response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
+		if (ops.size() != response.getResponsesCount()) {
+			// A later interceptor has changed one of the two.
+			return request;
+		}
+		TxnRequest.Builder executed = TxnRequest.newBuilder().addAllSuccess(ops);
+		for (int i = 0; i < ops.size(); i++) {
+			if (ops.get(i).hasRequestTxn()) {
+				executed.setSuccess(i, RequestOp.newBuilder()
+					.setRequestTxn(executed(ops.get(i).getRequestTxn(), response.getResponses(i).getResponseTxn())));
+			}
+		}
+		return executed.build();
+	}
+
+	/** A call that logs its end. */
+	private static final class Audited<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+		private final AtomicBoolean closed = new AtomicBoolean();
+
+		private final CallEffects effects;
+
+		private volatile @Nullable Message request;
+
+		/** Only set once the request can be executed. */
+		private volatile @Nullable String user;
+
+		private volatile List<KvKeyRange> puts = List.of();
+
+		private volatile List<KvKeyRange> deletes = List.of();
+
+		private volatile long revision;
+
+		Audited(ServerCall<Q, A> call, Metadata headers) {
+			super(call);
+			this.effects = new CallEffects(call, headers);
+		}
+
+		/**
+		 * Notes what the request can invalidate: its token, and the keys of its lease.
+		 * @return {@code false} if the keys are unknown, which ends the call
+		 */
+		boolean begin() {
+			Message known = this.request;
+			if (known == null || !isAudited() || this.closed.get()) {
+				return true;
+			}
+			try {
+				note(known);
+				this.user = user();
+				return true;
+			}
+			catch (KvException ex) {
+				close(Statuses.of(ex).getStatus(), new Metadata());
+				return false;
+			}
+		}
+
+		private boolean isAudited() {
+			return MethodEffects.kind(this.effects.method(), this.request).isAudited();
+		}
+
+		private void note(Message written) {
+			KvEffect effect = this.effects.of(written);
+			this.puts = effect.ranges(Operation.PUT);
+			this.deletes = effect.ranges(Operation.DELETE);
+		}
+
+		private void noteHeld(ByteString key) {
+			this.puts = List.of(MethodEffects.single(key));
+			this.deletes = List.of();
+		}
+
+		private String user() {
+			try {
+				String name = this.effects.user();
+				return name.isEmpty() ? "-" : RequestText.quote(ByteString.copyFromUtf8(name));
+			}
+			catch (EtcdException ex) {
+				return "?";
+			}
+		}
+
+		/** A response says which of the possible writes have happened. */
+		@Override
+		public void sendMessage(A response) {
+			if (response instanceof TxnResponse txn && this.request instanceof TxnRequest sent) {
+				note(executed(sent, txn));
+			}
+			else if (response instanceof LockResponse lock) {
+				noteHeld(lock.getKey());
+			}
+			else if (response instanceof CampaignResponse campaign) {
+				noteHeld(campaign.getLeader().getKey());
+			}
+			if (response instanceof Message message && !(this.puts.isEmpty() && this.deletes.isEmpty())) {
+				FieldDescriptor header = message.getDescriptorForType().findFieldByName("header");
+				this.revision = ((ResponseHeader) message.getField(header)).getRevision();
+			}
+			super.sendMessage(response);
+		}
+
+		@Override
+		public void close(Status status, Metadata trailers) {
+			if (this.closed.compareAndSet(false, true) && isAudited()) {
+				log(status.getCode() + ((this.revision > 0) ? " revision=" + this.revision : ""),
+						REFUSALS.contains(status.getCode()));
+			}
+			super.close(status, trailers);
+		}
+
+		/**
+		 * The request may still be executed. Its status is then logged in a second line.
+		 */
+		void cancelled() {
+			if (this.user != null && !this.closed.get()) {
+				log("CANCELLED by the client", false);
+			}
+		}
+
+		private void log(String status, boolean refused) {
+			Message known = this.request;
+			Object address = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+			String start = "user=" + Objects.requireNonNullElseGet(this.user, this::user) + " client="
+					+ ((address != null) ? address : "-") + " method=" + this.effects.method()
+					+ ((known != null) ? RequestText.withoutKeys(known) : "");
+			Iterator<String> written = Stream.concat(texts(" put=", this.puts), texts(" delete=", this.deletes))
+				.iterator();
+			do {
+				StringBuilder keys = new StringBuilder();
+				while (written.hasNext() && keys.length() < KEYS_LENGTH_MAX) {
+					keys.append(written.next());
+				}
+				logger.info("{}{}{} status={}", start, keys, written.hasNext() ? " ..." : "", status);
+			}
+			while (written.hasNext() && !refused);
+		}
+
+		private static Stream<String> texts(String label, List<KvKeyRange> ranges) {
+			return ranges.stream()
+				.map((range) -> label + RequestText.quote(range.key())
+						+ (range.rangeEnd().isEmpty() ? "" : ".." + RequestText.quote(range.rangeEnd())));
+		}
+
+	}
+
+}

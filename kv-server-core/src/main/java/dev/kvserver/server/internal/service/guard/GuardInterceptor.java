@@ -1,0 +1,161 @@
+package dev.kvserver.server.internal.service.guard;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.extension.KvEffect;
+import dev.kvserver.server.extension.KvEffect.Operation;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.WatchRequests;
+
+/** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
+public final class GuardInterceptor implements KvServerInterceptor {
+
+	/** The method whose denial also denies an operation, by whichever method. */
+	private static final Map<Operation, MethodDescriptor<?, ?>> METHODS = Map.of(Operation.READ,
+			KVGrpc.getRangeMethod(), Operation.PUT, KVGrpc.getPutMethod(), Operation.DELETE,
+			KVGrpc.getDeleteRangeMethod(), Operation.ATTACH, KVGrpc.getDeleteRangeMethod());
+
+	/** The methods of which no call passes, also of the application's services. */
+	private final Predicate<String> denied;
+
+	private final KvGuard guard;
+
+	private final boolean nonBlocking;
+
+	private GuardInterceptor(Predicate<String> denied, KvGuard guard, boolean nonBlocking) {
+		this.denied = denied;
+		this.guard = guard;
+		this.nonBlocking = nonBlocking;
+	}
+
+	/** Asks a guard of the application, which may block. */
+	public static GuardInterceptor of(KvGuard guard) {
+		return new GuardInterceptor((method) -> false, guard, false);
+	}
+
+	/** Refuses everything that changes something. */
+	public static GuardInterceptor readOnly() {
+		return new GuardInterceptor((method) -> false, KvEffect::isReadOnly, true);
+	}
+
+	/** Refuses methods, and all requests that have the effect of one of them. */
+	public static GuardInterceptor deny(Predicate<String> denied) {
+		List<Operation> operations = METHODS.entrySet()
+			.stream()
+			.filter((entry) -> denied.test(entry.getValue().getFullMethodName()))
+			.map(Map.Entry::getKey)
+			.toList();
+		boolean grants = denied.test(LeaseGrpc.getLeaseGrantMethod().getFullMethodName());
+		return new GuardInterceptor(denied, (effect) -> !(grants && effect.grantsLease())
+				&& operations.stream().allMatch((operation) -> effect.ranges(operation).isEmpty()), true);
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return this.nonBlocking;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String method = call.getMethodDescriptor().getFullMethodName();
+		if (this.denied.test(method)) {
+			return Statuses.refuse(call, EtcdError.PERMISSION_DENIED.status());
+		}
+		ServerCall.Listener<Q> listener = next.startCall(call, headers);
+		return MethodEffects.kind(method, null).isGuarded() ? new Guarded<>(call, headers, listener) : listener;
+	}
+
+	/**
+	 * Judges a single request when the client has half-closed, right before its service
+	 * runs. Otherwise a client could have it judged while a lease has no keys, and
+	 * executed at any later time.
+	 */
+	private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {
+
+		private final ServerCall<Q, ?> call;
+
+		private final CallEffects effects;
+
+		private @Nullable Q single;
+
+		/** Also set while the guard runs, so that it stays if the guard throws. */
+		private boolean refused;
+
+		Guarded(ServerCall<Q, ?> call, Metadata headers, ServerCall.Listener<Q> delegate) {
+			super(delegate);
+			this.call = call;
+			this.effects = new CallEffects(call, headers);
+		}
+
+		@Override
+		public void onMessage(Q request) {
+			if (this.call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+				this.single = request;
+				super.onMessage(request);
+				return;
+			}
+			Q passed = judge(request);
+			if (passed != null) {
+				super.onMessage(passed);
+			}
+		}
+
+		@Override
+		public void onHalfClose() {
+			Q request = this.single;
+			this.single = null;
+			if ((request != null) ? judge(request) != null : !this.refused) {
+				super.onHalfClose();
+			}
+		}
+
+		/** Returns the request for the service, or {@code null} if the call has ended. */
+		private @Nullable Q judge(Q request) {
+			if (this.refused) {
+				return null;
+			}
+			this.refused = true;
+			try {
+				Q passed = allows(request) ? request : refusal(request);
+				this.refused = false;
+				return passed;
+			}
+			catch (KvException ex) {
+				this.call.close(Statuses.of(ex).getStatus(), new Metadata());
+				return null;
+			}
+		}
+
+		private boolean allows(Q request) {
+			return !MethodEffects.kind(this.effects.method(), request).isGuarded()
+					|| GuardInterceptor.this.guard.allows(this.effects.of(request));
+		}
+
+		@SuppressWarnings("unchecked") // the replacement has the same type
+		private Q refusal(Q request) {
+			if (request instanceof WatchRequest) {
+				return (Q) WatchRequests.DENIED;
+			}
+			throw EtcdError.PERMISSION_DENIED.exception();
+		}
+
+	}
+
+}

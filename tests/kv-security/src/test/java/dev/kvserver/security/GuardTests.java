@@ -1,0 +1,143 @@
+package dev.kvserver.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContextHolder;
+
+import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.v3electionpb.ElectionGrpc;
+import dev.kvserver.proto.v3electionpb.LeaderKey;
+import dev.kvserver.proto.v3electionpb.LeaderRequest;
+import dev.kvserver.proto.v3electionpb.ProclaimRequest;
+import dev.kvserver.proto.v3lockpb.LockGrpc;
+import dev.kvserver.proto.v3lockpb.UnlockRequest;
+import dev.kvserver.server.extension.KvGuard;
+
+import static dev.kvserver.security.Applications.as;
+import static dev.kvserver.security.Applications.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Keys that are closed to alice and open to the operator bob, by whichever method. */
+@Timeout(120)
+class GuardTests {
+
+	private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
+
+	@Test
+	void aGuardSeesTheUserOfSpringSecurity() {
+		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE)) {
+			for (WayIn way : WayIn.values()) {
+				assertThat(attempts(context, way, "alice", "teams/bob/x")).containsOnly(DENIED);
+				assertThat(attempts(context, way, "alice", "teams/alice/x")).containsOnly("OK");
+				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
+				assertThat(way.call(context, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance(),
+						as("alice")))
+					.isEqualTo(DENIED);
+			}
+		}
+	}
+
+	@Test
+	void theDocumentationShowsThisGuard() throws IOException {
+		String page = Files.readString(Path.of("../../docs/grpc.md"));
+		int start = page.indexOf("KvGuard teams");
+		assertThat(Path.of("src/test/java/dev/kvserver/security/GuardTests.java")).content()
+			.containsIgnoringWhitespaces(page.substring(start, page.indexOf("```", start)));
+	}
+
+	@Test
+	void aRuleForEtcdsServicesCoversLocksAndElections() {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE)) {
+			for (WayIn way : WayIn.values()) {
+				assertThat(attempts(context, way, "alice", "other"))
+					.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
+				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
+				assertThat(way.call(context, LockGrpc.getUnlockMethod(), UnlockRequest.getDefaultInstance(), Map.of()))
+					.startsWith("UNAUTHENTICATED");
+			}
+		}
+	}
+
+	/** Creates, reads, changes and deletes a key below a name. */
+	private static List<String> attempts(ConfigurableApplicationContext context, WayIn way, String user, String name) {
+		PutRequest put = put(name + "/key");
+		ProclaimRequest create = ProclaimRequest.newBuilder()
+			.setLeader(LeaderKey.newBuilder().setKey(put.getKey()))
+			.build();
+		LeaderRequest read = LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).build();
+		UnlockRequest delete = UnlockRequest.newBuilder().setKey(put.getKey()).build();
+		return List.of(way.call(context, ElectionGrpc.getProclaimMethod(), create, as(user)),
+				way.call(context, ElectionGrpc.getLeaderMethod(), read, as(user)),
+				way.call(context, KVGrpc.getPutMethod(), put, as(user)),
+				way.call(context, LockGrpc.getUnlockMethod(), delete, as(user)));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
+	static class Guarded {
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
+			return grpc.authorizeRequests((requests) -> requests.allRequests().authenticated())
+				.httpBasic(Customizer.withDefaults())
+				.build();
+		}
+
+		@Bean
+		KvGuard teams() {
+			return (effect) -> {
+				Authentication user = SecurityContextHolder.getContext().getAuthentication();
+				if (user == null) {
+					return false;
+				}
+				return AuthorityUtils.authorityListToSet(user.getAuthorities()).contains("ROLE_OPERATOR")
+						|| effect.isWithin("teams/" + user.getName() + "/");
+			};
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@EnableAutoConfiguration
+	@Import(Applications.Users.class)
+	static class Reserved {
+
+		@Bean
+		@GlobalServerInterceptor
+		AuthenticationProcessInterceptor security(GrpcSecurity grpc) throws Exception {
+			return grpc
+				.authorizeRequests((requests) -> requests.methods("etcdserverpb.*/*")
+					.hasAuthority("ROLE_OPERATOR")
+					.allRequests()
+					.permitAll())
+				.httpBasic(Customizer.withDefaults())
+				.build();
+		}
+
+	}
+
+}
