@@ -40,6 +40,8 @@ public final class AuthParts {
 
 	private final Access access;
 
+	private final AuthQuota quota;
+
 	private final AuthInterceptor interceptor;
 
 	private final Passwords passwords;
@@ -50,6 +52,7 @@ public final class AuthParts {
 
 	AuthParts(AuthOptions options, AuthStore store, Closer closer) {
 		this.store = store;
+		this.quota = new AuthQuota(store);
 		this.access = new Access(this.store);
 		this.interceptor = new AuthInterceptor(this.store, (call) -> call.getAttributes().get(KvPort.COMMON_NAME));
 		byte[] secret = new byte[SECRET_BYTES];
@@ -85,7 +88,7 @@ public final class AuthParts {
 	private void change(Engine engine, InternalRaftRequest request, Completion completion) {
 		AuthState state = this.store.state();
 		if (!new DeclarationNotes(state, engine.membership().ids()).protectsFrom(request)) {
-			engine.proposer().propose(request, completion);
+			this.quota.propose(engine.proposer(), engine.heap(), request, completion);
 			return;
 		}
 		state.checkAdmin(new AuthInfo(request.getHeader().getUsername(), request.getHeader().getAuthRevision()));

@@ -100,6 +100,9 @@ final class Replication {
 			this.apply.reportTo(journal);
 		}
 		this.apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
+		HeapQuota heap = resources.heap();
+		// Writes that were admitted together can exceed the limit a little.
+		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
 		this.opener = new ConsensusOpener(options, data, state, this.apply, resources.memory());
 		this.consensus = resources.closer()
 			.add(this.opener.open(source, this::handle, resources,

@@ -99,6 +99,7 @@ final class StateLoader {
 		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(), () -> time.instant().getEpochSecond()),
 				this.options.auth().requiresAuth());
 		users.load(this.data.storage());
+		this.resources.heap().count(users::heapBytes);
 		return users;
 	}
 

@@ -11,11 +11,26 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.grpc.Outcome;
 import dev.kvserver.conformance.process.OursProcess;
 import dev.kvserver.conformance.watch.WatchConnection;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.etcdserverpb.AuthGrpc;
+import dev.kvserver.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleDeleteRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
@@ -33,15 +48,6 @@ import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import io.grpc.Status;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -132,6 +138,50 @@ class SmallHeapTests {
 				assertThat(count(connection)).isZero();
 			}
 		}
+	}
+
+	@Test
+	void leaseWithLongKeysIsRevokedAndLargeRolesAreRefused() {
+		try (OursProcess own = server("128m").withPeerPort()) {
+			own.start();
+			try (Connection connection = new Connection(own.port())) {
+				assertRolesAreLimited(connection);
+				LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
+				assertThat(connection.run(Call.of(LeaseGrpc.getLeaseGrantMethod(), grant)).isOk()).isTrue();
+				for (int i = 0; i < 160; i++) {
+					PutRequest put = PutRequest.newBuilder().setKey(longKey(i)).setLease(7).build();
+					assertThat(connection.run(Call.of(KVGrpc.getPutMethod(), put)).text()).isIn("", NO_SPACE);
+				}
+				assertThat(count(connection)).isGreaterThan(100);
+				LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(7).build();
+				assertThat(connection.run(Call.of(LeaseGrpc.getLeaseRevokeMethod(), revoke)).text()).isEmpty();
+			}
+			own.kill();
+			own.start();
+			try (Connection connection = new Connection(own.port())) {
+				assertThat(count(connection)).isZero();
+			}
+		}
+	}
+
+	private static void assertRolesAreLimited(Connection connection) {
+		AuthRoleAddRequest role = AuthRoleAddRequest.newBuilder().setName("role").build();
+		assertThat(connection.run(Call.of(AuthGrpc.getRoleAddMethod(), role)).isOk()).isTrue();
+		List<CompletableFuture<Outcome>> grants = IntStream.range(0, 100)
+			.mapToObj((i) -> AuthRoleGrantPermissionRequest.newBuilder()
+				.setName("role")
+				.setPerm(Permission.newBuilder().setKey(longKey(i)))
+				.build())
+			.map((grant) -> connection.start(Call.of(AuthGrpc.getRoleGrantPermissionMethod(), grant)))
+			.toList();
+		assertThat(grants.stream().map((grant) -> Connection.join(grant).text())).containsOnly("", NO_SPACE);
+		AuthRoleDeleteRequest delete = AuthRoleDeleteRequest.newBuilder().setRole("role").build();
+		assertThat(connection.run(Call.of(AuthGrpc.getRoleDeleteMethod(), delete)).isOk()).isTrue();
+		assertThat(connection.run(Call.of(AuthGrpc.getRoleAddMethod(), role)).isOk()).isTrue();
+	}
+
+	private static ByteString longKey(int number) {
+		return ByteString.copyFromUtf8("key/" + number + "x".repeat(200_000));
 	}
 
 	private static RequestOp withLease(int number) {

@@ -83,7 +83,7 @@ public final class Services {
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
 				engine.auth().access(), InstantSource.system());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
-				engine.quota(), engine.workers().readers(), engine.auth().access());
+				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().access());
 		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().access()));
 		this.elections = new ElectionService(engine::callerStore);
 		this.locks = new LockService(engine::callerStore);

@@ -9,6 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
@@ -19,10 +21,10 @@ import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The single writer. It applies committed entries in batches and in order. When a batch
@@ -36,8 +38,11 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** Limits the memory of changes that are not written to the storage yet. */
 	private static final int CHANGES_PER_WRITE = 2_000;
 
-	/** A small request can write a large value, with {@code ignore_value}. */
+	/** A small request can write much: a copied value, deletions, or a whole role. */
 	private static final int BYTES_PER_WRITE = 1 << 20;
+
+	/** The most that a storage needs for an entry besides its key and value. */
+	private static final long ENTRY_BYTES = 128;
 
 	/** The steps of a removal between two batches while space is short. */
 	private static final int URGENT_STEPS = 32;
@@ -62,15 +67,17 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private EventSink events = (view, batches) -> {
 	};
 
-	private LongConsumer spaceUsed = (cost) -> {
+	private LongConsumer spaceUsed = (bytes) -> {
 	};
 
-	/** The cost of the applied requests of other members that was not reported yet. */
-	private long unreportedCost;
+	/** What requests without a caller have stored since the last report. */
+	private long unreportedBytes;
 
 	private CompactionPace pace = CompactionPace.UNPAUSED;
 
 	private BooleanSupplier urgent = () -> false;
+
+	private BooleanSupplier overfull = () -> false;
 
 	/** Callers of physical compactions that have not removed all revisions yet. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
@@ -105,8 +112,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Sets what receives the cost of requests that other members have admitted, after
-	 * they are stored. Called before the first entry.
+	 * Sets what receives the number of bytes that requests of other members have stored.
+	 * Requests that only delete do not count. Called before the first entry.
 	 */
 	public void onSpaceUsed(LongConsumer listener) {
 		this.spaceUsed = listener;
@@ -137,6 +144,14 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	public void hurryWhile(BooleanSupplier urgent) {
 		this.urgent = urgent;
+	}
+
+	/**
+	 * Sets when the state uses so much memory that compacted revisions have to be removed
+	 * before further entries are applied. Called before the replay.
+	 */
+	public void compactFirstWhile(BooleanSupplier overfull) {
+		this.overfull = overfull;
 	}
 
 	@Override
@@ -174,30 +189,40 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	public void apply(List<LogEntry> batch) {
 		Object[] outcomes = new Object[batch.size()];
+		int responded = 0;
 		try {
 			for (int i = 0; i < outcomes.length; i++) {
 				LogEntry entry = batch.get(i);
 				outcomes[i] = apply(entry);
 				if (i == outcomes.length - 1 || this.store.stagedChanges() >= CHANGES_PER_WRITE
-						|| this.store.stagedBytes() >= BYTES_PER_WRITE) {
+						|| this.store.batch().sizeBytes() >= BYTES_PER_WRITE) {
 					publish(entry.index(), entry.term());
+					while (responded <= i) {
+						int next = responded++;
+						respond(batch.get(next), outcomes[next]);
+						outcomes[next] = null;
+					}
+					reportStored();
 				}
 			}
 		}
 		catch (Throwable ex) {
-			reject(batch);
+			reject(batch.subList(responded, outcomes.length));
 			throw ex;
 		}
-		int next = 0;
-		try {
-			while (next < outcomes.length) {
-				LogEntry entry = batch.get(next);
-				respond(entry, outcomes[next++]);
+	}
+
+	/**
+	 * Other members, and this one before its start, have admitted entries into the room
+	 * that a compaction had made there. This member may not have removed anything yet.
+	 */
+	private void reportStored() {
+		if (this.unreportedBytes > 0) {
+			while (this.overfull.getAsBoolean() && this.store.hurryCompaction()) {
+				compactSome();
 			}
-		}
-		catch (Throwable ex) {
-			reject(batch.subList(next, outcomes.length));
-			throw ex;
+			this.spaceUsed.accept(this.unreportedBytes);
+			this.unreportedBytes = 0;
 		}
 	}
 
@@ -217,10 +242,12 @@ public final class ApplyLoop implements Agent, CommitSink {
 		long begin = Histogram.begin();
 		try {
 			Reply reply = new Reply(entry.completion(), delayedResponse(entry));
+			long putsBefore = this.store.puts();
+			long bytesBefore = stagedSpace();
 			Object response = this.applier.apply(entry.request(), reply);
 			count(entry, true, begin);
-			if (entry.completion() == null) {
-				this.unreportedCost += Effect.of(entry.request()).cost().storedBytes();
+			if (entry.completion() == null && (this.store.puts() > putsBefore || entry.request().hasLeaseGrant())) {
+				this.unreportedBytes += stagedSpace() - bytesBefore;
 			}
 			return (reply.failure() != null) ? reply.failure() : response;
 		}
@@ -228,6 +255,11 @@ public final class ApplyLoop implements Agent, CommitSink {
 			count(entry, ex.error() == EtcdError.COMPACTED, begin);
 			return ex;
 		}
+	}
+
+	private long stagedSpace() {
+		WriteBatch batch = this.store.batch();
+		return batch.sizeBytes() + batch.count() * ENTRY_BYTES;
 	}
 
 	private void count(LogEntry entry, boolean success, long begin) {
@@ -266,10 +298,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.lessor.publish();
 		this.auth.publish();
 		this.events.published(view, this.store.takeEvents());
-		if (this.unreportedCost > 0) {
-			this.spaceUsed.accept(this.unreportedCost);
-			this.unreportedCost = 0;
-		}
 	}
 
 	private void respond(LogEntry entry, @Nullable Object outcome) {

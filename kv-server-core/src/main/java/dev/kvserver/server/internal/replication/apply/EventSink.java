@@ -12,7 +12,8 @@ public interface EventSink {
 
 	/**
 	 * Receives the events of a batch after it was published. Called on the apply thread
-	 * in order of revisions, without gaps. Must not block.
+	 * in order of revisions. Very large revisions are left out, and have to be read from
+	 * the view. Must not block.
 	 * @param view the store after the batch
 	 * @param batches the events by revision; can be empty, for example after a compaction
 	 */

@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.replication.apply;
 import java.util.ArrayList;
 import java.util.List;
 
+import com.google.protobuf.CodedOutputStream;
+
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.proto.membershippb.Attributes;
@@ -62,9 +64,11 @@ public final class TermStart {
 		return entries;
 	}
 
-	/** Whether a request is the empty entry of a new leader. */
+	/** Whether a request is the empty entry of a new leader, with nothing but an id. */
 	static boolean isOfLeader(InternalRaftRequest request) {
-		return request.equals(InternalRaftRequest.newBuilder().setID(request.getID()).build());
+		long id = request.getID();
+		int idBytes = (id != 0) ? CodedOutputStream.computeUInt64Size(InternalRaftRequest.ID_FIELD_NUMBER, id) : 0;
+		return request.getSerializedSize() == idBytes;
 	}
 
 }

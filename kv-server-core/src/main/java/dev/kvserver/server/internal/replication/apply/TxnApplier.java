@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.replication.apply;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
@@ -19,7 +21,8 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
-import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Applies puts, deletes and transactions (etcd-contract sections 2.5 to 2.7).
@@ -136,25 +139,27 @@ final class TxnApplier {
 
 	private PutResponse.Builder executePut(WriteTxn txn, PutRequest request, Reply reply) {
 		byte[] key = Bytes.of(request.getKey());
-		byte[] value = Bytes.of(request.getValue());
 		long lease = request.getLease();
 		PutResponse.Builder response = PutResponse.newBuilder();
-		if (request.getIgnoreValue() || request.getIgnoreLease() || request.getPrevKv()) {
-			KeyIndex before = txn.find(key);
-			if (before != null) {
-				value = request.getIgnoreValue() ? Bytes.of(txn.keyValue(before).getValue()) : value;
-				lease = request.getIgnoreLease() ? before.lease() : lease;
-				if (request.getPrevKv()) {
-					reply.previous(txn, before, response);
-				}
+		KeyIndex before = (request.getIgnoreValue() || request.getIgnoreLease() || request.getPrevKv()) ? txn.find(key)
+				: null;
+		if (before != null) {
+			lease = request.getIgnoreLease() ? before.lease() : lease;
+			if (request.getPrevKv()) {
+				reply.previous(txn, before, response);
 			}
 		}
-		KeyIndex replaced = txn.put(key, value, lease);
-		moveAttachment(key, replaced, lease);
+		if (before != null && request.getIgnoreValue()) {
+			txn.putAgain(before, lease);
+		}
+		else {
+			before = txn.put(key, Bytes.of(request.getValue()), lease);
+		}
+		moveAttachment(txn, key, before, lease);
 		return response.setHeader(header(txn.revision()));
 	}
 
-	private void moveAttachment(byte[] key, @Nullable KeyIndex replaced, long lease) {
+	private void moveAttachment(WriteTxn txn, byte[] key, @Nullable KeyIndex replaced, long lease) {
 		long before = (replaced != null) ? replaced.lease() : 0;
 		if (before != lease) {
 			this.lessor.detach(before, key);
@@ -162,7 +167,8 @@ final class TxnApplier {
 		// Also if the lease is the same: with restored data, the lease can have been
 		// granted after the key was stored, or not exist.
 		if (lease != 0 && this.lessor.exists(lease)) {
-			this.lessor.attach(lease, key);
+			// The lease shares the array of the index, which is the only one that counts.
+			this.lessor.attach(lease, requireNonNull((replaced != null) ? replaced : txn.find(key)).key());
 		}
 	}
 

@@ -294,6 +294,11 @@ public final class BackupJournal implements CommitListener {
 		}
 
 		@Override
+		public long sizeBytes() {
+			return this.batch.sizeBytes();
+		}
+
+		@Override
 		public void clear() {
 			this.batch.clear();
 		}

@@ -34,6 +34,7 @@ import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
  * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
@@ -43,6 +44,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	/** Responses with more leases or keys are not built on the event loop. */
 	static final int SMALL_RESPONSE_MAX = 1000;
+
+	/** The memory for a key or a lease in a response, without the bytes of the key. */
+	private static final long ELEMENT_BYTES = 64;
+
+	/** Larger responses wait for memory. */
+	private static final long SMALL_RESPONSE_BYTES_MAX = 128 << 10;
 
 	private final Lessor lessor;
 
@@ -55,6 +62,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	private final SpaceQuota quota;
 
 	private final Executor readers;
+
+	private final LargeResponses large;
 
 	private final Access access;
 
@@ -71,16 +80,18 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * @param times the remaining time of leases
 	 * @param quota the limit for the size of the store
 	 * @param readers builds large responses; bounded, may reject tasks
+	 * @param memory the limit for the size of responses
 	 * @param access checks permissions
 	 */
 	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
-			Executor readers, Access access) {
+			Executor readers, MemoryBudget memory, Access access) {
 		this.lessor = lessor;
 		this.proposer = proposer;
 		this.headers = headers;
 		this.times = times;
 		this.quota = quota;
 		this.readers = readers;
+		this.large = new LargeResponses(memory, readers);
 		this.access = access;
 	}
 
@@ -170,15 +181,13 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			completion.done(gone);
 			return;
 		}
-		int size = request.getKeys() ? lease.keyCount() : 0;
-		respond(size, () -> {
-			// Read once, so that the keys in the response are those that were checked.
-			List<byte[]> keys = request.getKeys() ? lease.keys() : List.of();
-			if (request.getKeys()) {
-				this.access.checkKeys(credentials, keys);
-			}
-			return timeToLive(lease, keys);
-		}, observer);
+		LeaseTimeToLiveResponse time = timeToLive(lease);
+		if (request.getKeys()) {
+			run(lease.keyCount(), completion, () -> respondWithKeys(time, lease::keys, credentials, completion));
+		}
+		else {
+			Attempt.now(completion, () -> completion.done(time));
+		}
 	}
 
 	@Override
@@ -186,18 +195,61 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		Credentials credentials = this.access.ofCall();
 		// With auth, all keys of the leases are checked.
 		int size = this.access.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
-		respond(size, () -> {
+		Completion completion = new UnaryCompletion<>(observer);
+		run(size, completion, () -> {
 			this.access.checkLeases(credentials, this.lessor.leases());
-			return leases();
-		}, observer);
+			long bytes = this.lessor.count() * ELEMENT_BYTES;
+			if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+				completion.done(leases());
+			}
+			else {
+				this.large.read(bytes, completion, (counted) -> {
+					this.access.checkLeases(credentials, this.lessor.leases());
+					counted.memory().add(this.lessor.count() * ELEMENT_BYTES);
+					counted.done(leases());
+				});
+			}
+		});
 	}
 
-	private LeaseTimeToLiveResponse timeToLive(Lease lease, List<byte[]> keys) {
-		LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
+	private LeaseTimeToLiveResponse timeToLive(Lease lease) {
+		return LeaseTimeToLiveResponse.newBuilder()
 			.setHeader(this.headers.current())
 			.setID(lease.id())
 			.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(this.times.nanoTime())))
-			.setGrantedTTL(lease.ttlSeconds());
+			.setGrantedTTL(lease.ttlSeconds())
+			.build();
+	}
+
+	/** A response that waits for memory keeps no keys, and reads them again. */
+	private void respondWithKeys(LeaseTimeToLiveResponse time, Supplier<List<byte[]>> source, Credentials credentials,
+			Completion completion) {
+		List<byte[]> keys = source.get();
+		this.access.checkKeys(credentials, keys);
+		long bytes = memoryBytes(keys);
+		if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+			completion.done(withKeys(time, keys));
+			return;
+		}
+		this.large.read(bytes, completion, (counted) -> {
+			List<byte[]> current = source.get();
+			this.access.checkKeys(credentials, current);
+			counted.memory().add(memoryBytes(current));
+			counted.done(withKeys(time, current));
+		});
+	}
+
+	/** Counts the keys twice, since the response is not encoded in parts. */
+	private static long memoryBytes(List<byte[]> keys) {
+		long bytes = 0;
+		for (byte[] key : keys) {
+			bytes += ELEMENT_BYTES + 2L * key.length;
+		}
+		return bytes;
+	}
+
+	private LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse time, List<byte[]> keys) {
+		LeaseTimeToLiveResponse.Builder response = time.toBuilder().setHeader(this.headers.current());
 		for (byte[] key : keys) {
 			response.addKeys(Bytes.wrap(key));
 		}
@@ -212,13 +264,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		return response.build();
 	}
 
-	private <T extends Message> void respond(int size, Supplier<Message> maker, StreamObserver<T> observer) {
-		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
+	private void run(int size, Completion completion, Runnable step) {
 		if (size <= SMALL_RESPONSE_MAX) {
-			Attempt.now(completion, () -> completion.done(maker.get()));
+			Attempt.now(completion, step);
 		}
 		else {
-			Attempt.on(this.readers, completion, () -> completion.done(maker.get()));
+			Attempt.on(this.readers, completion, step);
 		}
 	}
 
@@ -234,10 +285,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		}
 		this.times.whenFresh(completion, () -> Attempt.on(this.readers, completion, () -> {
 			Lease lease = this.lessor.find(response.getID());
-			List<byte[]> keys = (lease != null) ? lease.keys() : List.of();
-			this.access.checkKeys(credentials, keys);
-			keys.forEach((key) -> response.addKeys(Bytes.wrap(key)));
-			completion.done(response.setHeader(this.headers.current()).build());
+			respondWithKeys(ofLeader, (lease != null) ? lease::keys : List::of, credentials, completion);
 		}));
 	}
 

@@ -25,6 +25,15 @@ public final class AuthState {
 
 	private static final int NAME_BYTES_MAX = 32_768;
 
+	/** The memory for a user, a role, a grant or a permission, without names and keys. */
+	private static final long ELEMENT_BYTES = 320;
+
+	/**
+	 * A key is also the end of two intervals. A change of its role creates these again,
+	 * and encodes the role for the storage and for the backups.
+	 */
+	private static final long COPIES = 8;
+
 	/** The user and the role with all permissions. */
 	static final String ROOT = "root";
 
@@ -36,17 +45,22 @@ public final class AuthState {
 
 	private final Map<String, ResolvedUser> users;
 
-	private final Map<String, Role> roles;
+	private final Map<String, ResolvedRole> roles;
 
-	private AuthState(boolean enabled, long revision, Map<String, ResolvedUser> users, Map<String, Role> roles) {
+	private AuthState(boolean enabled, long revision, Map<String, ResolvedUser> users,
+			Map<String, ResolvedRole> roles) {
 		this.enabled = enabled;
 		this.revision = revision;
 		this.users = users;
 		this.roles = roles;
 	}
 
-	/** A user and the permissions that its roles have together. */
-	private record ResolvedUser(User user, boolean root, KeyIntervals readable, KeyIntervals writable) {
+	/** A user and the permissions of each of its roles. */
+	private record ResolvedUser(User user, boolean root, List<KeyIntervals> readable, List<KeyIntervals> writable) {
+	}
+
+	/** A role and its permissions, which all its users share. */
+	private record ResolvedRole(Role role, KeyIntervals readable, KeyIntervals writable) {
 	}
 
 	/**
@@ -74,7 +88,7 @@ public final class AuthState {
 	 */
 	public void checkRead(AuthInfo info, KeyRange range) {
 		ResolvedUser user = caller(info);
-		if (user != null && !user.root && !user.readable.contains(range)) {
+		if (user != null && !user.root && !KeyIntervals.contains(user.readable, range)) {
 			throw EtcdError.PERMISSION_DENIED.exception();
 		}
 	}
@@ -88,7 +102,7 @@ public final class AuthState {
 	 */
 	public void checkWrite(AuthInfo info, KeyRange range) {
 		ResolvedUser user = caller(info);
-		if (user != null && !user.root && !user.writable.contains(range)) {
+		if (user != null && !user.root && !KeyIntervals.contains(user.writable, range)) {
 			throw EtcdError.PERMISSION_DENIED.exception();
 		}
 	}
@@ -102,7 +116,7 @@ public final class AuthState {
 	 */
 	public List<KeyRange> readable(AuthInfo info) {
 		ResolvedUser user = caller(info);
-		return (user == null || user.root) ? List.of(KeyRange.all()) : user.readable.ranges();
+		return (user == null || user.root) ? List.of(KeyRange.all()) : KeyIntervals.ranges(user.readable);
 	}
 
 	/**
@@ -114,7 +128,7 @@ public final class AuthState {
 	 */
 	public List<KeyRange> writable(AuthInfo info) {
 		ResolvedUser user = caller(info);
-		return (user == null || user.root) ? List.of(KeyRange.all()) : user.writable.ranges();
+		return (user == null || user.root) ? List.of(KeyRange.all()) : KeyIntervals.ranges(user.writable);
 	}
 
 	/** The user that calls, or null while auth is disabled. */
@@ -211,7 +225,8 @@ public final class AuthState {
 	 * @return the role, or {@code null} if there is none
 	 */
 	public @Nullable Role role(String name) {
-		return this.roles.get(name);
+		ResolvedRole stored = this.roles.get(name);
+		return (stored != null) ? stored.role : null;
 	}
 
 	/**
@@ -230,6 +245,28 @@ public final class AuthState {
 		return sorted(this.roles);
 	}
 
+	/**
+	 * The memory that a part of the state needs, including that for changing it.
+	 * @param elements the number of users, roles, grants and permissions
+	 * @param encodedBytes their encoded size
+	 * @return bytes, an estimate
+	 */
+	public static long heapBytes(int elements, int encodedBytes) {
+		return ELEMENT_BYTES * elements + COPIES * encodedBytes;
+	}
+
+	/** The same for all users and roles. Visits each of them. */
+	long heapBytes() {
+		long bytes = 0;
+		for (ResolvedUser each : this.users.values()) {
+			bytes += heapBytes(1 + each.user.getRolesCount(), each.user.getSerializedSize());
+		}
+		for (ResolvedRole each : this.roles.values()) {
+			bytes += heapBytes(1 + each.role.getKeyPermissionCount(), each.role.getSerializedSize());
+		}
+		return bytes;
+	}
+
 	private static List<String> sorted(Map<String, ?> byName) {
 		List<String> names = new ArrayList<>(byName.keySet());
 		names.sort(Names.ORDER);
@@ -237,8 +274,8 @@ public final class AuthState {
 	}
 
 	static AuthState of(boolean enabled, long revision, List<User> users, List<Role> roles) {
-		Map<String, Role> byName = new HashMap<>();
-		roles.forEach((role) -> byName.put(role.getName().toStringUtf8(), role));
+		Map<String, ResolvedRole> byName = new HashMap<>();
+		roles.forEach((role) -> byName.put(role.getName().toStringUtf8(), resolve(role)));
 		return new AuthState(enabled, revision, Map.of(), byName).withUsers(users);
 	}
 
@@ -264,37 +301,45 @@ public final class AuthState {
 	}
 
 	AuthState withRole(Role role) {
-		Map<String, Role> nextRoles = new HashMap<>(this.roles);
-		nextRoles.put(role.getName().toStringUtf8(), role);
+		Map<String, ResolvedRole> nextRoles = new HashMap<>(this.roles);
+		nextRoles.put(role.getName().toStringUtf8(), resolve(role));
 		return withRoles(nextRoles, role.getName().toStringUtf8());
 	}
 
 	AuthState withoutRole(String name) {
-		Map<String, Role> nextRoles = new HashMap<>(this.roles);
+		Map<String, ResolvedRole> nextRoles = new HashMap<>(this.roles);
 		nextRoles.remove(name);
 		return withRoles(nextRoles, name);
 	}
 
 	/** Replaces the roles, and updates the permissions of users with the changed role. */
-	private AuthState withRoles(Map<String, Role> nextRoles, String changed) {
+	private AuthState withRoles(Map<String, ResolvedRole> nextRoles, String changed) {
 		Map<String, ResolvedUser> nextUsers = new HashMap<>(this.users);
 		nextUsers.replaceAll(
 				(name, user) -> user.user.getRolesList().contains(changed) ? resolve(user.user, nextRoles) : user);
 		return new AuthState(this.enabled, this.revision, nextUsers, nextRoles);
 	}
 
-	private static ResolvedUser resolve(User user, Map<String, Role> roles) {
-		List<KeyRange> readable = new ArrayList<>();
-		List<KeyRange> writable = new ArrayList<>();
+	private static ResolvedUser resolve(User user, Map<String, ResolvedRole> roles) {
+		List<KeyIntervals> readable = new ArrayList<>();
+		List<KeyIntervals> writable = new ArrayList<>();
 		for (String name : user.getRolesList()) {
-			Role role = roles.get(name);
-			List<Permission> permissions = (role != null) ? role.getKeyPermissionList() : List.of();
-			for (Permission permission : permissions) {
-				addTo(readable, writable, permission);
+			ResolvedRole role = roles.get(name);
+			if (role != null) {
+				readable.add(role.readable);
+				writable.add(role.writable);
 			}
 		}
-		return new ResolvedUser(user, user.getRolesList().contains(ROOT), KeyIntervals.of(readable),
-				KeyIntervals.of(writable));
+		return new ResolvedUser(user, user.getRolesList().contains(ROOT), readable, writable);
+	}
+
+	private static ResolvedRole resolve(Role role) {
+		List<KeyRange> readable = new ArrayList<>();
+		List<KeyRange> writable = new ArrayList<>();
+		for (Permission permission : role.getKeyPermissionList()) {
+			addTo(readable, writable, permission);
+		}
+		return new ResolvedRole(role, KeyIntervals.of(readable), KeyIntervals.of(writable));
 	}
 
 	private static void addTo(List<KeyRange> readable, List<KeyRange> writable, Permission permission) {

@@ -45,6 +45,8 @@ public final class AuthStore {
 	/** Whether publishing the current batch invalidates all tokens. */
 	private boolean tokensInvalid;
 
+	private volatile long heapBytes;
+
 	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
 	/**
@@ -73,6 +75,7 @@ public final class AuthStore {
 	public void load(Storage storage) {
 		this.current = AuthBuckets.load(storage);
 		this.published = this.current;
+		this.heapBytes = this.current.heapBytes();
 		this.announced = this.current;
 	}
 
@@ -92,6 +95,11 @@ public final class AuthStore {
 	/** The published state. Any thread. */
 	public AuthState state() {
 		return this.published;
+	}
+
+	/** The estimated memory of the published users and roles, in bytes. Any thread. */
+	public long heapBytes() {
+		return this.heapBytes;
 	}
 
 	/**
@@ -172,6 +180,7 @@ public final class AuthStore {
 	public void publish() {
 		if (this.published != this.current) {
 			this.published = this.current;
+			this.heapBytes = this.current.heapBytes();
 			this.listeners.forEach(Runnable::run);
 		}
 		if (this.tokensInvalid) {

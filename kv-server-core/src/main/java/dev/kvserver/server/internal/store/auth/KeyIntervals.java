@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.internal.store.key.KeyRange;
 
 /**
@@ -63,8 +65,13 @@ final class KeyIntervals {
 		return end == NO_END || (other != NO_END && Arrays.compareUnsigned(end, other) >= 0);
 	}
 
+	/** The intervals of several unions together, in ascending order. */
+	static List<KeyRange> ranges(List<KeyIntervals> unions) {
+		return of(unions.stream().flatMap((union) -> union.ranges().stream()).toList()).ranges();
+	}
+
 	/** The intervals that are not empty, in ascending order. */
-	List<KeyRange> ranges() {
+	private List<KeyRange> ranges() {
 		List<KeyRange> ranges = new ArrayList<>();
 		for (int i = 0; i < this.starts.length; i++) {
 			ranges.add(KeyRange.between(this.starts[i], (this.ends[i] != NO_END) ? this.ends[i] : null));
@@ -72,16 +79,37 @@ final class KeyIntervals {
 		return ranges.stream().filter((range) -> !range.isEmpty()).toList();
 	}
 
-	/** Whether all keys of a range are in the union. */
-	boolean contains(KeyRange range) {
-		int found = Arrays.binarySearch(this.starts, range.start(), Arrays::compareUnsigned);
+	/**
+	 * Whether each key of a range is in one of several unions. They are those of a user's
+	 * roles. Merging them for each user would need memory for users times permissions.
+	 */
+	static boolean contains(List<KeyIntervals> unions, KeyRange range) {
+		byte[] uncovered = range.start();
+		boolean advanced = true;
+		while (advanced) {
+			advanced = false;
+			for (int i = 0; i < unions.size(); i++) {
+				byte[] end = unions.get(i).endOfIntervalWith(uncovered);
+				if (end != null) {
+					if (range.isSingle() || reaches(end, end(range))) {
+						return true;
+					}
+					uncovered = end;
+					advanced = true;
+				}
+			}
+		}
+		return false;
+	}
+
+	private byte @Nullable [] endOfIntervalWith(byte[] key) {
+		int found = Arrays.binarySearch(this.starts, key, Arrays::compareUnsigned);
 		int interval = (found >= 0) ? found : -found - 2;
 		if (interval < 0) {
-			return false;
+			return null;
 		}
 		byte[] end = this.ends[interval];
-		boolean startsInside = end == NO_END || Arrays.compareUnsigned(range.start(), end) < 0;
-		return startsInside && (range.isSingle() || reaches(end, end(range)));
+		return (end == NO_END || Arrays.compareUnsigned(key, end) < 0) ? end : null;
 	}
 
 }

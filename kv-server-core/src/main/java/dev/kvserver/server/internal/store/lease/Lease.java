@@ -145,13 +145,9 @@ public final class Lease {
 		return first;
 	}
 
-	/**
-	 * Makes the keys visible to readers, and returns by how many their number has grown.
-	 */
-	int publishKeys() {
-		int added = this.stagedKeys.size() - this.keys.size();
+	/** Makes the keys visible to readers. */
+	void publishKeys() {
 		this.keys = this.stagedKeys;
-		return added;
 	}
 
 	/** Revokes the lease and returns its keys in ascending order. */

@@ -45,9 +45,6 @@ public final class Lessor {
 
 	private static final int LEASE_BYTES = 256;
 
-	/** For the key in the lease, and for its deletion when the lease ends. */
-	private static final int ATTACHED_KEY_BYTES = 320;
-
 	private final long minTtlSeconds;
 
 	private final boolean checkpointsStored;
@@ -70,9 +67,6 @@ public final class Lessor {
 	 * Limited by the number of leases, since each is added twice: granted and revoked.
 	 */
 	private final Queue<LeaseChanges> changes = new ConcurrentLinkedQueue<>();
-
-	/** The number of keys of all published leases. Written by the apply thread. */
-	private volatile int attachedKeys;
 
 	private final PendingRenewals pendingRenewals = new PendingRenewals();
 
@@ -254,14 +248,9 @@ public final class Lessor {
 	 * published and before responses are sent.
 	 */
 	public void publish() {
-		int keys = this.attachedKeys;
 		for (int i = 0; i < this.withChangedKeys.size(); i++) {
-			keys += this.withChangedKeys.get(i).publishKeys();
+			this.withChangedKeys.get(i).publishKeys();
 		}
-		for (int i = 0; i < this.revoked.size(); i++) {
-			keys -= this.revoked.get(i).keyCount();
-		}
-		this.attachedKeys = keys;
 		this.withChangedKeys.clear();
 		if (this.granted.isEmpty() && this.revoked.isEmpty()) {
 			return;
@@ -329,12 +318,11 @@ public final class Lessor {
 	}
 
 	/**
-	 * The memory that leases need on the heap, including that for deleting all their keys
-	 * at once. Any thread.
+	 * The memory that leases need on the heap. The store counts their keys. Any thread.
 	 * @return bytes, an estimate
 	 */
 	public long heapBytes() {
-		return (long) count() * LEASE_BYTES + (long) this.attachedKeys * ATTACHED_KEY_BYTES;
+		return (long) count() * LEASE_BYTES;
 	}
 
 	/**

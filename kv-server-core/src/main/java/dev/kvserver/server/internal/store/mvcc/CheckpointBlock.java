@@ -62,15 +62,14 @@ final class CheckpointBlock {
 	/** Adds a key. */
 	void add(KeyIndex index) {
 		byte[] key = index.key();
-		long[] older = index.olderPairs();
-		ensure(key.length + (9 + older.length / 2 * 3) * VARINT_BYTES_MAX);
+		ensure(key.length + 9 * VARINT_BYTES_MAX);
 		int shared = Math.max(0, Arrays.mismatch(this.previousKey, key));
 		writeVarint(shared);
 		writeVarint(key.length - shared);
 		System.arraycopy(key, shared, this.bytes, this.position, key.length - shared);
 		this.position += key.length - shared;
 		this.previousKey = key;
-		writeVarint(older.length * 2L + ((index.lease() != 0) ? 2 : 0) + (index.isLive() ? 0 : 1));
+		writeVarint(index.olderCount() * 4L + ((index.lease() != 0) ? 2 : 0) + (index.isLive() ? 0 : 1));
 		writeVarint(this.revision - index.modRevision());
 		writeVarint(index.sub());
 		if (index.isLive()) {
@@ -83,11 +82,12 @@ final class CheckpointBlock {
 			this.position += Long.BYTES;
 		}
 		long later = index.modRevision();
-		for (int i = older.length - 2; i >= 0; i -= 2) {
-			writeVarint(later - older[i]);
-			writeVarint(KeyIndex.packedSub(older[i + 1]));
-			writeVarint(KeyIndex.valueBytes(older[i + 1]));
-			later = older[i];
+		for (int i = 2 * index.olderCount() - 2; i >= 0; i -= 2) {
+			ensure(3 * VARINT_BYTES_MAX);
+			writeVarint(later - index.older(i));
+			writeVarint(KeyIndex.packedSub(index.older(i + 1)));
+			writeVarint(KeyIndex.valueBytes(index.older(i + 1)));
+			later = index.older(i);
 		}
 	}
 

@@ -2,12 +2,14 @@ package dev.kvserver.server.internal.store.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.metrics.CompactionMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes compacted revisions in small steps, from the index and from the storage. etcd
@@ -53,8 +55,11 @@ final class Compaction {
 	/** Whether readers see the compaction; nothing is removed before. */
 	private boolean published;
 
-	/** Whether the history has been hashed or will not be; set by a background thread. */
-	private volatile boolean hashed;
+	/**
+	 * Whether the history has been hashed or will not be. Each compaction has its own,
+	 * since a background thread can set it after the hash was skipped.
+	 */
+	private AtomicBoolean hashed = new AtomicBoolean();
 
 	/** The highest revision that was scheduled during the active compaction, or -1. */
 	private long next = -1;
@@ -107,7 +112,14 @@ final class Compaction {
 
 	/** Whether {@link #step} may be called. */
 	boolean isReady() {
-		return isActive() && this.published && this.hashed;
+		return isActive() && this.published && this.hashed.get();
+	}
+
+	/** Stops waiting for the hash of a published compaction. */
+	void skipHash() {
+		if (this.published) {
+			this.hashed.set(true);
+		}
 	}
 
 	/** Called with each new view. */
@@ -117,11 +129,12 @@ final class Compaction {
 		}
 		this.published = true;
 		if (this.hashes == null || this.previous == NOT_HASHED) {
-			this.hashed = true;
+			skipHash();
 			return;
 		}
-		this.hashes.start(view, this.previous, this.active, () -> {
-			this.hashed = true;
+		AtomicBoolean ended = this.hashed;
+		this.hashes.start(view, this.previous, this.active, ended::get, () -> {
+			ended.set(true);
 			this.whenReady.run();
 		});
 	}
@@ -202,7 +215,7 @@ final class Compaction {
 		this.active = this.next;
 		this.previous = NOT_HASHED;
 		this.published = false;
-		this.hashed = false;
+		this.hashed = new AtomicBoolean();
 		this.next = -1;
 		this.position = new byte[0];
 		this.waiting = this.waitingForNext;

@@ -41,13 +41,14 @@ final class CompactionHashes {
 	 * @param view a view that includes the compaction
 	 * @param previous the previous compact revision; its removal is complete
 	 * @param at the revision of the compaction; nothing has been removed for it yet
+	 * @param skipped whether the removal has begun without the hash
 	 * @param whenDone called when the removal may begin, on the thread that computed the
 	 * hash
 	 */
-	void start(StoreView view, long previous, long at, Runnable whenDone) {
+	void start(StoreView view, long previous, long at, BooleanSupplier skipped, Runnable whenDone) {
 		this.jobs.start((stopped) -> {
 			try {
-				compute(view, previous, at, stopped);
+				compute(view, previous, at, () -> stopped.getAsBoolean() || skipped.getAsBoolean());
 			}
 			finally {
 				whenDone.run();

@@ -12,11 +12,11 @@ public record EventBatch(long revision, List<StoreEvent> events) {
 
 	/** The approximate memory use of the batch. */
 	public int sizeBytes() {
-		int size = 0;
+		long size = 0;
 		for (int i = 0; i < this.events.size(); i++) {
 			size += this.events.get(i).sizeBytes();
 		}
-		return size;
+		return (int) Math.min(size, Integer.MAX_VALUE);
 	}
 
 }

@@ -1,11 +1,9 @@
 package dev.kvserver.server.internal.store.mvcc;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.server.internal.support.memory.Holding;
 
 /**
  * The index entry of one key: its latest change in full, and the revisions of earlier
@@ -24,22 +22,11 @@ import org.jspecify.annotations.Nullable;
  * compact(8) ->  older empty
  * </pre> The value is a cache of the stored value of the latest change. It may be dropped
  * and loaded again at any time, since the value of a revision never changes.
+ * <p>
+ * The accessors of this class return what applies to a deleted key. {@link FullState}
+ * overrides them.
  */
-public final class KeyIndex {
-
-	private static final VarHandle VALUE;
-
-	static {
-		try {
-			VALUE = MethodHandles.lookup().findVarHandle(KeyIndex.class, "value", byte[].class);
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new ExceptionInInitializerError(ex);
-		}
-	}
-
-	/** The content of {@link #value} after a newer state has replaced this one. */
-	private static final byte[] RETIRED = {};
+public abstract sealed class KeyIndex permits FullState, Tombstone {
 
 	/** The bits of a pair's second number below the size of the value. */
 	private static final int SUB_BITS = 31;
@@ -52,10 +39,16 @@ public final class KeyIndex {
 	/** The size of this object and of its reference in the tree. */
 	static final int OBJECT_BYTES = 72 + 8;
 
-	private static final int ARRAY_BYTES = 16;
+	static final int ARRAY_BYTES = 16;
 
 	/** The size of an entry in the key set of a lease. */
 	private static final int LEASE_BYTES = 64;
+
+	/**
+	 * Reserved for each live key, since one request can delete them all: for the
+	 * {@link Tombstone}, the copy of the leaf, and the lists of the batch.
+	 */
+	private static final int DELETION_BYTES = Tombstone.BYTES + 24;
 
 	private static final long[] NONE = {};
 
@@ -63,40 +56,12 @@ public final class KeyIndex {
 
 	private final long modRevision;
 
-	private final long createRevision;
-
-	private final long version;
-
-	private final long lease;
-
-	private final long[] older;
-
 	private final int sub;
 
-	private final int olderCount;
-
-	/** The size of key and value. Fits into the padding of the object. */
-	private final int dataBytes;
-
-	@SuppressWarnings("UnusedVariable") // accessed through VALUE
-	private volatile byte @Nullable [] value;
-
-	/**
-	 * Set by readers. {@link ValueCache} clears it and drops the value in its next round.
-	 */
-	private boolean used;
-
-	private KeyIndex(byte[] key, long modRevision, int sub, long createRevision, long version, long lease,
-			int dataBytes, long[] older, int olderCount) {
+	KeyIndex(byte[] key, long modRevision, int sub) {
 		this.key = key;
 		this.modRevision = modRevision;
 		this.sub = sub;
-		this.createRevision = createRevision;
-		this.version = version;
-		this.lease = lease;
-		this.dataBytes = dataBytes;
-		this.older = older;
-		this.olderCount = olderCount;
 	}
 
 	/**
@@ -110,7 +75,7 @@ public final class KeyIndex {
 	/** A state from a checkpoint; version 0 is a tombstone. */
 	static KeyIndex restored(byte[] key, long modRevision, int sub, long createRevision, long version, long lease,
 			int valueBytes, long[] older) {
-		return new KeyIndex(key, modRevision, sub, createRevision, version, lease,
+		return new FullState(key, modRevision, sub, createRevision, version, lease,
 				(version != 0) ? key.length + valueBytes : 0, older, older.length / 2);
 	}
 
@@ -127,7 +92,7 @@ public final class KeyIndex {
 
 	/** The state after a put at {@code (main, sub)}. */
 	KeyIndex put(long main, int sub, long lease, int valueBytes) {
-		return storedPut(main, sub, isLive() ? this.createRevision : main, this.version + 1, lease, valueBytes);
+		return storedPut(main, sub, isLive() ? createRevision() : main, version() + 1, lease, valueBytes);
 	}
 
 	/**
@@ -135,24 +100,24 @@ public final class KeyIndex {
 	 * been compacted.
 	 */
 	KeyIndex storedPut(long main, int sub, long createRevision, long version, long lease, int valueBytes) {
-		return new KeyIndex(this.key, main, sub, createRevision, version, lease, this.key.length + valueBytes,
-				appended(), this.olderCount + 1);
+		return new FullState(this.key, main, sub, createRevision, version, lease, this.key.length + valueBytes,
+				full().appended(), olderCount() + 1);
 	}
 
 	/** The state after a delete at {@code (main, sub)}. */
 	KeyIndex delete(long main, int sub) {
-		return new KeyIndex(this.key, main, sub, 0, 0, 0, 0, appended(), this.olderCount + 1);
+		return new Tombstone(full(), main, sub);
 	}
 
-	private long[] appended() {
-		int at = 2 * this.olderCount;
-		long[] pairs = this.older;
-		if (at == pairs.length) {
-			pairs = Arrays.copyOf(pairs, Math.max(2, at + Math.max(2, at / 4 * 2)));
-		}
-		pairs[at] = this.modRevision;
-		pairs[at + 1] = isLive() ? this.sub | (long) valueBytes() << SUB_BITS : this.sub | TOMBSTONE;
-		return pairs;
+	/** This state as one that does not depend on another. Only for the newest state. */
+	abstract FullState full();
+
+	/** The {@code i}th number in the pairs of the earlier changes. */
+	abstract long older(int i);
+
+	/** The second number of the pair for the latest change. */
+	long latestSecond() {
+		return isLive() ? this.sub | (long) valueBytes() << SUB_BITS : this.sub | TOMBSTONE;
 	}
 
 	/**
@@ -164,14 +129,10 @@ public final class KeyIndex {
 		if (keepFrom == 0) {
 			return this;
 		}
-		if (keepFrom > this.olderCount) {
+		if (keepFrom > olderCount()) {
 			return null;
 		}
-		long[] left = Arrays.copyOfRange(this.older, 2 * keepFrom, 2 * this.olderCount);
-		KeyIndex compacted = new KeyIndex(this.key, this.modRevision, this.sub, this.createRevision, this.version,
-				this.lease, this.dataBytes, left, left.length / 2);
-		compacted.used = this.used;
-		return compacted;
+		return full().withoutOldest(keepFrom);
 	}
 
 	/**
@@ -179,7 +140,7 @@ public final class KeyIndex {
 	 * removes.
 	 */
 	int countCompactable(long revision) {
-		if (this.olderCount == 0 && isLive()) {
+		if (olderCount() == 0 && isLive()) {
 			return 0;
 		}
 		int newest = newestAtOrBelow(revision);
@@ -197,13 +158,13 @@ public final class KeyIndex {
 	/** The index of the newest change at or below a revision, or -1. */
 	int newestAtOrBelow(long revision) {
 		if (this.modRevision <= revision) {
-			return this.olderCount;
+			return olderCount();
 		}
 		int low = 0;
-		int high = this.olderCount - 1;
+		int high = olderCount() - 1;
 		while (low <= high) {
 			int mid = (low + high) >>> 1;
-			if (this.older[2 * mid] <= revision) {
+			if (older(2 * mid) <= revision) {
 				low = mid + 1;
 			}
 			else {
@@ -214,20 +175,20 @@ public final class KeyIndex {
 	}
 
 	long mainAt(int i) {
-		return (i == this.olderCount) ? this.modRevision : this.older[2 * i];
+		return (i == olderCount()) ? this.modRevision : older(2 * i);
 	}
 
 	private long subAt(int i) {
-		return (i == this.olderCount) ? this.sub : this.older[2 * i + 1] & Integer.MAX_VALUE;
+		return (i == olderCount()) ? this.sub : older(2 * i + 1) & Integer.MAX_VALUE;
 	}
 
 	/** The size of the value of the {@code i}th change, 0 for a delete. */
 	long valueBytesAt(int i) {
-		return (i == this.olderCount) ? valueBytes() : valueBytes(this.older[2 * i + 1]);
+		return (i == olderCount()) ? valueBytes() : valueBytes(older(2 * i + 1));
 	}
 
 	boolean isTombstoneAt(int i) {
-		return (i == this.olderCount) ? !isLive() : (this.older[2 * i + 1] & TOMBSTONE) != 0;
+		return (i == olderCount()) ? !isLive() : (older(2 * i + 1) & TOMBSTONE) != 0;
 	}
 
 	/**
@@ -259,7 +220,7 @@ public final class KeyIndex {
 	 * @return {@code false} for a deleted key that is not yet compacted
 	 */
 	public boolean isLive() {
-		return this.version != 0;
+		return false;
 	}
 
 	/**
@@ -287,7 +248,7 @@ public final class KeyIndex {
 	 * @return the revision, 0 for a deleted key
 	 */
 	public long createRevision() {
-		return this.createRevision;
+		return 0;
 	}
 
 	/**
@@ -295,7 +256,7 @@ public final class KeyIndex {
 	 * @return the version, 0 for a deleted key
 	 */
 	public long version() {
-		return this.version;
+		return 0;
 	}
 
 	/**
@@ -303,24 +264,35 @@ public final class KeyIndex {
 	 * @return the lease id, 0 for none
 	 */
 	public long lease() {
-		return this.lease;
+		return 0;
 	}
 
 	/** The size of key and value in bytes, 0 for a deleted key. */
 	int dataBytes() {
-		return this.dataBytes;
+		return 0;
 	}
 
 	/** The approximate memory use in bytes, without the value. */
-	int heapBytes() {
-		int bytes = OBJECT_BYTES + ARRAY_BYTES + this.key.length + ((this.lease != 0) ? LEASE_BYTES : 0);
-		return (this.older.length > 0) ? bytes + ARRAY_BYTES + Long.BYTES * this.older.length : bytes;
+	long heapBytes() {
+		long bytes = keyHeapBytes() + olderHeapBytes();
+		return isLive() ? bytes + liveExtraBytes() : bytes;
 	}
 
 	/** The part of {@link #heapBytes()} that no compaction frees. */
-	int liveHeapBytes() {
-		return isLive() ? OBJECT_BYTES + ARRAY_BYTES + this.key.length + ((this.lease != 0) ? LEASE_BYTES : 0) : 0;
+	long liveHeapBytes() {
+		return isLive() ? keyHeapBytes() + liveExtraBytes() : 0;
 	}
+
+	private long keyHeapBytes() {
+		return OBJECT_BYTES + ARRAY_BYTES + Holding.arrayBytes(this.key.length);
+	}
+
+	private int liveExtraBytes() {
+		return DELETION_BYTES + ((lease() != 0) ? LEASE_BYTES : 0);
+	}
+
+	/** The memory for the earlier changes, in bytes. */
+	abstract long olderHeapBytes();
 
 	/** The part of {@link #storedBytes()} that no compaction frees. */
 	long liveStoredBytes() {
@@ -328,7 +300,7 @@ public final class KeyIndex {
 	}
 
 	int valueBytes() {
-		return isLive() ? this.dataBytes - this.key.length : 0;
+		return isLive() ? dataBytes() - this.key.length : 0;
 	}
 
 	/** The approximate size of the latest change in the storage. */
@@ -339,15 +311,10 @@ public final class KeyIndex {
 	/** The approximate size of all changes in the storage. Visits each of them. */
 	long storedBytes() {
 		long bytes = latestStoredBytes();
-		for (int i = 0; i < this.olderCount; i++) {
-			bytes += CHANGE_BYTES + this.key.length + valueBytes(this.older[2 * i + 1]);
+		for (int i = 0; i < olderCount(); i++) {
+			bytes += CHANGE_BYTES + this.key.length + valueBytes(older(2 * i + 1));
 		}
 		return bytes;
-	}
-
-	/** A copy of the earlier changes as pairs, oldest first. */
-	long[] olderPairs() {
-		return Arrays.copyOf(this.older, 2 * this.olderCount);
 	}
 
 	/** The sub revision and the mark of a pair's second number, as a small number. */
@@ -365,23 +332,16 @@ public final class KeyIndex {
 		return packedSub >>> 1 | valueBytes << SUB_BITS | ((packedSub & 1) != 0 ? TOMBSTONE : 0);
 	}
 
-	int olderCount() {
-		return this.olderCount;
-	}
+	abstract int olderCount();
 
 	/** The cached value of the latest change; marks it as used. */
 	byte @Nullable [] cachedValue() {
-		byte[] bytes = peekValue();
-		if (bytes != null && !this.used) {
-			this.used = true;
-		}
-		return bytes;
+		return null;
 	}
 
 	/** The cached value, without marking it as used. */
 	byte @Nullable [] peekValue() {
-		byte[] bytes = (byte[]) VALUE.getAcquire(this);
-		return (bytes != RETIRED) ? bytes : null;
+		return null;
 	}
 
 	/**
@@ -389,12 +349,12 @@ public final class KeyIndex {
 	 * replaced.
 	 */
 	boolean fillValue(byte[] bytes) {
-		return VALUE.compareAndSet(this, null, bytes);
+		return false;
 	}
 
 	/** Drops the cached value if it is still {@code bytes}. */
 	boolean dropValue(byte[] bytes) {
-		return VALUE.compareAndSet(this, bytes, null);
+		return false;
 	}
 
 	/**
@@ -402,14 +362,11 @@ public final class KeyIndex {
 	 * dropped value.
 	 */
 	byte @Nullable [] retire() {
-		byte[] bytes = (byte[]) VALUE.getAndSet(this, RETIRED);
-		return (bytes != RETIRED) ? bytes : null;
+		return null;
 	}
 
 	boolean takeSecondChance() {
-		boolean had = this.used;
-		this.used = false;
-		return had;
+		return false;
 	}
 
 }

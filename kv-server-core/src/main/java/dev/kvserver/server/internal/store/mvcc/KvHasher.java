@@ -20,9 +20,6 @@ import dev.kvserver.server.internal.store.storage.Storage;
  */
 final class KvHasher {
 
-	/** The number of changes between two checks whether to stop. */
-	private static final int CHANGES_PER_CHECK = 1_000;
-
 	private final CRC32C crc = new CRC32C();
 
 	private final StoreView view;
@@ -61,20 +58,13 @@ final class KvHasher {
 		this.crc.update("key".getBytes(StandardCharsets.US_ASCII));
 		byte[] end = Revision.encode(Math.max(0, this.revision + 1), 0, false);
 		long keptAt = anyKept ? this.revision : this.compactRevision;
-		int untilCheck = CHANGES_PER_CHECK;
 		try (Storage.Scan scan = this.view.values().storage().scan(Bucket.KEY, Revision.encode(0, 0, false), end)) {
-			while (scan.next()) {
+			while (!stopped.getAsBoolean() && scan.next()) {
 				byte[] key = scan.key();
 				ByteBuffer value = scan.borrowValue();
 				if (counts(key, value, keptAt)) {
 					this.crc.update(key);
 					this.crc.update(value);
-				}
-				if (--untilCheck == 0) {
-					if (stopped.getAsBoolean()) {
-						break;
-					}
-					untilCheck = CHANGES_PER_CHECK;
 				}
 			}
 		}

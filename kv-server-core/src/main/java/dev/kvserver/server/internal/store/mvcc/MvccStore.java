@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -29,6 +30,14 @@ import dev.kvserver.server.internal.support.metrics.StoreMetrics;
  * Corresponds to etcd's {@code mvcc/kvstore.go} and {@code kvstore_txn.go}.
  */
 public final class MvccStore implements AutoCloseable {
+
+	/** Above these limits, a batch keeps neither further events nor copied values. */
+	private static final int KEPT_CHANGES_MAX = 32_768;
+
+	private static final int KEPT_BYTES_MAX = 3 << 20;
+
+	/** What a stored deletion has besides the key: the revision, a tag and a length. */
+	private static final int TOMBSTONE_BYTES = 24;
 
 	private final Storage storage;
 
@@ -90,7 +99,12 @@ public final class MvccStore implements AutoCloseable {
 
 	private long liveStoredBytes;
 
-	private long stagedBytes;
+	/** The heap that the storage would need for the deletions of all live keys. */
+	private long reservedBytes;
+
+	private int stagedChanges;
+
+	private long puts;
 
 	private volatile HistorySize historySize;
 
@@ -125,7 +139,8 @@ public final class MvccStore implements AutoCloseable {
 		this.liveIndexBytes = loaded.index().sum(KeyIndex::liveHeapBytes);
 		this.liveStoredBytes = loaded.index().sum(KeyIndex::liveStoredBytes);
 		this.historySize = measureHistory();
-		this.heapBytes = this.indexBytes + storage.heapBytes();
+		this.reservedBytes = loaded.index().sum(this::storedDeletionBytes);
+		this.heapBytes = this.indexBytes + this.reservedBytes + storage.heapBytes();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
 	}
@@ -174,7 +189,8 @@ public final class MvccStore implements AutoCloseable {
 	}
 
 	/**
-	 * The memory use of the store, without cached values. Any thread.
+	 * The memory use of the store, without cached values, and with what it needs to
+	 * delete all keys at once. Any thread.
 	 * @return the estimated number of bytes
 	 */
 	public long heapBytes() {
@@ -350,12 +366,12 @@ public final class MvccStore implements AutoCloseable {
 
 	/** The number of puts and deletes since the last {@link #commit}. Apply thread. */
 	public int stagedChanges() {
-		return this.staged.size();
+		return this.stagedChanges;
 	}
 
-	/** The size of the keys and values since the last commit. Apply thread. */
-	public long stagedBytes() {
-		return this.stagedBytes;
+	/** The number of puts since the store was opened. Apply thread. */
+	public long puts() {
+		return this.puts;
 	}
 
 	/**
@@ -375,10 +391,10 @@ public final class MvccStore implements AutoCloseable {
 		this.indexChanged = false;
 		StoreView next = newView(published, appliedIndex, appliedTerm);
 		this.view = next;
-		int changes = this.staged.size();
+		int changes = this.stagedChanges;
 		this.staged.clear();
-		this.stagedBytes = 0;
-		this.heapBytes = this.indexBytes + this.storage.heapBytes();
+		this.stagedChanges = 0;
+		this.heapBytes = this.indexBytes + this.reservedBytes + this.storage.heapBytes();
 		this.historySize = measureHistory();
 		this.cache.published(published, changes);
 		this.replaced.retire();
@@ -397,7 +413,8 @@ public final class MvccStore implements AutoCloseable {
 
 	/**
 	 * Returns the events since the last call. Apply thread; after {@link #commit}.
-	 * @return the events of each revision, in order
+	 * @return the events of each revision, in order. Those of very large revisions are
+	 * missing, and have to be read from the storage
 	 */
 	public List<EventBatch> takeEvents() {
 		List<EventBatch> taken = this.events;
@@ -439,6 +456,16 @@ public final class MvccStore implements AutoCloseable {
 	/** Whether {@link #compactSome} has anything to do. Apply thread. */
 	public boolean isCompacting() {
 		return this.compaction.isReady();
+	}
+
+	/**
+	 * Lets the removal of compacted revisions begin, even if their hash is not complete.
+	 * The compaction then has none. Apply thread; after {@link #commit}.
+	 * @return whether {@link #compactSome} has anything to do
+	 */
+	public boolean hurryCompaction() {
+		this.compaction.skipHash();
+		return isCompacting();
 	}
 
 	/**
@@ -521,11 +548,27 @@ public final class MvccStore implements AutoCloseable {
 		return this.cache;
 	}
 
-	/** Adds a put to the index, the batch and the cache. */
-	void stagePut(KeyIndex after, @Nullable KeyIndex before, byte[] value) {
+	/** Whether a single entry has taken the batch far beyond its usual size. */
+	boolean isBatchLarge() {
+		return this.stagedChanges >= KEPT_CHANGES_MAX || this.staged.sizeBytes() >= KEPT_BYTES_MAX;
+	}
+
+	/**
+	 * Adds a put to the index, the batch and the cache.
+	 * @param copied whether the value is that of {@code before}, so that the size of the
+	 * request does not limit it
+	 */
+	void stagePut(KeyIndex after, @Nullable KeyIndex before, byte[] value, boolean copied) {
 		byte[] stored = KeyValues.encode(after, value);
 		stage(after, before, stored, false);
-		this.staged.add(after.modRevision(), after.sub(), stored);
+		this.puts++;
+		if (copied && before != null && isBatchLarge()) {
+			this.staged.addCopy(after.modRevision(), after.sub(),
+					() -> KeyValues.encode(after, Bytes.of(this.stagedValues.keyValue(before).getValue())));
+		}
+		else {
+			this.staged.add(after.modRevision(), after.sub(), stored);
+		}
 		if (before != null && before.peekValue() != null) {
 			this.cache.added(after, value);
 		}
@@ -534,7 +577,6 @@ public final class MvccStore implements AutoCloseable {
 	/** Adds a delete to the index and the batch. */
 	void stageDelete(KeyIndex after, KeyIndex before) {
 		stage(after, before, KeyValues.encodeTombstone(after.key()), true);
-		this.staged.addDeletion(after.modRevision(), after.sub());
 	}
 
 	private void stage(KeyIndex after, @Nullable KeyIndex before, byte[] stored, boolean tombstone) {
@@ -543,11 +585,13 @@ public final class MvccStore implements AutoCloseable {
 		this.indexBytes += after.heapBytes();
 		this.stagedHistoryBytes += after.latestStoredBytes();
 		this.writtenBytes += after.latestStoredBytes();
-		this.stagedBytes += after.latestStoredBytes();
+		this.stagedChanges++;
+		this.reservedBytes += storedDeletionBytes(after);
 		this.liveIndexBytes += after.liveHeapBytes();
 		this.liveStoredBytes += after.liveStoredBytes();
 		if (before != null) {
 			this.indexBytes -= before.heapBytes();
+			this.reservedBytes -= storedDeletionBytes(before);
 			this.liveIndexBytes -= before.liveHeapBytes();
 			this.liveStoredBytes -= before.liveStoredBytes();
 			this.replaced.add(before, null);
@@ -555,14 +599,20 @@ public final class MvccStore implements AutoCloseable {
 		this.batch.put(Bucket.KEY, Revision.encode(after.modRevision(), after.sub(), tombstone), stored);
 	}
 
+	private long storedDeletionBytes(KeyIndex key) {
+		return key.isLive() ? this.storage.entryHeapBytes(TOMBSTONE_BYTES + key.key().length) : 0;
+	}
+
 	StoreEvent newEvent(KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {
 		return new StoreEvent(this.publishedValues, current, value, previous);
 	}
 
-	/** Ends a transaction with changes. */
-	void advance(List<StoreEvent> changes) {
+	/** Ends a transaction with changes, which are {@code null} if they were not kept. */
+	void advance(@Nullable List<StoreEvent> changes) {
 		this.revision++;
-		this.events.add(new EventBatch(this.revision, changes));
+		if (changes != null) {
+			this.events.add(new EventBatch(this.revision, changes));
+		}
 	}
 
 	private StoreView newView(TreeIndex published, long appliedIndex, long appliedTerm) {

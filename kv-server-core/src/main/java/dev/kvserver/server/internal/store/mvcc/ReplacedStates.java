@@ -16,32 +16,34 @@ final class ReplacedStates {
 
 	private List<KeyIndex> states = new ArrayList<>();
 
-	/** For each state, the one that now represents the same change, if any. */
-	private List<@Nullable KeyIndex> successors = new ArrayList<>();
+	/** Pairs of a state and the one that now represents the same change. */
+	private final List<KeyIndex> moves = new ArrayList<>();
 
 	ReplacedStates(ValueCache cache) {
 		this.cache = cache;
 	}
 
 	void add(KeyIndex state, @Nullable KeyIndex successor) {
-		this.states.add(state);
-		this.successors.add(successor);
+		if (successor != null) {
+			this.moves.add(state);
+			this.moves.add(successor);
+		}
+		else {
+			this.states.add(state);
+		}
 	}
 
 	void retire() {
+		for (int i = 0; i < this.moves.size(); i += 2) {
+			this.cache.move(this.moves.get(i), this.moves.get(i + 1));
+		}
+		this.moves.clear();
 		for (int i = 0; i < this.states.size(); i++) {
-			KeyIndex successor = this.successors.get(i);
-			if (successor != null) {
-				this.cache.move(this.states.get(i), successor);
-			}
-			else {
-				this.cache.retire(this.states.get(i));
-			}
+			this.cache.retire(this.states.get(i));
 		}
 		if (!this.states.isEmpty()) {
 			// Not cleared, since a large batch would leave large arrays.
 			this.states = new ArrayList<>();
-			this.successors = new ArrayList<>();
 		}
 	}
 

@@ -1,17 +1,18 @@
 package dev.kvserver.server.internal.store.mvcc;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of all changes in the current batch, in order of revisions. Requests of
+ * The stored form of the puts in the current batch, in order of revisions. Requests of
  * the same batch read earlier changes here, since the storage only gets them at the end
  * of the batch. Apply thread only.
  */
 final class StagedChanges implements Values.Staged {
-
-	private static final byte[] NOTHING = {};
 
 	private static final int CAPACITY_FIRST = 64;
 
@@ -26,6 +27,10 @@ final class StagedChanges implements Values.Staged {
 
 	private int size;
 
+	private long sizeBytes;
+
+	private final Map<Revision, Supplier<byte[]>> copies = new HashMap<>();
+
 	void add(long main, long sub, byte[] bytes) {
 		if (this.size == this.mains.length) {
 			this.mains = Arrays.copyOf(this.mains, 2 * this.size);
@@ -36,15 +41,17 @@ final class StagedChanges implements Values.Staged {
 		this.subs[this.size] = sub;
 		this.stored[this.size] = bytes;
 		this.size++;
+		this.sizeBytes += bytes.length;
 	}
 
-	/** Adds a deletion, which only counts and is never read. */
-	void addDeletion(long main, long sub) {
-		add(main, sub, NOTHING);
+	/** Adds a put whose stored form is not kept, but created again for each read. */
+	void addCopy(long main, long sub, Supplier<byte[]> encoder) {
+		this.copies.put(new Revision(main, sub), encoder);
 	}
 
-	int size() {
-		return this.size;
+	/** The size of the stored forms that are kept. */
+	long sizeBytes() {
+		return this.sizeBytes;
 	}
 
 	void clear() {
@@ -55,6 +62,8 @@ final class StagedChanges implements Values.Staged {
 		}
 		Arrays.fill(this.stored, 0, Math.min(this.size, capacity()), null);
 		this.size = 0;
+		this.sizeBytes = 0;
+		this.copies.clear();
 	}
 
 	int capacity() {
@@ -79,7 +88,8 @@ final class StagedChanges implements Values.Staged {
 				high = mid - 1;
 			}
 		}
-		return null;
+		Supplier<byte[]> encoder = this.copies.get(new Revision(main, sub));
+		return (encoder != null) ? encoder.get() : null;
 	}
 
 }

@@ -219,6 +219,8 @@ final class TreeIndex {
 
 		/** The current tree. Later edits copy its nodes again before changing them. */
 		TreeIndex snapshot() {
+			// The last path would keep keys in memory that a compaction removes.
+			Arrays.fill(this.branches, null);
 			this.owner = new Object();
 			return new TreeIndex(this.root);
 		}

@@ -358,8 +358,7 @@ abstract sealed class TreeNode permits TreeNode.Leaf, TreeNode.Branch {
 			System.arraycopy(this.firstKeys, at + 1, this.firstKeys, at, this.size - at - 1);
 			System.arraycopy(this.live, at + 1, this.live, at, this.size - at - 1);
 			System.arraycopy(this.bytes, at + 1, this.bytes, at, this.size - at - 1);
-			this.size--;
-			updateNumbers();
+			cut(this.size - 1);
 		}
 
 	}

@@ -5,6 +5,8 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.store.key.Bytes;
+
 /**
  * A write transaction. All its changes have the same main revision, the next one of the
  * store; without changes, the store's revision does not change. It sees its own changes.
@@ -16,7 +18,10 @@ public final class WriteTxn extends TxnRead {
 
 	private final long beginRevision;
 
-	private final List<StoreEvent> changes = new ArrayList<>(1);
+	/** {@code null} if the batch has become too large to keep them. */
+	private @Nullable List<StoreEvent> events = new ArrayList<>(1);
+
+	private int changes;
 
 	WriteTxn(MvccStore store) {
 		this.store = store;
@@ -29,7 +34,7 @@ public final class WriteTxn extends TxnRead {
 	 */
 	@Override
 	public long revision() {
-		return this.changes.isEmpty() ? this.beginRevision : this.beginRevision + 1;
+		return (this.changes == 0) ? this.beginRevision : this.beginRevision + 1;
 	}
 
 	@Override
@@ -61,15 +66,27 @@ public final class WriteTxn extends TxnRead {
 	 * @return the previous live state, or {@code null}
 	 */
 	public @Nullable KeyIndex put(byte[] key, byte[] value, long lease) {
+		return put(key, value, lease, false);
+	}
+
+	/**
+	 * Puts a key with the value that it has.
+	 * @param before its state, which this transaction found live
+	 * @param lease the lease ID, 0 for none
+	 */
+	public void putAgain(KeyIndex before, long lease) {
+		put(before.key(), Bytes.of(keyValue(before).getValue()), lease, true);
+	}
+
+	private @Nullable KeyIndex put(byte[] key, byte[] value, long lease, boolean copied) {
 		this.store.operations().put(key.length + (long) value.length);
 		long main = this.beginRevision + 1;
-		int sub = this.changes.size();
+		int sub = this.changes;
 		KeyIndex before = this.store.entry(key);
 		KeyIndex after = (before != null) ? before.put(main, sub, lease, value.length)
 				: KeyIndex.first(key, main, sub, main, 1, lease, value.length);
-		StoreEvent event = this.store.newEvent(after, value, beforeThis(before));
-		this.store.stagePut(after, before, value);
-		this.changes.add(event);
+		addEvent(after, value, before);
+		this.store.stagePut(after, before, value, copied);
 		return (before != null && before.isLive()) ? before : null;
 	}
 
@@ -78,21 +95,30 @@ public final class WriteTxn extends TxnRead {
 	 * @param before its state, which this transaction found live
 	 */
 	public void delete(KeyIndex before) {
-		KeyIndex after = before.delete(this.beginRevision + 1, this.changes.size());
-		StoreEvent event = this.store.newEvent(after, null, beforeThis(before));
+		KeyIndex after = before.delete(this.beginRevision + 1, this.changes);
+		addEvent(after, null, before);
 		this.store.stageDelete(after, before);
-		this.changes.add(event);
+	}
+
+	private void addEvent(KeyIndex after, byte @Nullable [] value, @Nullable KeyIndex before) {
+		this.changes++;
+		if (this.store.isBatchLarge()) {
+			this.events = null;
+		}
+		else if (this.events != null) {
+			this.events.add(this.store.newEvent(after, value, beforeThis(before, this.events)));
+		}
 	}
 
 	/**
 	 * The live state before this transaction. Watchers get it as the previous value of
 	 * each change, even if the transaction changes the key several times.
 	 */
-	private @Nullable KeyIndex beforeThis(@Nullable KeyIndex before) {
+	private @Nullable KeyIndex beforeThis(@Nullable KeyIndex before, List<StoreEvent> earlier) {
 		if (before == null || before.modRevision() <= this.beginRevision) {
 			return (before != null && before.isLive()) ? before : null;
 		}
-		return this.changes.get(before.sub()).previous();
+		return earlier.get(before.sub()).previous();
 	}
 
 	@Override
@@ -112,8 +138,8 @@ public final class WriteTxn extends TxnRead {
 
 	/** Ends the transaction and adds its changes to the current batch. */
 	public void end() {
-		if (!this.changes.isEmpty()) {
-			this.store.advance(this.changes);
+		if (this.changes > 0) {
+			this.store.advance(this.events);
 		}
 	}
 

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.support.memory.Holding;
+
 /**
  * A store on the heap, without durability.
  * <p>
@@ -34,6 +36,9 @@ public final class MemoryStorage implements Storage {
 	private final List<MemoryPin> pins = new ArrayList<>();
 
 	private final AtomicLong sizeBytes = new AtomicLong();
+
+	/** The heap that large values leave unused in their regions. */
+	private final AtomicLong unusedBytes = new AtomicLong();
 
 	/** The batch that is being written, or that has failed half-way. */
 	private @Nullable MemoryWriteBatch unfinished;
@@ -121,8 +126,16 @@ public final class MemoryStorage implements Storage {
 		for (int i = 0; i < this.pins.size(); i++) {
 			this.pins.get(i).changed(bucket, key, before);
 		}
+		long unused = unusedBytes(value) - unusedBytes(before);
+		if (unused != 0) {
+			this.unusedBytes.addAndGet(unused);
+		}
 		long grown = (value != null) ? OVERHEAD_BYTES + key.length + value.length : 0;
 		return (before != null) ? grown - OVERHEAD_BYTES - key.length - before.length : grown;
+	}
+
+	private static long unusedBytes(byte @Nullable [] value) {
+		return (value != null) ? Holding.arrayBytes(value.length) - value.length : 0;
 	}
 
 	@Override
@@ -137,7 +150,12 @@ public final class MemoryStorage implements Storage {
 
 	@Override
 	public long heapBytes() {
-		return this.sizeBytes.get();
+		return this.sizeBytes.get() + this.unusedBytes.get();
+	}
+
+	@Override
+	public long entryHeapBytes(int sizeBytes) {
+		return OVERHEAD_BYTES + Holding.arrayBytes(sizeBytes);
 	}
 
 	@Override

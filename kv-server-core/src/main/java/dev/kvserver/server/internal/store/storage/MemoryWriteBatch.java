@@ -23,6 +23,8 @@ final class MemoryWriteBatch implements WriteBatch {
 
 	private int count;
 
+	private long sizeBytes;
+
 	@Override
 	public void put(Bucket bucket, byte[] key, byte[] value) {
 		add(bucket, key, value);
@@ -44,11 +46,17 @@ final class MemoryWriteBatch implements WriteBatch {
 		this.keys[this.count] = key;
 		this.values[this.count] = value;
 		this.count++;
+		this.sizeBytes += key.length + ((value != null) ? value.length : 0L);
 	}
 
 	@Override
 	public int count() {
 		return this.count;
+	}
+
+	@Override
+	public long sizeBytes() {
+		return this.sizeBytes;
 	}
 
 	Bucket bucket(int i) {
@@ -76,6 +84,7 @@ final class MemoryWriteBatch implements WriteBatch {
 			Arrays.fill(this.values, 0, this.count, null);
 		}
 		this.count = 0;
+		this.sizeBytes = 0;
 	}
 
 	@Override

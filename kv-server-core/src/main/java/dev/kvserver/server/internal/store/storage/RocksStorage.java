@@ -77,6 +77,9 @@ public final class RocksStorage implements Storage {
 
 	private final Set<RocksPin> pins = Collections.newSetFromMap(new ConcurrentHashMap<>());
 
+	/** A failed engine does not clear its batch. */
+	private final Set<org.rocksdb.WriteBatch> nativeBatches = ConcurrentHashMap.newKeySet();
+
 	private boolean closed;
 
 	private RocksStorage(Path directory, RocksFiles files) {
@@ -223,7 +226,43 @@ public final class RocksStorage implements Storage {
 
 	@Override
 	public WriteBatch newBatch() {
-		return new RocksWriteBatch(this.metaFamilyId);
+		return new RocksWriteBatch(this, this.metaFamilyId);
+	}
+
+	/**
+	 * Creates a batch that is freed with the store at the latest, which must be held
+	 * open.
+	 */
+	org.rocksdb.WriteBatch newNativeBatch(byte[] serialized) {
+		org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch(serialized);
+		this.nativeBatches.add(batch);
+		return batch;
+	}
+
+	/** Adds a put to a batch in native memory, or a delete if there is no value. */
+	void addNative(RocksWriteBatch batch, Bucket bucket, byte[] key, byte @Nullable [] value) {
+		long stamp = holdOpen();
+		try {
+			if (value != null) {
+				batch.toNative().put(family(bucket), RocksKeys.stored(bucket, key), value);
+			}
+			else {
+				batch.toNative().delete(family(bucket), RocksKeys.stored(bucket, key));
+			}
+		}
+		catch (RocksDBException ex) {
+			throw failed("write", ex);
+		}
+		finally {
+			release(stamp);
+		}
+	}
+
+	/** Frees a batch, unless that was done before. */
+	void free(org.rocksdb.WriteBatch batch) {
+		if (this.nativeBatches.remove(batch)) {
+			batch.close();
+		}
 	}
 
 	@Override
@@ -232,11 +271,10 @@ public final class RocksStorage implements Storage {
 			return;
 		}
 		this.writes.incrementAndGet();
-		byte[] serialized = ((RocksWriteBatch) batch).serialized();
 		long stamp = holdOpen();
-		try (org.rocksdb.WriteBatch handedOver = new org.rocksdb.WriteBatch(serialized)) {
-			this.merges.writes(serialized.length);
-			this.db.write(this.withoutLog, handedOver);
+		try {
+			this.merges.writes(batch.sizeBytes());
+			this.db.write(this.withoutLog, ((RocksWriteBatch) batch).toNative());
 		}
 		catch (RocksDBException ex) {
 			throw failed("write", ex);
@@ -429,6 +467,7 @@ public final class RocksStorage implements Storage {
 			this.scans.clear();
 			this.pins.forEach(RocksPin::free);
 			this.pins.clear();
+			this.nativeBatches.forEach(this::free);
 			this.withoutLog.close();
 			this.readOptions.close();
 			this.flushOptions.close();

@@ -2,6 +2,8 @@ package dev.kvserver.server.internal.store.storage;
 
 import java.util.Arrays;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A batch in RocksDB's serialized format. It is passed to the native library in one call
  * instead of one per change, which takes a third of the time for a batch of twenty:
@@ -14,6 +16,9 @@ import java.util.Arrays;
  *
  * where family is a varint and key and value are byte strings with a varint length. The
  * format is part of RocksDB's log format, and therefore stable.
+ * <p>
+ * A batch can have any size, since one revision can delete all keys. So a large one is
+ * passed on early, and continues outside of the heap.
  */
 final class RocksWriteBatch implements WriteBatch {
 
@@ -23,8 +28,7 @@ final class RocksWriteBatch implements WriteBatch {
 
 	private static final int CAPACITY_FIRST = 16 << 10;
 
-	/** A buffer grown beyond this by one large batch is dropped when it is cleared. */
-	private static final int CAPACITY_KEPT_MAX = 4 << 20;
+	private static final int CAPACITY_MAX = 384 << 10;
 
 	/**
 	 * The maximum size of a change without key and value: tag, family, bucket, two
@@ -39,6 +43,8 @@ final class RocksWriteBatch implements WriteBatch {
 	/** Added to the tag when a family other than the default follows. */
 	private static final byte IN_FAMILY = 0x4;
 
+	private final RocksStorage storage;
+
 	private final int metaFamily;
 
 	private byte[] buffer = new byte[CAPACITY_FIRST];
@@ -47,26 +53,47 @@ final class RocksWriteBatch implements WriteBatch {
 
 	private int count;
 
-	RocksWriteBatch(int metaFamily) {
+	private long sizeBytes;
+
+	/** Has all changes in place of the buffer, once that is full or written. */
+	private org.rocksdb.@Nullable WriteBatch nativeBatch;
+
+	RocksWriteBatch(RocksStorage storage, int metaFamily) {
+		this.storage = storage;
 		this.metaFamily = metaFamily;
 	}
 
 	@Override
 	public void put(Bucket bucket, byte[] key, byte[] value) {
-		reserve((long) HEAD_MAX + key.length + value.length);
-		appendHead(PUT, bucket, key);
-		appendVarint(value.length);
-		append(value);
+		add(bucket, key, value);
 	}
 
 	@Override
 	public void delete(Bucket bucket, byte[] key) {
-		reserve((long) HEAD_MAX + key.length);
-		appendHead(DELETE, bucket, key);
+		add(bucket, key, null);
+	}
+
+	private void add(Bucket bucket, byte[] key, byte @Nullable [] value) {
+		long bytes = key.length + ((value != null) ? value.length : 0L);
+		long end = this.position + bytes + HEAD_MAX;
+		if (this.nativeBatch != null || end > CAPACITY_MAX) {
+			this.storage.addNative(this, bucket, key, value);
+		}
+		else {
+			if (end > this.buffer.length) {
+				this.buffer = Arrays.copyOf(this.buffer, (int) Math.min(2 * end, CAPACITY_MAX));
+			}
+			appendHead((value != null) ? PUT : DELETE, bucket, key);
+			if (value != null) {
+				appendVarint(value.length);
+				append(value);
+			}
+		}
+		this.count++;
+		this.sizeBytes += bytes;
 	}
 
 	private void appendHead(byte tag, Bucket bucket, byte[] key) {
-		this.count++;
 		if (bucket == Bucket.KEY) {
 			this.buffer[this.position++] = tag;
 			appendVarint(key.length);
@@ -94,20 +121,18 @@ final class RocksWriteBatch implements WriteBatch {
 		this.buffer[this.position++] = (byte) rest;
 	}
 
-	private void reserve(long more) {
-		long needed = this.position + more;
-		if (needed > this.buffer.length) {
-			long capacity = Math.max(needed, Math.min(2L * this.buffer.length, Integer.MAX_VALUE - 8));
-			this.buffer = Arrays.copyOf(this.buffer, Math.toIntExact(capacity));
+	/**
+	 * Moves the changes to native memory, unless they are there. The store must be held
+	 * open.
+	 */
+	org.rocksdb.WriteBatch toNative() {
+		if (this.nativeBatch == null) {
+			for (int i = 0; i < Integer.BYTES; i++) {
+				this.buffer[COUNT_AT + i] = (byte) (this.count >>> (8 * i));
+			}
+			this.nativeBatch = this.storage.newNativeBatch(Arrays.copyOf(this.buffer, this.position));
 		}
-	}
-
-	/** The batch in RocksDB's format. */
-	byte[] serialized() {
-		for (int i = 0; i < Integer.BYTES; i++) {
-			this.buffer[COUNT_AT + i] = (byte) (this.count >>> (8 * i));
-		}
-		return Arrays.copyOf(this.buffer, this.position);
+		return this.nativeBatch;
 	}
 
 	@Override
@@ -116,12 +141,19 @@ final class RocksWriteBatch implements WriteBatch {
 	}
 
 	@Override
+	public long sizeBytes() {
+		return this.sizeBytes;
+	}
+
+	@Override
 	public void clear() {
-		if (this.buffer.length > CAPACITY_KEPT_MAX) {
-			this.buffer = new byte[CAPACITY_FIRST];
+		if (this.nativeBatch != null) {
+			this.storage.free(this.nativeBatch);
+			this.nativeBatch = null;
 		}
 		this.position = HEADER;
 		this.count = 0;
+		this.sizeBytes = 0;
 	}
 
 	@Override

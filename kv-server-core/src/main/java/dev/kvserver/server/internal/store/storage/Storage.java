@@ -132,6 +132,15 @@ public interface Storage extends AutoCloseable {
 		return 0;
 	}
 
+	/**
+	 * What an entry adds to {@link #heapBytes()}.
+	 * @param sizeBytes the size of its key and value
+	 * @return bytes, an estimate; 0 if it is on a disk
+	 */
+	default long entryHeapBytes(int sizeBytes) {
+		return 0;
+	}
+
 	@Override
 	void close();
 

@@ -27,6 +27,12 @@ public interface WriteBatch extends AutoCloseable {
 	int count();
 
 	/**
+	 * The size of the changes.
+	 * @return the number of bytes in their keys and values
+	 */
+	long sizeBytes();
+
+	/**
 	 * Removes all changes.
 	 */
 	void clear();

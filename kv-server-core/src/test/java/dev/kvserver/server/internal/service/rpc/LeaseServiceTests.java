@@ -12,6 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
@@ -34,19 +44,12 @@ import dev.kvserver.server.internal.store.lease.LeaseExpiry;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.support.loop.ManualClock;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.AuthOptions;
-import io.grpc.CallOptions;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Section 2.10 of etcd's contract, over a real connection. */
@@ -80,7 +83,7 @@ class LeaseServiceTests {
 	private final LeaseService service = new LeaseService(this.lessor, this.proposer,
 			new ResponseHeaders(CLUSTER_ID, MEMBER_ID, this::revision, () -> TERM),
 			new LeaseTimes(this.lessor, this.clock, null), new SpaceQuota(-1, () -> 0, () -> {
-			}, new HeapQuota()), (task) -> this.readers.execute(task),
+			}, new HeapQuota()), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20),
 			new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))));
 
 	private LocalServer server;
@@ -197,6 +200,17 @@ class LeaseServiceTests {
 			throw new RejectedExecutionException();
 		};
 		assertRefused(EtcdError.TOO_MANY_REQUESTS, this::leases);
+	}
+
+	@Test
+	void keysOfALeaseMustFitIntoTheMemoryForResponses() {
+		grant(1, 30);
+		this.proposer.put(1, new byte[300_000]);
+		assertThat(timeToLive(1, true).getKeysCount()).isOne();
+		this.proposer.put(1, new byte[300_001]);
+		assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> timeToLive(1, true))
+			.withMessageContaining("the request would take 1.1 MB");
+		assertThat(timeToLive(1, false).getGrantedTTL()).isEqualTo(30);
 	}
 
 	@Test

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.internal.store.key.KeyRange;
 import org.junit.jupiter.api.Test;
@@ -16,35 +17,35 @@ class KeyIntervalsTests {
 	void theExampleOfTheDocumentationHolds() {
 		KeyIntervals union = KeyIntervals
 			.of(List.of(range("a", "c"), range("b", "d"), range("d", "f"), range("k", "")));
-		assertThat(union.contains(range("c", "e"))).isTrue();
-		assertThat(union.contains(range("e", "g"))).isFalse();
-		assertThat(union.contains(range("k", ""))).isTrue();
-		assertThat(union.contains(range("k", "l"))).isFalse();
-		assertThat(union.contains(range("f", ""))).isFalse();
-		assertThat(union.contains(range("A", ""))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(union), range("c", "e"))).isTrue();
+		assertThat(KeyIntervals.contains(List.of(union), range("e", "g"))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(union), range("k", ""))).isTrue();
+		assertThat(KeyIntervals.contains(List.of(union), range("k", "l"))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(union), range("f", ""))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(union), range("A", ""))).isFalse();
 	}
 
 	@Test
 	void onlyAnOpenIntervalContainsAnOpenRange() {
 		KeyIntervals closed = KeyIntervals.of(List.of(range("a", "z")));
-		assertThat(closed.contains(range("b", "\0"))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(closed), range("b", "\0"))).isFalse();
 		KeyIntervals open = KeyIntervals.of(List.of(range("a", "z"), range("m", "\0")));
-		assertThat(open.contains(range("b", "\0"))).isTrue();
-		assertThat(open.contains(range("b", "zz"))).isTrue();
-		assertThat(open.contains(range("\0", "\0"))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(open), range("b", "\0"))).isTrue();
+		assertThat(KeyIntervals.contains(List.of(open), range("b", "zz"))).isTrue();
+		assertThat(KeyIntervals.contains(List.of(open), range("\0", "\0"))).isFalse();
 	}
 
 	/** As in etcd. */
 	@Test
 	void anEmptyRangeIsContainedIfItsStartIs() {
 		KeyIntervals union = KeyIntervals.of(List.of(range("b", "c")));
-		assertThat(union.contains(range("b", "a"))).isTrue();
-		assertThat(union.contains(range("c", "a"))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(union), range("b", "a"))).isTrue();
+		assertThat(KeyIntervals.contains(List.of(union), range("c", "a"))).isFalse();
 	}
 
 	@Test
 	void anEmptyUnionContainsNothing() {
-		assertThat(KeyIntervals.of(List.of()).contains(range("a", ""))).isFalse();
+		assertThat(KeyIntervals.contains(List.of(KeyIntervals.of(List.of())), range("a", ""))).isFalse();
 	}
 
 	@Test
@@ -55,10 +56,13 @@ class KeyIntervalsTests {
 			for (int i = random.nextInt(6); i > 0; i--) {
 				granted.add(randomRange(random));
 			}
-			KeyIntervals union = KeyIntervals.of(granted);
+			List<KeyIntervals> roles = Lists.partition(granted, 1 + random.nextInt(5))
+				.stream()
+				.map(KeyIntervals::of)
+				.toList();
 			for (int i = 0; i < 10; i++) {
 				KeyRange range = randomRange(random);
-				assertThat(union.contains(range)).as("seed %s: %s in %s", seed, range, granted)
+				assertThat(KeyIntervals.contains(roles, range)).as("seed %s: %s in %s", seed, range, granted)
 					.isEqualTo(everyKeyIsIn(range, granted));
 			}
 		}

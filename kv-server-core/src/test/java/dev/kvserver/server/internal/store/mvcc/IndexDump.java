@@ -2,6 +2,7 @@ package dev.kvserver.server.internal.store.mvcc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import dev.kvserver.server.internal.store.key.Bytes;
 
@@ -9,6 +10,10 @@ import dev.kvserver.server.internal.store.key.Bytes;
 final class IndexDump {
 
 	private IndexDump() {
+	}
+
+	static long[] olderPairs(KeyIndex key) {
+		return IntStream.range(0, 2 * key.olderCount()).mapToLong(key::older).toArray();
 	}
 
 	static List<KeyIndex> states(TreeIndex tree) {
@@ -36,7 +41,7 @@ final class IndexDump {
 
 	static String text(KeyIndex key) {
 		StringBuilder text = new StringBuilder(Bytes.toText(key.key()));
-		for (long number : key.olderPairs()) {
+		for (long number : olderPairs(key)) {
 			text.append(' ').append(number);
 		}
 		return text.append(" now ")

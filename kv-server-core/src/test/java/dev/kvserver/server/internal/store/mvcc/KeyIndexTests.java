@@ -112,7 +112,7 @@ class KeyIndexTests {
 
 	private static List<String> changes(KeyIndex key) {
 		List<String> changes = new ArrayList<>();
-		long[] older = key.olderPairs();
+		long[] older = IndexDump.olderPairs(key);
 		for (int i = 0; i < older.length; i += 2) {
 			changes.add(name(older[i], older[i + 1] >= 1L << 62));
 		}

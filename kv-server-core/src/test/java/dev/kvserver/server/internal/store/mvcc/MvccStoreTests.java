@@ -54,6 +54,24 @@ class MvccStoreTests {
 		assertThat(previousRevisions()).containsExactly(0L, 0L, 0L);
 	}
 
+	@Test
+	void largeTxnReadsTheValuesThatItHasCopiedAndKeepsNoEvents() {
+		List<String> keys = List.of("a", "b", "c", "d", "e");
+		keys.forEach((key) -> put(key, key.repeat(1 << 20)));
+		this.store.takeEvents();
+		WriteTxn txn = this.store.begin();
+		for (String key : keys) {
+			txn.putAgain(Objects.requireNonNull(txn.find(bytes(key))), 7);
+		}
+		KeyValue copy = txn.keyValue(Objects.requireNonNull(txn.find(bytes("e"))));
+		txn.end();
+		commit();
+		assertThat(copy.getValue().toStringUtf8()).isEqualTo("e".repeat(1 << 20));
+		assertThat(copy.getVersion()).isEqualTo(2);
+		assertThat(this.store.view().get(bytes("e"))).isEqualTo(copy);
+		assertThat(this.store.takeEvents()).isEmpty();
+	}
+
 	private List<Long> previousRevisions() {
 		return this.store.takeEvents()
 			.stream()

@@ -15,7 +15,7 @@ class StagedChangesTests {
 		assertThat(this.changes.find(7, 1)).isNull();
 		this.changes.clear();
 		assertThat(this.changes.find(7, 0)).isNull();
-		assertThat(this.changes.size()).isZero();
+		assertThat(this.changes.sizeBytes()).isZero();
 	}
 
 	@Test

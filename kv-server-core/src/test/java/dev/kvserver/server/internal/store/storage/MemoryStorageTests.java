@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.store.storage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class MemoryStorageTests extends StorageContractTests {
 
@@ -31,8 +31,8 @@ class MemoryStorageTests extends StorageContractTests {
 		MemoryStorage storage = (MemoryStorage) storage();
 		WriteBatch batch = storage.newBatch();
 		batch.put(Bucket.KEY, bytes("a"), bytes("1"));
-		batch.put(Bucket.KEY, null, bytes("2"));
-		assertThatNullPointerException().isThrownBy(() -> storage.write(batch));
+		batch.put(null, bytes("b"), bytes("2"));
+		assertThatIllegalArgumentException().isThrownBy(() -> storage.write(batch));
 		batch.clear();
 		batch.put(Bucket.KEY, bytes("a"), bytes("1"));
 		batch.put(Bucket.KEY, bytes("b"), bytes("2"));

@@ -159,6 +159,23 @@ abstract class StorageContractTests {
 	}
 
 	@Test
+	void changesBeforeAndAfterALargeValueKeepTheirOrderAndBucket() {
+		try (WriteBatch batch = this.storage.newBatch()) {
+			batch.put(Bucket.LEASE, bytes("a"), bytes("1"));
+			batch.put(Bucket.LEASE, bytes("b"), bytes("1"));
+			batch.put(Bucket.KEY, bytes("c"), new byte[1 << 20]);
+			batch.delete(Bucket.LEASE, bytes("a"));
+			batch.put(Bucket.LEASE, bytes("d"), bytes("2"));
+			batch.delete(Bucket.KEY, bytes("c"));
+			assertThat(batch.sizeBytes()).isEqualTo((1 << 20) + 9);
+			assertThat(entries(Bucket.LEASE, "", null)).isEmpty();
+			this.storage.write(batch);
+		}
+		assertThat(entries(Bucket.LEASE, "", null)).containsExactly("b=1", "d=2");
+		assertThat(entries(Bucket.KEY, "", null)).isEmpty();
+	}
+
+	@Test
 	void keysAreOrderedAsUnsignedBytes() {
 		put(Bucket.KEY, "\u00ff", "3");
 		put(Bucket.KEY, "\u007f", "1");

@@ -1,0 +1,43 @@
+package dev.kvserver.server.internal.store.mvcc;
+
+/**
+ * The state of a key after its deletion. One revision can delete all keys, and readers
+ * need the previous states until it is published. New full states would more than double
+ * the index meanwhile. So this one refers to the previous state for the history.
+ */
+final class Tombstone extends KeyIndex {
+
+	/** The size of this object. */
+	static final int BYTES = 32;
+
+	private final FullState before;
+
+	Tombstone(FullState before, long main, int sub) {
+		super(before.key(), main, sub);
+		this.before = before;
+	}
+
+	@Override
+	FullState full() {
+		return new FullState(key(), modRevision(), sub(), 0, 0, 0, 0, this.before.appended(), olderCount());
+	}
+
+	@Override
+	int olderCount() {
+		return this.before.olderCount() + 1;
+	}
+
+	@Override
+	long older(int i) {
+		if (i < 2 * this.before.olderCount()) {
+			return this.before.older(i);
+		}
+		return (i % 2 == 0) ? this.before.modRevision() : this.before.latestSecond();
+	}
+
+	@Override
+	long olderHeapBytes() {
+		return BYTES + this.before.olderHeapBytes();
+	}
+
+}
