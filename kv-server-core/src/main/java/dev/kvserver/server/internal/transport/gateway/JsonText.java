@@ -31,24 +31,30 @@ final class JsonText implements Appendable {
 	/** The writer copies what it gets into an array of twice the size. */
 	private static final int CHARS_MAX = 8 << 10;
 
-	private final Writer writer;
+	/** A growing buffer would need several times the size of a large response. */
+	private static final int PIECE_BYTES = 128 << 10;
 
-	private JsonText(Writer writer) {
-		this.writer = writer;
+	private final ByteString.Output piece = ByteString.newOutput();
+
+	private final Writer writer = new OutputStreamWriter(this.piece, StandardCharsets.UTF_8);
+
+	private ByteString earlier = ByteString.EMPTY;
+
+	private JsonText() {
 	}
 
 	/** Converts a message, and adds a text before and after it. */
 	static ByteString of(String before, Message message, String after) {
-		ByteString.Output bytes = ByteString.newOutput();
-		try (Writer writer = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+		JsonText json = new JsonText();
+		try (Writer writer = json.writer) {
 			writer.write(before);
-			PRINTER.appendTo(message, new JsonText(writer));
+			PRINTER.appendTo(message, json);
 			writer.write(after);
 		}
 		catch (IOException ex) {
 			throw new IllegalStateException(message.getDescriptorForType().getFullName(), ex);
 		}
-		return bytes.toByteString();
+		return json.bytes();
 	}
 
 	/** Protobuf appends each value in one call, so an escape is never split. */
@@ -58,8 +64,16 @@ final class JsonText implements Appendable {
 		String plain = json.contains("\\u") ? ESCAPE.matcher(json).replaceAll(JsonText::plain) : json;
 		for (int at = 0; at < plain.length(); at += CHARS_MAX) {
 			this.writer.write(plain, at, Math.min(CHARS_MAX, plain.length() - at));
+			if (this.piece.size() >= PIECE_BYTES) {
+				this.earlier = bytes();
+				this.piece.reset();
+			}
 		}
 		return this;
+	}
+
+	private ByteString bytes() {
+		return this.earlier.concat(this.piece.toByteString());
 	}
 
 	private static String plain(MatchResult escape) {

@@ -1,12 +1,12 @@
 package dev.kvserver.server.internal.transport.http;
 
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -21,6 +21,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.extension.HttpReply;
 
 /**
  * Creates the HTTP messages for responses. The names of headers have the same case as in
@@ -127,8 +129,9 @@ final class ResponseEncoder {
 		return response;
 	}
 
+	/** A large body consists of pieces, which are not joined. */
 	private static ByteBuf wrap(ByteString body) {
-		return Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer());
+		return Unpooled.wrappedBuffer(body.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new));
 	}
 
 }
