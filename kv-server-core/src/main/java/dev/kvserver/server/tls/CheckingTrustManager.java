@@ -1,5 +1,6 @@
 package dev.kvserver.server.tls;
 
+import dev.kvserver.api.tls.SigningCertificate;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -25,10 +26,10 @@ final class CheckingTrustManager extends X509ExtendedTrustManager {
 	@Override
 	public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
 		if (this.delegate instanceof X509ExtendedTrustManager extended) {
-			extended.checkClientTrusted(chain, type, engine);
+			extended.checkClientTrusted(SigningCertificate.inChain(chain), type, engine);
 		}
 		else {
-			this.delegate.checkClientTrusted(chain, type);
+			this.delegate.checkClientTrusted(SigningCertificate.inChain(chain), type);
 		}
 		this.clients.check(chain);
 	}
@@ -40,7 +41,7 @@ final class CheckingTrustManager extends X509ExtendedTrustManager {
 
 	@Override
 	public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-		this.delegate.checkClientTrusted(chain, type);
+		this.delegate.checkClientTrusted(SigningCertificate.inChain(chain), type);
 		this.clients.check(chain);
 	}
 

@@ -67,6 +67,9 @@ public final class TlsContext {
 		requireKey(material.keys().getKeyManagers());
 		ClientCertificates clients = (options.clientAuth() != ClientAuthentication.NONE)
 				? ClientCertificates.open(options) : null;
+		if (clients != null && options.provider() == TlsProvider.OPENSSL) {
+			requireSigningUsage(material.clientKeys().getKeyManagers());
+		}
 		Map<Inside, SslContext> contexts = new EnumMap<>(Inside.class);
 		for (Inside inside : Inside.values()) {
 			contexts.put(inside, open(options, material, clients, inside));
@@ -107,6 +110,22 @@ public final class TlsContext {
 		}
 		if (!found) {
 			throw new TlsException("There is no private key with a certificate");
+		}
+	}
+
+	/**
+	 * The certificates of other members and of clients are usually issued like the own
+	 * one.
+	 */
+	private static void requireSigningUsage(KeyManager... managers) {
+		for (KeyManager manager : managers) {
+			if (manager instanceof X509KeyManager keys && aliases(keys).stream()
+				.map((alias) -> keys.getCertificateChain(alias)[0].getKeyUsage())
+				.anyMatch((usage) -> usage != null && !usage[0])) {
+				throw new TlsException("The certificate lacks the key usage digitalSignature, and BoringSSL "
+						+ "refuses clients and members with such certificates. Set the 'provider' of "
+						+ "'kv.server.tls' or 'kv.cluster.tls' to 'jdk'");
+			}
 		}
 	}
 

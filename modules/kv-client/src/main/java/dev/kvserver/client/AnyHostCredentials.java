@@ -7,17 +7,27 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.List;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 
 import dev.kvserver.api.tls.ServerTrust;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Makes TLS credentials usable for all host names, see {@link ServerTrust}. */
+/**
+ * Makes TLS credentials accept the servers that Go does, see {@link ServerTrust}. They
+ * use the JDK even if BoringSSL is available, which checks the key usage by itself.
+ */
 final class AnyHostCredentials {
 
 	private AnyHostCredentials() {
@@ -25,19 +35,23 @@ final class AnyHostCredentials {
 
 	/** Returns credentials with the same keys and authorities. */
 	static ChannelCredentials of(TlsChannelCredentials given) {
-		TlsChannelCredentials.Builder copy = TlsChannelCredentials.newBuilder();
+		SslContextBuilder copy = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
 		List<KeyManager> keys = given.getKeyManagers();
 		byte[] chain = given.getCertificateChain();
 		byte[] key = given.getPrivateKey();
 		try {
 			if (keys != null) {
-				copy.keyManager(keys.toArray(KeyManager[]::new));
+				keys.stream().filter(X509KeyManager.class::isInstance).findFirst().ifPresent(copy::keyManager);
 			}
 			else if (chain != null && key != null) {
 				copy.keyManager(new ByteArrayInputStream(chain), new ByteArrayInputStream(key),
 						given.getPrivateKeyPassword());
 			}
-			return copy.trustManager(ServerTrust.of(trust(given))).build();
+			copy.trustManager(Stream.of(ServerTrust.of(trust(given)))
+				.filter(X509TrustManager.class::isInstance)
+				.findFirst()
+				.orElseThrow(() -> new GeneralSecurityException("there is no trust manager for X.509")));
+			return NettySslContextChannelCredentials.create(copy.build());
 		}
 		catch (IOException | GeneralSecurityException ex) {
 			throw new IllegalArgumentException("credentials: " + ex.getMessage(), ex);

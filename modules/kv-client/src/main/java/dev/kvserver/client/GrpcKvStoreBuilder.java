@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import dev.kvserver.api.tls.ServerTrust;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -202,7 +201,7 @@ public final class GrpcKvStoreBuilder {
 		if (given != null) {
 			return (given instanceof TlsChannelCredentials tls) ? AnyHostCredentials.of(tls) : given;
 		}
-		return secure ? TlsChannelCredentials.newBuilder().trustManager(ServerTrust.of(null)).build()
+		return secure ? AnyHostCredentials.of((TlsChannelCredentials) TlsChannelCredentials.create())
 				: InsecureChannelCredentials.create();
 	}
 

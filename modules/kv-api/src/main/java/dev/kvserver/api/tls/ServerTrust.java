@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies servers whose host names Go accepts and the JDK does not, such as
  * {@code stack_etcd_1}. The JDK refuses every certificate for them. For such a host, the
- * chain is verified as usual, and the name is compared here, as Go does it. Nothing
- * changes for other hosts. Thread-safe.
+ * chain is verified as usual, and the name is compared here, as Go does it. For all
+ * hosts, it accepts the key usages that Go does, see {@link SigningCertificate}.
+ * Thread-safe.
  */
 public final class ServerTrust extends X509ExtendedTrustManager {
 
@@ -85,20 +86,20 @@ public final class ServerTrust extends X509ExtendedTrustManager {
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
 		if (socket instanceof SSLSocket secure && isForUnusualHost(chain[0], secure.getHandshakeSession())) {
-			this.delegate.checkServerTrusted(chain, type);
+			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
 		}
 		else {
-			this.delegate.checkServerTrusted(chain, type, socket);
+			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type, socket);
 		}
 	}
 
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
 		if (isForUnusualHost(chain[0], engine.getHandshakeSession())) {
-			this.delegate.checkServerTrusted(chain, type);
+			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
 		}
 		else {
-			this.delegate.checkServerTrusted(chain, type, engine);
+			this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type, engine);
 		}
 	}
 
@@ -126,7 +127,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
 
 	@Override
 	public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-		this.delegate.checkServerTrusted(chain, type);
+		this.delegate.checkServerTrusted(SigningCertificate.inChain(chain), type);
 	}
 
 	@Override

@@ -1,6 +1,5 @@
 /**
- * How members and clients verify the certificate of a server. Applications do not need
- * it.
+ * How members and clients verify certificates. Applications do not need it.
  */
 @NullMarked
 package dev.kvserver.api.tls;

@@ -8,6 +8,7 @@ import dev.kvserver.api.tls.ServerTrust;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -58,11 +59,11 @@ final class ClientTls {
 
 	/** Returns a context that trusts the default certificates of the JVM. */
 	static SslContext ofJava() {
-		return build(GrpcSslContexts.forClient());
+		return build(builder().trustManager(ServerTrust.of(null)[0]));
 	}
 
 	static SslContext context(SslBundle bundle) {
-		SslContextBuilder builder = GrpcSslContexts.forClient();
+		SslContextBuilder builder = builder();
 		if (bundle.getStores().getKeyStore() != null) {
 			builder.keyManager(bundle.getManagers().getKeyManagerFactory());
 		}
@@ -78,6 +79,11 @@ final class ClientTls {
 			builder.ciphers(List.of(ciphers), SupportedCipherSuiteFilter.INSTANCE);
 		}
 		return build(builder);
+	}
+
+	/** BoringSSL would refuse key usages that {@link ServerTrust} accepts. */
+	private static SslContextBuilder builder() {
+		return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
 	}
 
 	private static SslContext build(SslContextBuilder builder) {

@@ -1,0 +1,27 @@
+package dev.kvserver.server.tls;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+/** BoringSSL checks the key usage of the other side by itself. */
+class BoringSslKeyUsageTests {
+
+	@Test
+	void certificateThatMayNotSignRequiresTheJdk() throws Exception {
+		X509Bundle own = new CertificateBuilder().subject("CN=member")
+			.setIsCertificateAuthority(true)
+			.setKeyUsage(true, CertificateBuilder.KeyUsage.keyEncipherment)
+			.buildSelfSigned();
+		TlsMaterial material = TlsMaterial.of(own.toKeyManagerFactory(), own.toTrustManagerFactory());
+		TlsOptions.Builder options = TlsOptions.builder(() -> material).clientAuth(ClientAuthentication.REQUIRE);
+		assertThatExceptionOfType(TlsException.class)
+			.isThrownBy(() -> TlsContext.open(options.provider(TlsProvider.OPENSSL).build()))
+			.withMessageContaining("to 'jdk'");
+		assertThatNoException().isThrownBy(() -> TlsContext.open(options.provider(TlsProvider.JDK).build()));
+	}
+
+}
