@@ -28,6 +28,9 @@ final class BasicLogins {
 
 	private final Cache<HashCode, String> tokens = CacheBuilder.newBuilder().maximumSize(10_000).build();
 
+	/** The credentials that an address has last sent for a name. */
+	private final Cache<HashCode, HashCode> lastSent = CacheBuilder.newBuilder().maximumSize(10_000).build();
+
 	/** Otherwise requests with wrong passwords could occupy all threads. */
 	private final Semaphore running = new Semaphore(32);
 
@@ -48,16 +51,25 @@ final class BasicLogins {
 		}
 	}
 
-	/** The last token, empty for none. */
-	String token(AuthenticateRequest credentials) {
-		return this.tokens.asMap().getOrDefault(hash(credentials), "");
+	/**
+	 * The last token, empty for none. After another password, or from another address, a
+	 * new login is needed. Otherwise a right guess would pass while a rate limit refuses
+	 * logins.
+	 */
+	String token(AuthenticateRequest credentials, String address) {
+		HashCode sent = hash(credentials, address);
+		HashCode name = hash(credentials.toBuilder().clearPassword().build(), address);
+		if (!sent.equals(this.lastSent.asMap().put(name, sent))) {
+			this.tokens.invalidate(sent);
+		}
+		return this.tokens.asMap().getOrDefault(sent, "");
 	}
 
 	/** Replaces a token. Concurrent requests with the same credentials share a login. */
-	String renew(AuthenticateRequest credentials, String rejected, ServiceCalls calls) {
-		this.tokens.asMap().remove(hash(credentials), rejected);
+	String renew(AuthenticateRequest credentials, String address, String rejected, ServiceCalls calls) {
+		this.tokens.asMap().remove(hash(credentials, address), rejected);
 		try {
-			return this.tokens.get(hash(credentials), () -> logIn(credentials, calls));
+			return this.tokens.get(hash(credentials, address), () -> logIn(credentials, calls));
 		}
 		catch (ExecutionException | UncheckedExecutionException ex) {
 			Status status = Status.fromThrowable(ex);
@@ -81,8 +93,8 @@ final class BasicLogins {
 		}
 	}
 
-	private static HashCode hash(AuthenticateRequest credentials) {
-		return Hashing.sha256().hashBytes(credentials.toByteArray());
+	private static HashCode hash(AuthenticateRequest credentials, String address) {
+		return Hashing.sha256().newHasher().putUnencodedChars(address).putBytes(credentials.toByteArray()).hash();
 	}
 
 }

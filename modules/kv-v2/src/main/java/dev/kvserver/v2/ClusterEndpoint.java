@@ -1,5 +1,8 @@
 package dev.kvserver.v2;
 
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +34,10 @@ final class ClusterEndpoint {
 	private static final Gson GSON = new Gson();
 
 	private static final int BODY_BYTES_MAX = 64 << 10;
+
+	/** These are not measured, but clients expect the fields. */
+	private static final Map<String, Object> FOLLOWER = Map.of("counts", Map.of("success", 0, "fail", 0), "latency",
+			Map.of("current", 0, "average", 0, "standardDeviation", 0, "minimum", 0, "maximum", 0));
 
 	private final HttpQuery query;
 
@@ -86,14 +93,18 @@ final class ClusterEndpoint {
 		}
 	}
 
-	HttpReply selfStats() {
+	HttpReply selfStats(Instant start, Instant leaderStart, Instant now) {
 		Replies.requireMethod(this.query, "GET");
 		StatusResponse status = status();
 		long id = status.getHeader().getMemberId();
+		long millis = Math.max(0, Duration.between(leaderStart, now).toMillis());
+		Map<String, String> leader = Map.of("leader",
+				(status.getLeader() != 0) ? Long.toHexString(status.getLeader()) : "", "startTime",
+				leaderStart.toString(), "uptime", BigDecimal.valueOf(millis, 3) + "s");
 		return json(200,
 				Map.of("name", find(id).getName(), "id", Long.toHexString(id), "state",
-						(id == status.getLeader()) ? "StateLeader" : "StateFollower", "leaderInfo",
-						Map.of("leader", (status.getLeader() != 0) ? Long.toHexString(status.getLeader()) : "")));
+						(id == status.getLeader()) ? "StateLeader" : "StateFollower", "startTime", start.toString(),
+						"leaderInfo", leader, "recvAppendRequestCnt", 0, "sendAppendRequestCnt", 0));
 	}
 
 	HttpReply leaderStats() {
@@ -103,7 +114,7 @@ final class ClusterEndpoint {
 			throw error(403, "not current leader");
 		}
 		Map<String, Object> followers = list().filter((member) -> member.getID() != status.getLeader())
-			.collect(Collectors.toMap((member) -> Long.toHexString(member.getID()), (member) -> Map.of()));
+			.collect(Collectors.toMap((member) -> Long.toHexString(member.getID()), (member) -> FOLLOWER));
 		return json(200, Map.of("leader", Long.toHexString(status.getLeader()), "followers", followers));
 	}
 
@@ -160,7 +171,8 @@ final class ClusterEndpoint {
 		if (UserCalls.is(failure, EtcdError.PEER_URL_EXISTS)) {
 			return error(409, "membership: peerURL exists");
 		}
-		return error(UserCalls.is(failure, EtcdError.MEMBER_BAD_URLS) ? 400 : 500, UserCalls.text(failure));
+		return error(UserCalls.is(failure, EtcdError.MEMBER_BAD_URLS) ? 400 : UserCalls.httpStatus(failure),
+				UserCalls.text(failure));
 	}
 
 	private static Refusal error(int status, String message) {

@@ -119,6 +119,9 @@ final class KeysEndpoint {
 			json.addProperty(name + "Success", this.successes.get(action));
 			json.addProperty(name + "Fail", this.failures.get(action));
 		}
+		// These are not measured, but clients expect the fields.
+		json.addProperty("expireCount", 0);
+		json.addProperty("watchers", 0);
 		return Replies.json(200, json);
 	}
 

@@ -1,5 +1,6 @@
 package dev.kvserver.v2;
 
+import java.time.Instant;
 import java.util.List;
 
 import io.grpc.StatusRuntimeException;
@@ -32,10 +33,20 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 
 	private final BasicLogins logins = new BasicLogins();
 
+	private final Instant start;
+
+	/** When this server has learned of the current leader. */
+	private volatile Instant leaderStart;
+
+	private final Runnable removeListener;
+
 	private KvV2Api(KvServer server, Layout layout) {
 		this.server = server;
 		this.upkeep = new Upkeep(layout, server.store());
 		this.keys = new KeysEndpoint(layout, this.upkeep, server.options().clock());
+		this.start = server.options().clock().now();
+		this.leaderStart = this.start;
+		this.removeListener = server.onLeaderChange(() -> this.leaderStart = server.options().clock().now());
 	}
 
 	/**
@@ -91,7 +102,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 			case "keys" -> this.keys.handle(query, caller, calls);
 			case "members" -> cluster.members((parts.length > 1) ? parts[1] : "");
 			case "machines" -> cluster.machines();
-			case "stats/self" -> cluster.selfStats();
+			case "stats/self" -> cluster.selfStats(this.start, this.leaderStart, this.server.options().clock().now());
 			case "stats/leader" -> cluster.leaderStats();
 			case "stats/store" -> this.keys.stats(query, caller);
 			default -> HttpReply.error(404, "404 page not found");
@@ -112,6 +123,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 	/** Ends the thread. Does not block. */
 	@Override
 	public void close() {
+		this.removeListener.run();
 		this.upkeep.close();
 	}
 

@@ -94,7 +94,7 @@ final class NodeWrite {
 		catch (Refusal | StatusRuntimeException ex) {
 			// After any other failure, the lease may have got its key.
 			if (!(ex instanceof StatusRuntimeException failure) || UserCalls.isDenied(failure)
-					|| UserCalls.isTooLarge(failure)) {
+					|| UserCalls.isTooLarge(failure) || UserCalls.httpStatus(failure) == 400) {
 				revoke(this.lease.getID());
 			}
 			throw ex;

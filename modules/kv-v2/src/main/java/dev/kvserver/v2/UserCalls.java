@@ -1,5 +1,6 @@
 package dev.kvserver.v2;
 
+import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -27,6 +28,8 @@ final class UserCalls {
 
 	private final @Nullable AuthenticateRequest credentials;
 
+	private final String address;
+
 	private String token;
 
 	private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -34,8 +37,9 @@ final class UserCalls {
 	UserCalls(HttpQuery query, ServiceCalls calls, BasicLogins logins) {
 		this.calls = calls;
 		this.logins = logins;
+		this.address = (query.client() instanceof InetSocketAddress client) ? client.getAddress().getHostAddress() : "";
 		this.credentials = BasicLogins.credentials(query.header("authorization"));
-		this.token = (this.credentials != null) ? logins.token(this.credentials) : "";
+		this.token = (this.credentials != null) ? logins.token(this.credentials, this.address) : "";
 		if (!this.token.isEmpty()) {
 			calls.useToken(this.token);
 		}
@@ -49,7 +53,7 @@ final class UserCalls {
 			if (this.credentials == null || !is(ex, EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION)) {
 				throw ex;
 			}
-			this.token = this.logins.renew(this.credentials, this.token, this.calls);
+			this.token = this.logins.renew(this.credentials, this.address, this.token, this.calls);
 			this.calls.useToken(this.token);
 			return this.calls.call(method, request);
 		}
@@ -83,6 +87,25 @@ final class UserCalls {
 
 	static boolean isTooLarge(StatusRuntimeException failure) {
 		return is(failure, EtcdError.REQUEST_TOO_LARGE, EtcdError.TOO_MANY_OPS);
+	}
+
+	/**
+	 * The HTTP status for a failure that is not {@linkplain #isDenied a denial}. As in
+	 * etcd, errors of the server itself have status 500, after which clients try another
+	 * member.
+	 */
+	static int httpStatus(StatusRuntimeException failure) {
+		if (is(failure, EtcdError.TOO_MANY_REQUESTS)) {
+			return 429;
+		}
+		if (Stream.of("etcdserver:", "kvserver:").anyMatch(text(failure)::startsWith)) {
+			return 500;
+		}
+		return switch (failure.getStatus().getCode()) {
+			case RESOURCE_EXHAUSTED -> 429;
+			case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE, NOT_FOUND, ALREADY_EXISTS -> 400;
+			default -> 500;
+		};
 	}
 
 	/** Whether the server or an interceptor has refused the user. */

@@ -39,6 +39,9 @@ enum V2Error {
 
 	INTERNAL(300, 500, "Raft Internal Error"),
 
+	/** etcd has no code for it, and clients only know those of etcd. */
+	TOO_MANY_REQUESTS(300, 429, "Too Many Requests"),
+
 	INDEX_CLEARED(401, 400, "The event in requested index is outdated and cleared");
 
 	/** A cause can quote values of any size. */
@@ -61,8 +64,12 @@ enum V2Error {
 		if (UserCalls.isDenied(failure)) {
 			return UNAUTHORIZED.of("Insufficient credentials", 0);
 		}
-		boolean large = UserCalls.isTooLarge(failure);
-		return (large ? INVALID_FORM : INTERNAL).of(Layout.text(ByteString.copyFromUtf8(UserCalls.text(failure))), 0);
+		V2Error error = switch (UserCalls.httpStatus(failure)) {
+			case 400 -> INVALID_FIELD;
+			case 429 -> TOO_MANY_REQUESTS;
+			default -> UserCalls.isTooLarge(failure) ? INVALID_FORM : INTERNAL;
+		};
+		return error.of(Layout.text(ByteString.copyFromUtf8(UserCalls.text(failure))), 0);
 	}
 
 	/** The index is that of the store, or 0 if it was not read. */

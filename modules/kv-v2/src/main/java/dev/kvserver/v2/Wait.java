@@ -46,6 +46,9 @@ final class Wait {
 
 	private boolean compacted;
 
+	/** The revision whose changes are sent without their previous nodes, 0 for none. */
+	private long withoutPrevious;
+
 	/**
 	 * The last deleted directory with a slash, whose content can be in later fragments.
 	 */
@@ -71,7 +74,10 @@ final class Wait {
 		this.since = (this.request.waitIndex != 0) ? this.request.waitIndex : this.present + 1;
 		// A change includes the node of the revision before it.
 		long before = Math.max(1, this.since - 1);
-		this.compacted = before < this.present && !lookup.isKept(before);
+		boolean lost = before < this.present && !lookup.isKept(before);
+		// Error 401 names the present index, so clients must be able to continue with it.
+		this.withoutPrevious = (lost && this.since == this.present) ? this.present : 0;
+		this.compacted = lost && this.withoutPrevious == 0;
 		WatchCreateRequest.Builder watch = WatchCreateRequest.newBuilder()
 			.setKey(this.layout.stored(lookup.mayBeFile() ? path : path + '/'))
 			.setRangeEnd(this.layout.stored(path + (this.request.recursive ? Layout.END : Layout.CHILDREN)))
@@ -130,15 +136,18 @@ final class Wait {
 	/** The changes of one revision. Only a v3 client can make several. */
 	private List<NodeChange> changes(List<Event> events, boolean fragment) {
 		long index = events.get(0).getKv().getModRevision();
-		if (events.stream().anyMatch((event) -> event.getKv().getVersion() != 1 && !event.hasPrevKv())) {
+		boolean partial = index == this.withoutPrevious;
+		if (!partial && events.stream().anyMatch((event) -> event.getKv().getVersion() != 1 && !event.hasPrevKv())) {
 			throw EtcdError.COMPACTED.exception();
 		}
 		// A fragment can end between a node and the keys that describe it.
-		List<KeyValue> rest = fragment
+		List<KeyValue> rest = (fragment && !partial)
 				? this.upkeep.description(this.layout.key(events.get(events.size() - 1).getKv()), index - 1)
 				: List.of();
-		Tree before = new Tree(this.layout,
-				Stream.concat(events.stream().filter(Event::hasPrevKv).map(Event::getPrevKv), rest.stream()));
+		Stream<KeyValue> replaced = partial
+				? events.stream().filter((event) -> event.getType() == Event.EventType.DELETE).map(Event::getKv)
+				: events.stream().filter(Event::hasPrevKv).map(Event::getPrevKv);
+		Tree before = new Tree(this.layout, Stream.concat(replaced, rest.stream()));
 		Tree after = new Tree(this.layout,
 				events.stream().filter((event) -> event.getType() == Event.EventType.PUT).map(Event::getKv));
 		List<NodeChange> changes = new ArrayList<>();
@@ -184,7 +193,9 @@ final class Wait {
 	private NodeChange deletion(Node node, Tree after, long index) {
 		String parent = Layout.parent(node.path());
 		Tree above = this.upkeep.directory(parent, index);
-		if (node.path().length() <= this.request.path.length() && !parent.isEmpty() && above.stored(parent) == null) {
+		Node previous = (index != this.withoutPrevious) ? node : null;
+		if (previous != null && node.path().length() <= this.request.path.length() && !parent.isEmpty()
+				&& above.stored(parent) == null) {
 			// It may have gone with a directory that the watch does not see.
 			Node gone = this.upkeep.directory(parent, index - 1).stored(parent);
 			if (gone != null) {
@@ -194,11 +205,11 @@ final class Wait {
 		KeyValue own = after.get(node.path() + Layout.META);
 		Meta meta = node.dir() ? null : Meta.read((own != null) ? own : above.get(parent + Layout.DELETED), index);
 		if (meta != null) {
-			return new NodeChange(meta.action(), index, node, node, meta.time());
+			return new NodeChange(meta.action(), index, node, previous, meta.time());
 		}
 		Instant expiration = node.expiration();
 		boolean expired = expiration != null && (!node.dir() || node.lease() == 0);
-		return new NodeChange(expired ? Action.EXPIRE : Action.DELETE, index, node, node,
+		return new NodeChange(expired ? Action.EXPIRE : Action.DELETE, index, node, previous,
 				expired ? requireNonNull(expiration) : this.clock.now());
 	}
 

@@ -1,5 +1,8 @@
 package dev.kvserver.v2;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -10,13 +13,17 @@ import com.google.gson.JsonParser;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.options.HttpAccess;
+import dev.kvserver.server.options.KvServerOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,6 +36,9 @@ class V2AccessTests {
 
 	@AutoClose
 	private final V2Server v2 = new V2Server(this::record);
+
+	/** What the interceptor returns for calls without a token; OK lets them pass. */
+	private volatile Status withoutToken = Status.OK;
 
 	@Test
 	void rolesOnThePrefixApply() {
@@ -142,6 +152,69 @@ class V2AccessTests {
 		assertThat(this.calls).doesNotContain("Txn");
 	}
 
+	/** The command allows all origins by default. */
+	@ParameterizedTest
+	@ValueSource(strings = { "http://other.example", "*" })
+	void reboundHostNamesAreRefused(String origin) throws IOException {
+		try (V2Server named = new V2Server(KvServerOptions.builder().advertisedUrls(List.of("http://kv.example:2379")),
+				HttpAccess.of(List.of(origin), List.of("*", "listed.example")))) {
+			for (String line : List.of("GET /v2/keys/?recursive=true", "HEAD /v2/keys/", "PUT /v2/keys/a",
+					"GET /v2/keys/?wait=true", "GET /%762/keys/", "GET /v2/members", "GET /v2/machines",
+					"GET /v2/stats/self")) {
+				assertThat(status(named, line, "evil.example:2379")).as(line).isEqualTo("421");
+			}
+			for (String host : List.of("evil\r\nUser-Agent: Mozilla/5.0", "evil\r\nAccept-Language: *",
+					"localhost.evil.example\r\nSec-Fetch-Dest: document")) {
+				assertThat(status(named, "GET /v2/keys/", host)).as(host).isEqualTo("421");
+			}
+			for (String host : List.of("etcd:2379", "KV.example:2379", "listed.example", "[::1]:2379", "10.0.0.1",
+					"localhost\r\nUser-Agent: Mozilla/5.0")) {
+				assertThat(status(named, "GET /v2/keys/", host)).as(host).isEqualTo("200");
+			}
+			assertThat(status(named, "GET /health", "evil.example")).isEqualTo("200");
+		}
+	}
+
+	@Test
+	void rateLimitIsStatus429() {
+		try (V2Server limited = new V2Server(KvInterceptors.rateLimit(1, 1, true, () -> 0))) {
+			limited.run("GET /");
+			for (String line : List.of("GET /v2/keys/", "PUT /v2/keys/a", "GET /v2/keys/?wait=true",
+					"GET /v2/members")) {
+				assertThat(limited.sendTo(line, "").statusCode()).as(line).isEqualTo(429);
+			}
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "UNAUTHENTICATED, 401", "PERMISSION_DENIED, 401", "RESOURCE_EXHAUSTED, 429", "INVALID_ARGUMENT, 400",
+			"FAILED_PRECONDITION, 400", "UNAVAILABLE, 500" })
+	void statusOfAnInterceptorIsTranslated(Status.Code code, int expected) {
+		this.withoutToken = code.toStatus();
+		assertThat(this.v2.send("PUT /a").statusCode()).isEqualTo(expected);
+		assertThat(this.v2.sendTo("GET /v2/stats/self", "").statusCode()).isEqualTo(expected);
+	}
+
+	@Test
+	void keptTokenDoesNotConfirmAGuessWhileLoginsAreLimited() {
+		enableAuth("old/", "READ");
+		logIn("user:pass");
+		this.v2.run("GET /");
+		this.withoutToken = Status.RESOURCE_EXHAUSTED;
+		this.v2.run("GET /");
+		for (String guess : List.of("user:wrong", "user:pass", "user:pass")) {
+			logIn(guess);
+			assertThat(this.v2.send("GET /").statusCode()).as(guess).isEqualTo(429);
+		}
+	}
+
+	private static String status(V2Server target, String line, String host) throws IOException {
+		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), target.server.port())) {
+			socket.getOutputStream().write((line + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(UTF_8));
+			return new String(socket.getInputStream().readNBytes(12), UTF_8).substring(9);
+		}
+	}
+
 	private void assertRefused(String... lines) {
 		for (String line : lines) {
 			assertThat(this.v2.send(line).body()).as(line).contains("\"errorCode\":110");
@@ -184,6 +257,11 @@ class V2AccessTests {
 	private <Q, A> ServerCall.Listener<Q> record(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		this.calls.add(String.valueOf(call.getMethodDescriptor().getBareMethodName()));
+		if (!this.withoutToken.isOk() && !headers.keys().contains("token")) {
+			call.close(this.withoutToken, new Metadata());
+			return new ServerCall.Listener<>() {
+			};
+		}
 		return next.startCall(call, headers);
 	}
 

@@ -1,5 +1,7 @@
 package dev.kvserver.v2;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -183,6 +186,18 @@ class V2KeysTests {
 		assertThat(this.v2.watch("/a?waitIndex=4").next()).isEqualTo("delete /a");
 	}
 
+	@ParameterizedTest
+	@CsvSource({ "PUT /other, set /d/next", "PUT /d/a, set /d/a", "DELETE /d/a?prevValue=1, compareAndDelete /d/a",
+			"DELETE /d?recursive=true, delete /d" })
+	void indexOfError401IsAcceptedOnAnIdleStore(String last, String change) {
+		this.v2.run("PUT /d/a?value=1", last);
+		this.v2.server.store().compact(CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build()).join();
+		assertThat(this.v2.send("GET /d?wait=true&waitIndex=1").body()).contains("\"errorCode\":401", "\"index\":3");
+		Iterator<String> changes = this.v2.watch("/d?recursive=true&waitIndex=3");
+		this.v2.run("PUT /d/next");
+		assertThat(changes.next()).isEqualTo(change);
+	}
+
 	@Test
 	void watchEndsWithItsConnection() throws IOException {
 		try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), this.v2.server.port())) {
@@ -240,6 +255,15 @@ class V2KeysTests {
 		assertThat(this.v2.sendTo("GET /v2/stats/store", "").body()).contains("\"getsFail\":1,\"setsSuccess\":2");
 		assertThat(this.v2.sendTo("GET /v2/stats/self", "").body()).contains(leader, "StateLeader");
 		assertThat(this.v2.sendTo("GET /v2/stats/leader", "").body()).contains(leader, "\"followers\":{}");
+	}
+
+	@Test
+	void statisticsHaveTheTimesAndCountsThatClientsRead() {
+		this.v2.advance(90);
+		JsonObject self = JsonParser.parseString(this.v2.sendTo("GET /v2/stats/self", "").body()).getAsJsonObject();
+		assertThat(self.keySet()).contains("startTime", "recvAppendRequestCnt", "sendAppendRequestCnt");
+		assertThat(self.get("leaderInfo").toString()).contains("\"startTime\":\"2030-01-01T00:00:00Z\"",
+				"\"uptime\":\"90.000s\"");
 	}
 
 	@Test

@@ -25,6 +25,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 
@@ -53,7 +54,12 @@ final class V2Server implements Clock, AutoCloseable {
 	}
 
 	V2Server(KvServerOptions.Builder options, ServerInterceptor... interceptors) {
+		this(options, HttpAccess.SAME_ORIGIN, interceptors);
+	}
+
+	V2Server(KvServerOptions.Builder options, HttpAccess access, ServerInterceptor... interceptors) {
 		PortOptions port = PortOptions.builder()
+			.httpAccess(access)
 			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
 			.build();
 		this.server = KvServer

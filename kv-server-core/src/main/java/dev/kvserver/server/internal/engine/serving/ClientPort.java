@@ -5,8 +5,10 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,6 +21,7 @@ import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvWebUi;
+import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
@@ -165,7 +168,16 @@ public final class ClientPort implements AutoCloseable {
 	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors) {
 		GatewayJobs jobs = new GatewayJobs(this.backend.workers().extensions().executor(), this.backend.memory());
 		return new ApiRoutes(api, InProcessPort.guard(this.own, interceptors, this.backend.calls()), bodyBytesMax(3),
-				jobs);
+				jobs, ownHosts());
+	}
+
+	private Set<String> ownHosts() {
+		Stream<InetSocketAddress> advertised = this.options.advertisedUrls()
+			.stream()
+			.flatMap((url) -> EtcdUrl.address(url).stream());
+		return Stream.concat(advertised, this.options.port().addresses().stream())
+			.map((address) -> address.getHostString().toLowerCase(Locale.ROOT))
+			.collect(Collectors.toUnmodifiableSet());
 	}
 
 	private WebPages pages(KvWebUi ui) {

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.gateway;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -45,6 +46,8 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 
 	private final HttpRoute route;
 
+	private final Set<String> ownHosts;
+
 	private final Map<String, GatewayMethod<?, ?>> methods = new HashMap<>();
 
 	private final CallbackThreads threads = new CallbackThreads("kv-http-api", THREADS_MAX);
@@ -63,8 +66,11 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	 * @param services the services that it can call, with their interceptors
 	 * @param maxBodyBytes the maximum size of a body
 	 * @param jobs runs the tasks of streams, which may block
+	 * @param ownHosts the names under which the server offers itself, in lower case
 	 */
-	public ApiRoutes(KvHttpApi api, List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs) {
+	public ApiRoutes(KvHttpApi api, List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs,
+			Set<String> ownHosts) {
+		this.ownHosts = ownHosts;
 		this.api = api;
 		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle);
 		this.responses = jobs.memory();
@@ -80,6 +86,11 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	@Override
 	public String prefix() {
 		return this.route.path();
+	}
+
+	@Override
+	public boolean checksHost(String host) {
+		return !this.ownHosts.contains(host);
 	}
 
 	@Override

@@ -1,6 +1,8 @@
 package dev.kvserver.server.internal.transport.http;
 
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
@@ -27,6 +29,8 @@ final class AccessCheck {
 	private static final AsciiString FETCH_SITE = AsciiString.cached("sec-fetch-site");
 
 	private static final AsciiString FETCH_DESTINATION = AsciiString.cached("sec-fetch-dest");
+
+	private static final AsciiString FETCH_MODE = AsciiString.cached("sec-fetch-mode");
 
 	private final Set<String> origins;
 
@@ -59,6 +63,36 @@ final class AccessCheck {
 
 				This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-2018-5702).
 				""".formatted(host));
+	}
+
+	/**
+	 * The response to a request without TLS that may be the result of DNS rebinding;
+	 * {@code null} for others. Such a GET has no origin, and programs use any name that
+	 * leads to the server. So an unknown name is refused if a browser has sent it, or if
+	 * it is a domain that has led to the loopback interface.
+	 * @param head the request
+	 * @param loopback whether it was received at a loopback address
+	 * @param checked whether a name has to be checked for the target of the request
+	 */
+	@Nullable HttpReply rebound(HttpRequest head, boolean loopback, Predicate<String> checked) {
+		String host = host(authority(head)).toLowerCase(Locale.ROOT);
+		if (!checked.test(host) || isOwnHost(host) || !(isOfBrowser(head) || (loopback && host.contains(".")))) {
+			return null;
+		}
+		return HttpReply.error(421, """
+				Refused: a web page could have made this request by DNS rebinding. If '%1$s' is a name of this server,
+				set 'kv.server.http.host-whitelist' (etcd: --host-whitelist) to '*,%1$s', or use TLS.\
+				""".formatted(host));
+	}
+
+	/**
+	 * Some browsers let a page replace the user agent, but they always add the languages.
+	 * So does {@code fetch} of Node.js. It also states a mode, which browsers leave out
+	 * for a host name without TLS, and which a page cannot set.
+	 */
+	private static boolean isOfBrowser(HttpRequest head) {
+		return head.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")
+				|| (head.headers().contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !head.headers().contains(FETCH_MODE));
 	}
 
 	/**

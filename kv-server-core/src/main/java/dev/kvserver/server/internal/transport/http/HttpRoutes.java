@@ -155,6 +155,12 @@ public final class HttpRoutes {
 		return this.pages != null && this.pages.contains(target.routed());
 	}
 
+	/** See {@link HttpTree#checksHost}. */
+	boolean checksHost(RequestTarget target, String host) {
+		HttpTree tree = this.table.tree(target.routed());
+		return tree != null && tree.checksHost(host);
+	}
+
 	/**
 	 * Finds the route of a request, or one that reports why there is none. OPTIONS is
 	 * allowed for every path if browsers are.

@@ -18,6 +18,15 @@ public interface HttpTree {
 	}
 
 	/**
+	 * Whether requests for a host name must be checked for DNS rebinding although they
+	 * have no origin. That is needed if a GET returns data of the store.
+	 * @param host the name in lower case, without a port
+	 */
+	default boolean checksHost(String host) {
+		return false;
+	}
+
+	/**
 	 * Finds the route of a request, or one that reports why there is none.
 	 * @param method the method, in the client's spelling
 	 * @param path a path below the prefix

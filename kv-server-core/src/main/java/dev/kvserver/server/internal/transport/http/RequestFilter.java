@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http;
 
+import java.net.InetSocketAddress;
+
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.TlsContext;
@@ -22,6 +24,8 @@ public final class RequestFilter {
 	/** Whether the connection uses TLS. */
 	private final boolean secure;
 
+	private final boolean loopback;
+
 	/**
 	 * The common name of the client's certificate, {@code null} without a certificate.
 	 */
@@ -39,6 +43,8 @@ public final class RequestFilter {
 		this.access = new AccessCheck(access, false);
 		this.pageAccess = new AccessCheck(access, true);
 		this.secure = handler != null;
+		this.loopback = channel.localAddress() instanceof InetSocketAddress local
+				&& local.getAddress().isLoopbackAddress();
 		this.commonName = (handler != null) ? TlsContext.commonName(handler.engine().getSession()) : null;
 	}
 
@@ -53,6 +59,9 @@ public final class RequestFilter {
 			return null;
 		}
 		HttpReply refused = this.secure ? this.routes.refusal(target, this.commonName) : this.access.misdirected(head);
+		if (refused == null && !this.secure) {
+			refused = this.access.rebound(head, this.loopback, (host) -> this.routes.checksHost(target, host));
+		}
 		return (refused != null) ? refused : access(target).crossOrigin(head, this.secure);
 	}
 
