@@ -6,10 +6,12 @@ import java.util.stream.Collectors;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
+import dev.kvserver.server.internal.service.rpc.FailedLogins;
 import dev.kvserver.server.internal.service.rpc.RateLimit;
 
 /**
@@ -87,6 +89,23 @@ public final class KvInterceptors {
 	 * @throws IllegalArgumentException if a number is out of range
 	 */
 	public static KvServerInterceptor rateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
+		return limit(callsPerSecond, burst, perUser, clock);
+	}
+
+	/**
+	 * Limits guesses at the credentials that the application checks, and refuses further
+	 * calls of their address with {@code etcdserver: too many requests}.
+	 * @param failuresPerSecond the sustained rate, from 0.000001 on
+	 * @param burst how many calls can fail at once after a pause, at least 1
+	 * @param clock measures the time
+	 * @return the limit, whose interceptors share their counts
+	 * @throws IllegalArgumentException if a number is out of range
+	 */
+	public static KvLoginLimit loginLimit(double failuresPerSecond, int burst, Clock clock) {
+		return new FailedLogins(limit(failuresPerSecond, burst, false, clock));
+	}
+
+	private static RateLimit limit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
 		if (!(callsPerSecond >= 1e-6) || burst < 1) {
 			throw new IllegalArgumentException("callsPerSecond: %s, burst: %d (expected: at least 0.000001 and 1)"
 				.formatted(callsPerSecond, burst));

@@ -23,9 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param growth the options of the cluster of which a single server becomes the first
  * member when another one joins, {@code null} if it only lists added members. Requires
  * the same as {@code peers}
+ * @param authAllowed whether clients may enable authentication. Set it to {@code false}
+ * if anyone could bypass the users through {@code port}. Default is {@code true}, as in
+ * etcd
  */
 public record ClusterOptions(List<String> peerUrls, String token, PortOptions port, @Nullable PeerOptions peers,
-		int maxLearners, @Nullable PeerOptions growth) {
+		int maxLearners, @Nullable PeerOptions growth, boolean authAllowed) {
 
 	private static final int LEARNERS_MAX = 1;
 
@@ -76,7 +79,7 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @param peers the options of the cluster, {@code null} for a single server
 	 */
 	public ClusterOptions(List<String> peerUrls, String token, PortOptions port, @Nullable PeerOptions peers) {
-		this(peerUrls, token, port, peers, LEARNERS_MAX, null);
+		this(peerUrls, token, port, peers, LEARNERS_MAX, null, true);
 	}
 
 	/**
@@ -84,7 +87,8 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 	 * @return options with {@link #growth()} as {@link #peers()}
 	 */
 	public ClusterOptions grown() {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.growth, this.maxLearners, null);
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.growth, this.maxLearners, null,
+				this.authAllowed);
 	}
 
 	/**
@@ -105,7 +109,8 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 
 	/** Returns a copy with other {@link #peers()}. */
 	public ClusterOptions withPeers(@Nullable PeerOptions value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, value, this.maxLearners, this.growth);
+		return new ClusterOptions(this.peerUrls, this.token, this.port, value, this.maxLearners, this.growth,
+				this.authAllowed);
 	}
 
 	/**
@@ -127,12 +132,20 @@ public record ClusterOptions(List<String> peerUrls, String token, PortOptions po
 
 	/** Returns a copy with another {@link #maxLearners()}. */
 	public ClusterOptions withMaxLearners(int value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, value, this.growth);
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, value, this.growth,
+				this.authAllowed);
 	}
 
 	/** Returns a copy with another {@link #growth()}. */
 	public ClusterOptions withGrowth(@Nullable PeerOptions value) {
-		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, value);
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, value,
+				this.authAllowed);
+	}
+
+	/** Returns a copy with another {@link #authAllowed()}. */
+	public ClusterOptions withAuthAllowed(boolean value) {
+		return new ClusterOptions(this.peerUrls, this.token, this.port, this.peers, this.maxLearners, this.growth,
+				value);
 	}
 
 }

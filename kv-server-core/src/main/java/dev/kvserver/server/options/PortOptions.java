@@ -117,6 +117,14 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	}
 
 	/**
+	 * Whether any address serves clients without a certificate, if only on this machine.
+	 * @return {@code false} if there is no address
+	 */
+	public boolean acceptsAnyone() {
+		return !this.listenAddresses.stream().allMatch(this::requiresCertificate);
+	}
+
+	/**
 	 * The addresses for gRPC to which other machines can connect without a certificate.
 	 * @return the addresses in their order
 	 */

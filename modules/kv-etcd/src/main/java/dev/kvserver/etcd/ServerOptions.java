@@ -144,8 +144,12 @@ final class ServerOptions {
 			throw new FlagException("--backup-restore=if-empty requires --autopilot for a member of a cluster, since "
 					+ "another member may have data; add --autopilot, or remove --backup-restore");
 		}
+		PortOptions port = peerPort();
+		// Without autopilot, the command behaves like etcd, and only warns.
+		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsAnyone();
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
-				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), peerPort(), peers)
+				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), port, peers)
+			.withAuthAllowed(authAllowed)
 			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
 			.withGrowth(ClusterFlags.growth(this.values));
 	}

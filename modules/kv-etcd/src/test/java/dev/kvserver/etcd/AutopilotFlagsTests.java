@@ -91,6 +91,14 @@ class AutopilotFlagsTests {
 			.isEqualTo(ClusterSecret.of(current).withPrevious(previous));
 	}
 
+	@Test
+	void usersRequireAProtectedPeerPortOnlyWithAutopilot() throws Exception {
+		Path secret = Files.writeString(this.directory.resolve("secret"), "0123456789abcdef".repeat(2));
+		assertThat(options(AUTOPILOT, Map.of()).cluster().authAllowed()).isFalse();
+		assertThat(options(AUTOPILOT + " --peer-secret-file=" + secret, Map.of()).cluster().authAllowed()).isTrue();
+		assertThat(options("--name=a", Map.of()).cluster().authAllowed()).isTrue();
+	}
+
 	/** In the arguments, {@code +} stands for valid flags of an autopilot. */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """

@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine;
 
 import java.security.SecureRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -19,6 +20,7 @@ import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.ClusterOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,14 @@ public final class AuthParts {
 
 	private static final int LOGINS_WAITING_MAX = 1_000;
 
+	private static final String OPEN_PEER_PORT = "anyone who can connect to the peer port, even locally, "
+			+ "can read and change all data without a login. Give all members a secret ('kv.cluster.secret'; "
+			+ "the command: --peer-secret-file), or certificates that they verify";
+
+	private final boolean allowed;
+
+	private final AtomicBoolean warned = new AtomicBoolean();
+
 	private final AuthStore store;
 
 	private final Access access;
@@ -50,7 +60,7 @@ public final class AuthParts {
 
 	private final SecureRandom random = new SecureRandom();
 
-	AuthParts(AuthOptions options, AuthStore store, Closer closer) {
+	AuthParts(AuthOptions options, ClusterOptions cluster, AuthStore store, Closer closer) {
 		this.store = store;
 		this.quota = new AuthQuota(store);
 		this.access = new Access(this.store);
@@ -59,6 +69,18 @@ public final class AuthParts {
 		this.random.nextBytes(secret);
 		this.passwords = new Passwords(options.bcryptCost(), secret);
 		this.pool = closer.add(new WorkerPool("kv-login", 1, LOGINS_WAITING_MAX));
+		this.allowed = cluster.authAllowed();
+		if (cluster.peers() != null && cluster.port().acceptsAnyone()) {
+			store.onChange(this::warnOfPeerPort);
+			warnOfPeerPort();
+		}
+	}
+
+	/** Auth can also come from the stored data, or from another member. */
+	private void warnOfPeerPort() {
+		if (this.store.state().enabled() && !this.warned.getAndSet(true)) {
+			logger.warn("Authentication is enabled, but {}", OPEN_PEER_PORT);
+		}
 	}
 
 	public AuthStore store() {
@@ -84,9 +106,17 @@ public final class AuthParts {
 				engine.barrier(), engine.headers());
 	}
 
-	/** Refuses a change that the members would undo. Only a root learns the reason. */
+	/**
+	 * Refuses to enable auth that would protect nothing, and a change that the members
+	 * would undo. Only a root learns of the latter.
+	 */
 	private void change(Engine engine, InternalRaftRequest request, Completion completion) {
 		AuthState state = this.store.state();
+		if (request.hasAuthEnable() && !state.enabled() && !this.allowed) {
+			logger.warn("A request to enable authentication was refused, since {}", OPEN_PEER_PORT);
+			completion.failed(EtcdError.INVALID_AUTH_MGMT.exception());
+			return;
+		}
 		if (!new DeclarationNotes(state, engine.membership().ids()).protectsFrom(request)) {
 			this.quota.propose(engine.proposer(), engine.heap(), request, completion);
 			return;

@@ -113,7 +113,7 @@ public final class Engine implements AutoCloseable {
 		MvccStore store = this.state.store();
 		Consensus consensus = this.replication.consensus();
 		this.changeTimes = resources.closer().add(loadTimes(options, this.data, background, store));
-		this.auth = new AuthParts(options.auth(), this.state.auth(), resources.closer());
+		this.auth = new AuthParts(options.auth(), options.cluster(), this.state.auth(), resources.closer());
 		this.headers = new ResponseHeaders(this.data.clusterId(), this.data.memberId(), () -> store.view().revision(),
 				consensus.leadership()::term);
 		this.leaseTimes = new LeaseTimes(this.state.lessor(), options.clock(), consensus);

@@ -84,6 +84,7 @@ public final class EarlyServer implements AutoCloseable {
 		// server instead of a member of a cluster.
 		UnknownPropertyCheck.check(binder);
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
 		// The files of profiles are read later, and can declare other users.
 		properties.getAuth().setEnabled(null);
 		properties.getAuth().setUsers(Map.of());
@@ -93,6 +94,7 @@ public final class EarlyServer implements AutoCloseable {
 		KvServerOptions options = PropertiesOptions
 			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
 			.build();
+		PeerSecurity.requireProtection(options, users);
 		KvBackup backup = PropertiesBackup
 			.addTo(options, binder.bindOrCreate("kv.backup", KvBackupProperties.class), null)
 			.store()

@@ -185,9 +185,10 @@ public class KvClusterProperties implements KvPropertyGroup {
 	private @Nullable String previousSecret;
 
 	/**
-	 * Whether to start although anyone on another machine can connect to the port for
-	 * members, and thus read and change all data. With 'kv.cluster.secret', members
-	 * without a secret are accepted, too.
+	 * Whether to start although anyone can connect to the port for members, and thus read
+	 * and change all data: from another machine, or from this one if users or
+	 * interceptors restrict the clients. With 'kv.cluster.secret', members without a
+	 * secret are accepted, too.
 	 */
 	private boolean insecure;
 

@@ -49,8 +49,10 @@ public final class KvServerAutoConfiguration {
 				name.isEmpty() ? "default" : name, bundles.getIfAvailable(), keepalive.getIfAvailable());
 		builder.clock(clock);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
+		KvServerOptions options = builder.build();
+		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
 		// Last, so that a customizer that replaces the options of the store keeps them.
-		return PropertiesBackup.addTo(builder.build(), backup, context.getClassLoader());
+		return PropertiesBackup.addTo(options, backup, context.getClassLoader());
 	}
 
 	@Bean
@@ -83,12 +85,15 @@ public final class KvServerAutoConfiguration {
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean
-	InterceptorChain kvInterceptorChain(KvServerProperties properties, ApplicationContext context) {
+	InterceptorChain kvInterceptorChain(KvServerProperties properties, KvServerOptions options,
+			ApplicationContext context) {
 		if (properties.getGrpc().getServices().isEmpty()) {
 			ApplicationServices.checkDenied(properties.getInterceptors(), List.of());
 		}
-		return new InterceptorChain(properties.getInterceptors(), properties.getAuth().getPrincipals(),
-				Standby.application(context));
+		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
+				properties.getAuth().getPrincipals(), Standby.application(context));
+		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
+		return chain;
 	}
 
 	/** Nothing depends on it, so it would not be created in lazy applications. */

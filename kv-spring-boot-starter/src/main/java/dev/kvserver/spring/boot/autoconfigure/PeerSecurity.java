@@ -14,6 +14,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortOptions;
@@ -158,15 +159,40 @@ final class PeerSecurity {
 			return port;
 		}
 		if (!port.unprotectedAddresses().isEmpty()) {
-			throw new SecurityPropertyException(exposure(port), remedy());
+			throw new SecurityPropertyException(exposure(port), remedy(hasCertificates()));
 		}
 		// Whoever responds at the http URL of another member could send requests, too.
-		return (this.tls != null && addresses.stream().allMatch(port::requiresCertificate))
-				? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
+		return (this.tls != null && !port.acceptsAnyone()) ? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
 	}
 
-	private String remedy() {
-		String protection = hasCertificates()
+	/**
+	 * Fails if the options restrict clients, and the port does not.
+	 * @param users whether users are declared
+	 */
+	static void requireProtection(KvServerOptions options, boolean users) {
+		if (users) {
+			requireProtection(options, "the users of 'kv.server.auth.enabled'");
+		}
+		if (options.port().listenAddresses().stream().anyMatch(options.port()::requiresCertificate)) {
+			requireProtection(options, "'kv.server.tls.client-auth'");
+		}
+	}
+
+	/**
+	 * Fails if the port accepts anyone, even on the loopback interface.
+	 * @param restriction what restricts clients, for the message
+	 */
+	static void requireProtection(KvServerOptions options, String restriction) {
+		if (!options.cluster().authAllowed()) {
+			throw new SecurityPropertyException(
+					"The port for other members is not protected. Any user of this machine "
+							+ "could read and change all data there, and so bypass " + restriction + ".",
+					remedy(options.cluster().port().tls() != null));
+		}
+	}
+
+	private static String remedy(boolean certificates) {
+		String protection = certificates
 				? "Use 'https' URLs and a 'kv.cluster.tls.bundle' with a trust store, without "
 						+ "'plaintext-on-same-port'. Or replace 'kv.cluster.tls' by 'kv.cluster.secret'."
 				: "Set 'kv.cluster.secret' to the same secret on all members. " + GENERATE
@@ -186,7 +212,7 @@ final class PeerSecurity {
 		if (port.listenAddresses().isEmpty()) {
 			return;
 		}
-		boolean verified = port.listenAddresses().stream().allMatch(port::requiresCertificate);
+		boolean verified = !port.acceptsAnyone();
 		String protection = !verified ? "insecure" : isSecret(port.tls()) ? "mutual tls by secret" : "mutual tls";
 		logger.info("KV server listens for other members on " + text(server.peerAddresses()) + " (" + protection + ")");
 		if (!port.unprotectedAddresses().isEmpty()) {

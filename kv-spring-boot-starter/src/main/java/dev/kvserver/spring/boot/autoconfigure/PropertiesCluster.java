@@ -12,6 +12,7 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
 import dev.kvserver.spring.boot.autoconfigure.InitialMembers.Replicas;
 import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties.ClusterState;
@@ -90,7 +91,9 @@ final class PropertiesCluster {
 		List<PortAddress> addresses = (alone || unlisted || !listen.isEmpty()) ? listen
 				: PeerAddresses.of(urls, members.values());
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
-		return new ClusterOptions(urls, this.properties.getToken(), security.port(addresses), peers)
+		PortOptions port = security.port(addresses);
+		return new ClusterOptions(urls, this.properties.getToken(), port, peers)
+			.withAuthAllowed(this.properties.isInsecure() || !port.acceptsAnyone())
 			.withMaxLearners(this.properties.getMaxLearners())
 			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
 	}

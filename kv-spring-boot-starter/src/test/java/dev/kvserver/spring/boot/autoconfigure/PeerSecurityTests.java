@@ -3,6 +3,10 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -99,6 +103,34 @@ class PeerSecurityTests {
 	}
 
 	@ParameterizedTest
+	@CsvSource(delimiter = '|', textBlock = """
+			auth.enabled=true auth.users.root.password=p auth.bcrypt-cost=4 | kv.server.auth.enabled
+			tls.bundle=kv tls.client-auth=require | kv.server.tls.client-auth
+			interceptors.read-only=true | read-only
+			interceptors.deny.methods=etcdserverpb.KV/Put | deny
+			""")
+	void restrictedClientsRequireAProtectedPortOnLoopback(String properties, String name) {
+		ApplicationContextRunner restricted = listening()
+			.withPropertyValues(("kv.server." + properties.replace(" ", " kv.server.")).split(" ", -1));
+		restricted.run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.hasMessageContainingAll("'" + name + "'", "Set 'kv.cluster.secret'"));
+		restricted.withPropertyValues("kv.cluster.secret=" + SECRET)
+			.run((context) -> assertThat(isAccepted(context, SocketFactory.getDefault())).isFalse());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "insecure=false, false", "insecure=true, true", "secret=" + SECRET + ", true" })
+	void clientOnlyEnablesAuthWithAProtectedPort(String property, boolean enabled, CapturedOutput output) {
+		listening().withPropertyValues("kv.cluster." + property, "kv.server.auth.bcrypt-cost=4").run((context) -> {
+			auth(context, "user/add", "{'name':'root','password':'p'}");
+			auth(context, "user/grant", "{'user':'root','role':'root'}");
+			assertThat(auth(context, "enable", "{}")).contains(enabled ? "header" : "invalid auth management");
+			assertThat(output.getAll().contains("Give all members a secret")).isNotEqualTo(enabled);
+		});
+	}
+
+	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
 			cluster.listen-addresses=*:2380 | on *:2380 can read and change
 			cluster.members=default=http://192.0.2.1:1,b=http://b:1 | 'kv.cluster.insecure=true'
@@ -145,6 +177,19 @@ class PeerSecurityTests {
 	void memberListensAtTheAddressOfItsUrl(String host, String address) {
 		assertThat(PeerAddresses.of(List.of("http://" + host + ":1"), List.of())).extracting(PortAddress::address)
 			.containsExactly(new InetSocketAddress(address, 1));
+	}
+
+	private ApplicationContextRunner listening() {
+		return this.server.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
+			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
+	}
+
+	private static String auth(ApplicationContext context, String method, String json) throws Exception {
+		URI uri = URI.create("http://127.0.0.1:" + context.getBean(KvServer.class).port() + "/v3/auth/" + method);
+		HttpRequest request = HttpRequest.newBuilder(uri)
+			.POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+			.build();
+		return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
 	}
 
 	private void with(String properties, ContextConsumer<ApplicationContext> test) {

@@ -27,7 +27,7 @@ public final class RateLimit implements KvServerInterceptor {
 
 	private static final String RENEWAL = LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();
 
-	private static final Status REFUSED = Status.RESOURCE_EXHAUSTED
+	static final Status REFUSED = Status.RESOURCE_EXHAUSTED
 		.withDescription(EtcdError.TOO_MANY_REQUESTS.status().getDescription());
 
 	private static final String HEALTH = "grpc.health.v1.Health/";
@@ -69,15 +69,16 @@ public final class RateLimit implements KvServerInterceptor {
 	/** Only the keys of users are strings, so a name is never taken for an address. */
 	private Object caller(ServerCall<?, ?> call, Metadata headers) {
 		String user = this.perUser ? user(call, headers) : "";
-		if (!user.isEmpty()) {
-			return user;
-		}
+		return user.isEmpty() ? address(call) : user;
+	}
+
+	static Object address(ServerCall<?, ?> call) {
 		SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
 		return (address instanceof InetSocketAddress remote && !remote.isUnresolved()) ? remote.getAddress()
 				: Local.CALLERS;
 	}
 
-	private static String user(ServerCall<?, ?> call, Metadata headers) {
+	static String user(ServerCall<?, ?> call, Metadata headers) {
 		Caller caller = Caller.CURRENT.get();
 		try {
 			return (caller != null) ? caller.user(call, headers) : "";
@@ -88,7 +89,7 @@ public final class RateLimit implements KvServerInterceptor {
 		}
 	}
 
-	private boolean admit(Object caller) {
+	boolean admit(Object caller) {
 		synchronized (this.refilledAt) {
 			long now = this.clock.nanoTime();
 			long usedNanos = Math.max(0, this.refilledAt.getOrDefault(caller, now) - now) + this.intervalNanos;
@@ -100,6 +101,13 @@ public final class RateLimit implements KvServerInterceptor {
 				this.refilledAt.remove(this.refilledAt.keySet().iterator().next());
 			}
 			return true;
+		}
+	}
+
+	/** Takes back a call that was admitted. */
+	void refund(Object caller) {
+		synchronized (this.refilledAt) {
+			this.refilledAt.computeIfPresent(caller, (key, nanos) -> nanos - this.intervalNanos);
 		}
 	}
 

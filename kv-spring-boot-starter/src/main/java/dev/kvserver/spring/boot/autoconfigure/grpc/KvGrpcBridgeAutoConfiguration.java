@@ -11,6 +11,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.ApplicationServerLimit;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -19,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.GlobalServerInterceptor;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that also registers etcd's services
@@ -37,7 +39,14 @@ public final class KvGrpcBridgeAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KvGrpcServices kvGrpcServices(KvServer server, InterceptorChain chain) {
-		return server.grpcServices(chain.withoutGlobalOnes(), chain.authenticator());
+		return server.grpcServices(ApplicationServerLimit.following(chain), chain.authenticator());
+	}
+
+	@Bean
+	@GlobalServerInterceptor
+	@ConditionalOnMissingBean
+	ApplicationServerLimit kvApplicationServerLimit(InterceptorChain chain, KvGrpcServices services) {
+		return new ApplicationServerLimit(chain, services);
 	}
 
 	@Bean

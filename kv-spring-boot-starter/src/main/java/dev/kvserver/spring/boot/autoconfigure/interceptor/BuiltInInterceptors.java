@@ -10,6 +10,9 @@ import org.springframework.context.ApplicationContext;
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvLoginLimit;
+
+import static java.util.Objects.requireNonNull;
 
 /** Creates the built-in interceptors that the properties enable. */
 final class BuiltInInterceptors {
@@ -71,8 +74,19 @@ final class BuiltInInterceptors {
 		if (burst != null && burst < 1) {
 			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "burst", burst, "It must be at least 1.");
 		}
-		return KvInterceptors.rateLimit(rate, (burst != null) ? burst : (int) Math.ceil(rate),
-				properties.getPer() == InterceptorProperties.Per.USER, Clock.system());
+		return KvInterceptors.rateLimit(rate, burst(properties), properties.getPer() == InterceptorProperties.Per.USER,
+				Clock.system());
+	}
+
+	/** Creates the limit of guesses that belongs to a valid rate limit. */
+	static KvLoginLimit loginLimit(InterceptorProperties.RateLimit properties) {
+		return KvInterceptors.loginLimit(requireNonNull(properties.getCallsPerSecond()), burst(properties),
+				Clock.system());
+	}
+
+	private static int burst(InterceptorProperties.RateLimit properties) {
+		Integer burst = properties.getBurst();
+		return (burst != null) ? burst : (int) Math.ceil(requireNonNull(properties.getCallsPerSecond()));
 	}
 
 }

@@ -7,11 +7,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -43,6 +45,12 @@ public final class InterceptorChain {
 
 	private final @Nullable KvAuthenticator authenticator;
 
+	/** None without a rate limit. */
+	private final @Nullable KvLoginLimit logins;
+
+	/** Whether a bean finds the user, and so may check passwords. */
+	private final boolean ownAuthenticator;
+
 	/**
 	 * Creates the chain and its beans.
 	 * @param properties the order and the built-in interceptors
@@ -72,6 +80,9 @@ public final class InterceptorChain {
 		this.springObserves = beans.springObserves();
 		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
 		this.authenticator = authenticator(principals, context);
+		this.logins = all.stream().anyMatch(Link::isRateLimit)
+				? BuiltInInterceptors.loginLimit(properties.getRateLimit()) : null;
+		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable() != null;
 	}
 
 	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
@@ -126,6 +137,18 @@ public final class InterceptorChain {
 	}
 
 	/**
+	 * Returns what is known to keep clients from data. Other beans may only observe.
+	 * @return descriptions for a message, empty for none
+	 */
+	public List<String> restrictions() {
+		Stream<String> refusing = this.links.stream()
+			.filter(Link::restricts)
+			.map((link) -> "the interceptor '" + link.name() + "'");
+		return Stream.concat(refusing, Stream.ofNullable((this.authenticator != null) ? "the authenticator" : null))
+			.toList();
+	}
+
+	/**
 	 * Returns what determines the user of a call.
 	 * @return {@code null} if there are only etcd's tokens and certificates
 	 */
@@ -170,13 +193,28 @@ public final class InterceptorChain {
 				interceptors.add(this.exceptions.get());
 				handled = true;
 			}
-			interceptors.add(link.interceptor());
+			interceptors.addAll(withLoginLimit(link));
 		}
 		if (!handled && !this.methodRules.isEmpty()) {
 			interceptors.add(this.exceptions.get());
 		}
 		interceptors.addAll(this.methodRules);
 		return interceptors;
+	}
+
+	/** Any bean may check passwords, wherever the rate limit is in the order. */
+	private List<ServerInterceptor> withLoginLimit(Link link) {
+		if (this.logins != null && link.kind() != Kind.BUILT_IN) {
+			return List.of(this.logins.before(), link.interceptor(), this.logins.after());
+		}
+		if (this.logins != null && link.isRateLimit() && this.ownAuthenticator) {
+			return List.of(this.logins.before(), this.logins.afterAuthenticator(), link.interceptor());
+		}
+		return List.of(link.interceptor());
+	}
+
+	@Nullable KvLoginLimit logins() {
+		return this.logins;
 	}
 
 	private enum Kind {
@@ -189,6 +227,15 @@ public final class InterceptorChain {
 
 		boolean isObservation() {
 			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.OBSERVATION);
+		}
+
+		boolean isRateLimit() {
+			return this.kind == Kind.BUILT_IN && this.name.equals("rate-limit");
+		}
+
+		boolean restricts() {
+			return (this.kind == Kind.BUILT_IN) ? !BuiltInInterceptors.FIRST.contains(this.name) && !isRateLimit()
+					: this.interceptor instanceof AuthenticationProcessInterceptor;
 		}
 
 	}
