@@ -35,7 +35,9 @@ public interface ServiceCalls {
 
 	/**
 	 * Calls a method that streams its responses, and blocks until one of them has become
-	 * a part of the body. The call goes on as fast as the client reads.
+	 * a part of the body. The call goes on as fast as the client reads. A large response
+	 * of a watch is converted in several steps, all but the last with {@code fragment}
+	 * set.
 	 * @param <Q> the type of the request
 	 * @param <A> the type of the responses
 	 * @param method the method, from the generated class of its service

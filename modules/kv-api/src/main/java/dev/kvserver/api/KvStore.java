@@ -165,8 +165,9 @@ public interface KvStore {
 		/**
 		 * Called for each response of etcd. The first one has {@code created} set, and
 		 * one with {@code canceled} set is the last. One with {@code fragment} set is
-		 * continued by the next. That also happens unasked, if a revision has many
-		 * megabytes of previous values.
+		 * continued by the next. That only happens if the request has set it. Otherwise
+		 * an embedded store cancels the watch at a revision of many megabytes, as if that
+		 * were compacted.
 		 * @param response the response
 		 */
 		void onResponse(WatchResponse response);

@@ -151,7 +151,8 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 
 	/**
 	 * Progress notifications are requested, so that an idle watch knows a recent revision
-	 * from which to resume.
+	 * from which to resume. With fragments, an embedded store can deliver revisions of
+	 * any size.
 	 */
 	WatchCreateRequest from(long revision) {
 		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
@@ -159,6 +160,7 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 			.setRangeEnd(this.rangeEnd)
 			.setStartRevision(revision)
 			.setPrevKv(this.withPrevious)
+			.setFragment(true)
 			.setProgressNotify(true);
 		if (!this.types.contains(KvEvent.Type.PUT)) {
 			create.addFilters(WatchCreateRequest.FilterType.NOPUT);

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -126,11 +127,17 @@ class ResumingWatchTests {
 	}
 
 	@Test
-	void fragmentsAreJoined() throws Exception {
+	void fragmentsAreJoinedAlsoAfterABreakBetweenThem() throws Exception {
+		AtomicBoolean broken = new AtomicBoolean();
 		KvStore splitting = new ForwardingStore(this.direct) {
 			@Override
 			public Watch watch(WatchCreateRequest request, WatchListener listener) {
-				return super.watch(request.toBuilder().setFragment(true).build(), listener);
+				return super.watch(request, (response) -> {
+					listener.onResponse(response);
+					if (response.getFragment() && !broken.getAndSet(true)) {
+						listener.onEnded(EtcdError.STOPPED.exception());
+					}
+				});
 			}
 		};
 		for (int i = 0; i < 5; i++) {
@@ -142,6 +149,7 @@ class ResumingWatchTests {
 					joining.watch(KvWatchRequest.prefix("p/").previousValues(), (events) -> calls.add(events.size())));
 			joining.deleteAll("p/");
 			assertThat(EventLog.next(calls)).isEqualTo(5);
+			assertThat(broken).isTrue();
 			put("p/end", "");
 			assertThat(EventLog.next(calls)).isOne();
 		}

@@ -128,7 +128,8 @@ public final class Turn {
 			else {
 				request.setKey(Turn.this.prefix)
 					.setRangeEnd(QueueKeys.end(Turn.this.prefix))
-					.addFilters(WatchCreateRequest.FilterType.NOPUT);
+					.addFilters(WatchCreateRequest.FilterType.NOPUT)
+					.setFragment(true);
 			}
 			this.watch = Turn.this.store.watch(request.build(), this);
 			if (this.over) {

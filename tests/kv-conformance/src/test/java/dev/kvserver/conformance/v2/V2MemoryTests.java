@@ -97,10 +97,7 @@ class V2MemoryTests {
 				{"create_request":{"key":"AA==","range_end":"AA==","prev_kv":true,"start_revision":202}}"""));
 	}
 
-	/**
-	 * One pair of these files fills a fragment so far that the last metadata does not
-	 * fit.
-	 */
+	/** Each file fills a part of the response, so its metadata is in the next one. */
 	@Test
 	void deletedFilesKeepTheirMetadataAcrossFragments() throws IOException {
 		for (int i = 0; i < 25; i++) {

@@ -1,6 +1,5 @@
 package dev.kvserver.server.internal.engine.serving;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -26,6 +25,7 @@ import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -339,7 +339,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		public void onMessage(A received) {
 			byte[] encoded = (received instanceof InputStream stream) ? read(stream) : null;
 			@SuppressWarnings("unchecked") // the responses of Watch are streams
-			A message = (encoded != null) ? (A) new ByteArrayInputStream(encoded) : received;
+			A message = (encoded != null) ? (A) ResponseParts.unwrap(encoded) : received;
 			run(() -> {
 				ForwardedCall.this.awaitsResponse = false;
 				ForwardedCall.this.responseBytes = (encoded != null) ? encoded.length : size(message);

@@ -29,6 +29,7 @@ import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.RemoteAuth;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
+import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -178,6 +179,9 @@ public final class Forwarder implements AutoCloseable {
 		ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, () -> {
 			Metadata sent = caller.headers();
 			sent.put(LeaderInterceptor.HAS_LEADER, Boolean.toString(wantsLeader));
+			if (ResponseParts.areTakenBy(call)) {
+				sent.put(ResponseParts.WRAPPED, "true");
+			}
 			return sent;
 		}, routes, this.memory, this.streams::remove);
 		if (!KvPort.endsByItself(call.getMethodDescriptor())) {

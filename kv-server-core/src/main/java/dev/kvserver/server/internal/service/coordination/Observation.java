@@ -118,6 +118,7 @@ final class Observation {
 					WatchCreateRequest.newBuilder()
 						.setKey(this.prefix)
 						.setRangeEnd(QueueKeys.end(this.prefix))
+						.setFragment(true)
 						.setStartRevision(found.getHeader().getRevision()));
 		}
 		else {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.service.watch.PartSink;
 import dev.kvserver.server.internal.service.watch.ResponseBatch;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
 import dev.kvserver.server.internal.service.watch.WatchSink;
@@ -29,7 +32,7 @@ import dev.kvserver.server.internal.service.watch.WatchStream;
  * A client that half-closes keeps receiving events, on which the JSON gateway depends.
  * The stream only ends when the call is cancelled.
  */
-final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink {
+final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink, PartSink {
 
 	/** The maximum number of requests that wait to be handled. */
 	private static final int REQUESTS_WAITING_MAX = 8;
@@ -51,18 +54,26 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 	/** Whether the transport supports {@link EncodedMessages}. */
 	private final boolean takesMany;
 
+	private final boolean takesParts;
+
+	private final boolean wrapsParts;
+
 	private volatile @Nullable Status endStatus;
 
 	/* Only used by the thread of the watch loop. */
 
 	private boolean headersSent;
 
-	WatchCall(ServerCall<WatchRequest, InputStream> call, WatchService service, WatchLoop loop,
+	WatchCall(ServerCall<WatchRequest, InputStream> call, Metadata headers, WatchService service, WatchLoop loop,
 			WatchAuthorizer authorizer) {
 		this.call = call;
 		this.service = service;
 		call.setOnReadyThreshold(READY_BYTES);
 		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
+		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ReplicaLink.OF_REPLICA);
+		// Another replica must not get a message that its heap cannot hold.
+		this.takesParts = headers.containsKey(ReplicaLink.OF_REPLICA) ? this.wrapsParts
+				: ResponseParts.areTakenBy(call);
 		this.stream = loop.open(this, authorizer);
 		call.request(REQUESTS_WAITING_MAX);
 	}
@@ -134,6 +145,25 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 			byte[] message = Arrays.copyOfRange(batch.array(), batch.start(i), batch.end(i));
 			this.call.sendMessage(new ByteArrayInputStream(message));
 		}
+	}
+
+	@Override
+	public void send(ResponsePart part) {
+		this.call.sendMessage(this.wrapsParts ? ResponseParts.wrap(part) : part);
+	}
+
+	@Override
+	public @Nullable PartSink parts() {
+		return this.takesParts ? this : null;
+	}
+
+	/**
+	 * Not UNAVAILABLE: jetcd would resume at the revision of its {@code created}
+	 * response.
+	 */
+	@Override
+	public void abort() {
+		end(EtcdError.COMPACTED.status());
 	}
 
 	@Override

@@ -64,7 +64,7 @@ public final class WatchService implements BindableService {
 	}
 
 	private ServerCall.Listener<WatchRequest> start(ServerCall<WatchRequest, InputStream> call, Metadata headers) {
-		WatchCall started = new WatchCall(call, this, this.loop, this.authorizers.get());
+		WatchCall started = new WatchCall(call, headers, this, this.loop, this.authorizers.get());
 		this.calls.add(started);
 		Status status = this.drained;
 		if (status != null) {

@@ -5,8 +5,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
+import org.slf4j.Logger;
+
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.metrics.LimitedLogger;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Delivers history to watchers that are behind. Streams take turns, each with a limited
@@ -19,6 +24,11 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
  * compact revision are cancelled.
  */
 final class CatchUp {
+
+	private static final Logger logger = LimitedLogger.getLogger(CatchUp.class);
+
+	private static final String TOO_LARGE = "kvserver: the revision is too large for one response; "
+			+ "read the keys again, or watch with the option fragment";
 
 	/** The maximum number of watchers in a round. */
 	private static final int WATCHERS_PER_ROUND = 512;
@@ -43,7 +53,10 @@ final class CatchUp {
 	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
 	/** The matching events of the current round for each range. */
-	private RangeIndex<List<WatchEvent>> matches = new RangeIndex<>();
+	private RangeIndex<Matches> matches = new RangeIndex<>();
+
+	/** All events of the current round. */
+	private List<WatchEvent> events = new ArrayList<>();
 
 	CatchUp(WatchLoop loop, Outbox outbox, ResponseWriter writer, EventHistory history, StoredHistory stored,
 			WatchOptions options) {
@@ -72,7 +85,7 @@ final class CatchUp {
 			if (!stream.isEnded() && this.outbox.isReady(stream)) {
 				LargeRevision large = stream.large();
 				if (large != null) {
-					sendFragment(large, view);
+					step(large, view);
 				}
 				else {
 					round(stream, view);
@@ -87,22 +100,24 @@ final class CatchUp {
 		return rounds;
 	}
 
-	private void sendFragment(LargeRevision large, StoreView view) {
+	private void step(LargeRevision large, StoreView view) {
 		Watcher watcher = large.watcher();
 		WatchStream stream = watcher.stream();
-		List<WatchEvent> events = large.read(view, this.writer.fragmentBytesMax(large));
-		long compactRevision = this.loop.newest().compactRevision();
-		if (compactRevision > watcher.cursor() || events.isEmpty()) {
-			cancelCompacted(watcher, compactRevision);
-		}
-		else {
-			this.writer.fragment(large, events, view);
-			if (large.hasMore()) {
+		long after = watcher.cursor() + 1;
+		switch (large.step(view)) {
+			case INCOMPLETE -> {
 				return;
 			}
-			watcher.advance(watcher.cursor() + 1);
-			stream.behind().remove(watcher);
-			proceed(watcher);
+			case SENT -> {
+				watcher.advance(after);
+				stream.behind().remove(watcher);
+				proceed(watcher);
+			}
+			case COMPACTED -> cancel(watcher, Math.max(after, this.loop.newest().compactRevision()), "");
+			case TOO_LARGE -> {
+				logger.warn("A watch is cancelled at revision {}: {}", watcher.cursor(), TOO_LARGE);
+				cancel(watcher, Math.max(after, this.loop.newest().compactRevision()), TOO_LARGE);
+			}
 		}
 		stream.setLarge(null);
 		// Its requests have waited.
@@ -133,6 +148,7 @@ final class CatchUp {
 			deliver(chosen.get(i), last, view);
 		}
 		this.matches = new RangeIndex<>();
+		this.events = new ArrayList<>();
 	}
 
 	/**
@@ -147,7 +163,7 @@ final class CatchUp {
 				continue;
 			}
 			if (watcher.cursor() < view.compactRevision()) {
-				cancelCompacted(watcher, view.compactRevision());
+				cancel(watcher, view.compactRevision(), "");
 				continue;
 			}
 			if (chosen.isEmpty() || isSimilar(watcher, chosen.get(0))) {
@@ -165,10 +181,12 @@ final class CatchUp {
 	}
 
 	/**
-	 * Cancels a watcher after a compaction of revisions that it has not received. As in
-	 * etcd, its ID remains in use until the client cancels it.
+	 * Cancels a watcher that cannot get the revisions below a compact revision. Clients
+	 * read again after this. Without a compact revision, Go's client would close its
+	 * channel without an error. As in etcd, the ID remains in use until the client
+	 * cancels it.
 	 */
-	void cancelCompacted(Watcher watcher, long compactRevision) {
+	private void cancel(Watcher watcher, long compactRevision, String reason) {
 		this.loop.remove(watcher);
 		this.writer.control(watcher.stream(),
 				WatchResponse.newBuilder()
@@ -176,6 +194,7 @@ final class CatchUp {
 					.setWatchId(watcher.id())
 					.setCanceled(true)
 					.setCompactRevision(compactRevision)
+					.setCancelReason(reason)
 					.build());
 	}
 
@@ -195,7 +214,7 @@ final class CatchUp {
 	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax) {
 		for (int i = 0; i < chosen.size(); i++) {
 			if (this.matches.get(chosen.get(i).range()) == null) {
-				this.matches.put(chosen.get(i).range(), new ArrayList<>());
+				this.matches.put(chosen.get(i).range(), new Matches());
 			}
 		}
 		long bytes = 0;
@@ -210,7 +229,8 @@ final class CatchUp {
 				return revision.revision() - 1;
 			}
 			for (WatchEvent event : revision.events()) {
-				this.matches.match(event.key(), (found) -> found.add(event));
+				this.matches.match(event.key(), (found) -> found.add(this.events.size()));
+				this.events.add(event);
 			}
 			bytes += revision.sizeBytes();
 		}
@@ -226,7 +246,7 @@ final class CatchUp {
 			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
 			rest = rest.subList(count, rest.size());
 			if (count == 0 && !rest.isEmpty()) {
-				stream.setLarge(new LargeRevision(watcher, this.loop.position()));
+				stream.setLarge(new LargeRevision(watcher, this.loop.position(), this.loop, this.writer, view));
 			}
 		}
 		proceed(watcher);
@@ -242,10 +262,7 @@ final class CatchUp {
 	}
 
 	private List<WatchEvent> fromCursor(Watcher watcher) {
-		List<WatchEvent> found = this.matches.get(watcher.range());
-		if (found == null) {
-			return List.of();
-		}
+		List<WatchEvent> found = requireNonNull(this.matches.get(watcher.range())).select(this.events, watcher.range());
 		int first = 0;
 		while (first < found.size() && found.get(first).revision() < watcher.cursor()) {
 			first++;

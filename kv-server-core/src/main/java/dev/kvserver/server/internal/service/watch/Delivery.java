@@ -40,12 +40,12 @@ final class Delivery {
 			return;
 		}
 		for (int i = 0; i < events.size(); i++) {
-			WatchEvent event = events.get(i);
-			this.group.match(event.key(), (watchers) -> gather(watchers, event));
+			int index = i;
+			this.group.match(events.get(i).key(), (watchers) -> gather(watchers, index));
 		}
 		for (int i = 0; i < this.touched.size(); i++) {
 			RangeWatchers watchers = this.touched.get(i);
-			deliver(watchers, revision.revision(), view);
+			deliver(watchers, watchers.matches().select(events, watchers.get(0).range()), revision.revision(), view);
 			watchers.matches().clear();
 		}
 		this.touched.clear();
@@ -72,27 +72,27 @@ final class Delivery {
 		}
 	}
 
-	private void gather(RangeWatchers watchers, WatchEvent event) {
+	private void gather(RangeWatchers watchers, int index) {
 		if (watchers.matches().isEmpty()) {
 			this.touched.add(watchers);
 		}
-		watchers.matches().add(event);
+		watchers.matches().add(index);
 	}
 
-	private void deliver(RangeWatchers watchers, long revision, StoreView view) {
+	private void deliver(RangeWatchers watchers, List<WatchEvent> events, long revision, StoreView view) {
 		for (int i = 0; i < watchers.size(); i++) {
 			Watcher watcher = watchers.get(i);
-			if (!takesAny(watcher, watchers.matches())) {
+			if (!takesAny(watcher, events)) {
 				continue;
 			}
 			if (!this.outbox.isOpen(watcher.stream())) {
 				this.loop.fallBehind(watcher, revision);
 			}
-			else if (this.writer.fitting(watcher, watchers.matches(), revision, view) == 0) {
-				this.loop.split(watcher, revision);
+			else if (this.writer.fitting(watcher, events, revision, view) == 0) {
+				this.loop.beginLarge(watcher, revision, view);
 			}
 			else {
-				this.writer.events(watcher, watchers.matches(), revision, revision, view);
+				this.writer.events(watcher, events, revision, revision, view);
 			}
 		}
 	}

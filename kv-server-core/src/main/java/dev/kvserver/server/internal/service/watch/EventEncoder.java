@@ -8,13 +8,14 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 /**
  * Encodes events for watchers, and limits how many of them keep their previous value for
  * the next watcher. These values can be much larger than the events: a deletion has no
- * value of its own. Loop thread.
+ * value of its own. The same limit applies to {@link WatchEvent#excessDeletion}. Loop
+ * thread.
  */
 final class EventEncoder {
 
 	private final long bytesMax;
 
-	/** The events that keep a previous value, the oldest first. */
+	/** The events that keep such an encoding, the oldest first. */
 	private final Deque<WatchEvent> keeping = new ArrayDeque<>();
 
 	private long bytes;
@@ -25,12 +26,13 @@ final class EventEncoder {
 
 	/** See {@link WatchEvent#encoded}. The result stays the same until {@link #trim}. */
 	byte[] encode(Watcher watcher, WatchEvent event, StoreView view) {
-		int before = event.bytesWithPrevious();
+		int before = event.evictableBytes();
 		byte[] encoded = event.encoded(watcher.wantsPrevious(), view);
-		if (event.bytesWithPrevious() != before) {
+		int after = event.evictableBytes();
+		if (before == 0 && after > 0) {
 			this.keeping.add(event);
-			this.bytes += event.bytesWithPrevious();
 		}
+		this.bytes += after - before;
 		return encoded;
 	}
 
@@ -38,12 +40,12 @@ final class EventEncoder {
 	void trim() {
 		while (this.bytes > this.bytesMax && this.keeping.size() > 1) {
 			WatchEvent oldest = this.keeping.remove();
-			this.bytes -= oldest.bytesWithPrevious();
-			oldest.dropPrevious();
+			this.bytes -= oldest.evictableBytes();
+			oldest.evict();
 		}
 	}
 
-	/** The number of events that keep a previous value. */
+	/** The number of events that keep such an encoding. */
 	int keeping() {
 		return this.keeping.size();
 	}

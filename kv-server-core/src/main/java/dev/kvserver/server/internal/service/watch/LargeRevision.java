@@ -1,16 +1,21 @@
 package dev.kvserver.server.internal.service.watch;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import dev.kvserver.server.internal.store.mvcc.Revision;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 
 /**
- * The position of a watcher in a revision that is too large for one response. Each
- * fragment is read from the store when the stream is ready for it, so a slow client takes
- * no memory. The stream gets nothing else meanwhile, since etcd's client only joins
- * fragments that follow each other. Loop thread.
+ * Sends a revision to a watcher if its events are too large to be in memory at once. They
+ * are read from the store in steps, each when the stream is ready for it, so a slow
+ * client takes little memory. The stream gets nothing else meanwhile. Loop thread.
+ * <p>
+ * Only a watcher that has asked for fragments may get them. Other clients resume after
+ * the revision of their last event, and would lose the rest of it with their connection.
+ * They get one response in {@link ResponsePart parts}. A message begins with its size, so
+ * their events are read twice: to measure them, and to send them.
  */
 final class LargeRevision {
 
@@ -18,54 +23,145 @@ final class LargeRevision {
 
 	private final long headerRevision;
 
-	/** The first change of the next fragment. */
+	private final WatchLoop loop;
+
+	private final ResponseWriter writer;
+
+	/** The oldest revision that is read, which is the one before for previous values. */
+	private final long oldestRevision;
+
+	/** The first change of the next step. */
 	private Revision next;
 
+	/** Whether the revision has events after those of the last step. */
 	private boolean more;
 
-	private long bytes;
+	/** The encoded size of the events of the last step. */
+	private long stepBytes;
+
+	/** The encoded fields before the events; empty until these are measured. */
+	private byte[] head = {};
+
+	private long responseBytes;
+
+	private int sentBytes;
 
 	/** Begins at the cursor of a watcher that is behind. */
-	LargeRevision(Watcher watcher, long headerRevision) {
+	LargeRevision(Watcher watcher, long headerRevision, WatchLoop loop, ResponseWriter writer, StoreView view) {
 		this.watcher = watcher;
 		this.headerRevision = headerRevision;
-		this.next = new Revision(watcher.cursor(), 0);
-	}
-
-	/**
-	 * Reads the events of the next fragment. Blocks on the disk.
-	 * @return at least one event, unless a compaction has removed them
-	 */
-	List<WatchEvent> read(StoreView view, long bytesMax) {
-		List<WatchEvent> events = new ArrayList<>();
-		this.more = false;
-		this.bytes = 0;
-		view.history(this.next, this.next.main(), (at, delete, stored) -> {
-			WatchEvent event = WatchEvent.stored(at.main(), delete, stored);
-			if (this.watcher.range().contains(event.key()) && this.watcher.accepts(event)) {
-				this.next = at;
-				this.bytes += event.encoded(this.watcher.wantsPrevious(), view).length;
-				this.more = this.bytes > bytesMax && !events.isEmpty();
-				if (!this.more) {
-					events.add(event);
-				}
-			}
-			return !this.more;
-		});
-		return events;
-	}
-
-	/** Whether another fragment follows the one that was read last. */
-	boolean hasMore() {
-		return this.more;
+		this.loop = loop;
+		this.writer = writer;
+		long revision = watcher.cursor();
+		this.next = new Revision(revision, 0);
+		this.oldestRevision = (watcher.wantsPrevious() && revision > view.compactRevision()) ? revision - 1 : revision;
 	}
 
 	Watcher watcher() {
 		return this.watcher;
 	}
 
-	long headerRevision() {
-		return this.headerRevision;
+	/** Takes the next step. Blocks on the disk. */
+	Outcome step(StoreView view) {
+		if (this.watcher.wantsFragments()) {
+			return sendFragment(view);
+		}
+		PartSink sink = this.watcher.stream().sink().parts();
+		if (sink == null || this.responseBytes > ResponseWriter.MESSAGE_BYTES_MAX) {
+			return Outcome.TOO_LARGE;
+		}
+		return (this.head.length == 0) ? measure(view) : sendPart(sink, view);
+	}
+
+	private Outcome sendFragment(StoreView view) {
+		long bytesMax = this.writer.fragmentBytesMax(this.watcher, this.headerRevision);
+		List<WatchEvent> events = read(view, bytesMax, bytesMax);
+		if (events.isEmpty()) {
+			return Outcome.COMPACTED;
+		}
+		this.writer.fragment(this.watcher, events, this.more, this.headerRevision, view);
+		return this.more ? Outcome.INCOMPLETE : Outcome.SENT;
+	}
+
+	private Outcome measure(StoreView view) {
+		if (read(view, this.writer.partBytes(), Long.MAX_VALUE).isEmpty()) {
+			return Outcome.COMPACTED;
+		}
+		this.responseBytes += this.stepBytes;
+		if (!this.more) {
+			this.head = this.writer.head(this.watcher, this.headerRevision);
+			this.responseBytes += this.head.length;
+			this.next = new Revision(this.next.main(), 0);
+		}
+		return Outcome.INCOMPLETE;
+	}
+
+	private Outcome sendPart(PartSink sink, StoreView view) {
+		List<WatchEvent> events = read(view, this.writer.partBytes(), Long.MAX_VALUE);
+		int headBytes = (this.sentBytes == 0) ? this.head.length : 0;
+		int size = headBytes + (int) this.stepBytes;
+		if (events.isEmpty() || (!this.more && (long) this.sentBytes + size != this.responseBytes)) {
+			return (this.sentBytes == 0) ? Outcome.COMPACTED : abort(sink);
+		}
+		ResponsePart part = new ResponsePart(Arrays.copyOf(this.head, size), this.sentBytes, (int) this.responseBytes);
+		this.writer.fill(part, headBytes, this.watcher, events, view);
+		sink.send(part);
+		this.sentBytes += size;
+		return this.more ? Outcome.INCOMPLETE : Outcome.SENT;
+	}
+
+	/** Nothing can follow an incomplete message, not even a cancellation. */
+	private Outcome abort(PartSink sink) {
+		this.watcher.stream().setBlocked(true);
+		sink.abort();
+		return Outcome.INCOMPLETE;
+	}
+
+	/**
+	 * Reads the events of the next step.
+	 * @param enoughBytes the size after which no further event is read
+	 * @param bytesMax the size that only a single event may exceed
+	 * @return none if a compaction may have removed events or their previous values
+	 */
+	private List<WatchEvent> read(StoreView view, long enoughBytes, long bytesMax) {
+		List<WatchEvent> events = new ArrayList<>();
+		this.more = false;
+		this.stepBytes = 0;
+		view.history(this.next, this.next.main(), (at, delete, stored) -> {
+			WatchEvent event = WatchEvent.stored(at.main(), delete, stored);
+			if (this.watcher.range().contains(event.key()) && this.watcher.accepts(event)) {
+				this.next = at;
+				this.more = !events.isEmpty()
+						&& (this.stepBytes >= enoughBytes || this.stepBytes + size(event, view) > bytesMax);
+				if (!this.more) {
+					this.stepBytes += size(event, view);
+					events.add(event);
+				}
+			}
+			return !this.more;
+		});
+		return (this.loop.newest().compactRevision() > this.oldestRevision) ? List.of() : events;
+	}
+
+	private int size(WatchEvent event, StoreView view) {
+		return event.encoded(this.watcher.wantsPrevious(), view).length;
+	}
+
+	/** The result of a step. */
+	enum Outcome {
+
+		/** The stream has not got all of the revision. */
+		INCOMPLETE,
+
+		/** All events were sent. */
+		SENT,
+
+		/** A compaction has removed events or their previous values. */
+		COMPACTED,
+
+		/** The transport cannot send the revision as one response. */
+		TOO_LARGE
+
 	}
 
 }

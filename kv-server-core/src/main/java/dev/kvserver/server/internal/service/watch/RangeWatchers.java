@@ -1,8 +1,6 @@
 package dev.kvserver.server.internal.service.watch;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +15,7 @@ final class RangeWatchers {
 	private int size;
 
 	/** The matching events of the current revision. */
-	private final List<WatchEvent> matches = new ArrayList<>(0);
+	private final Matches matches = new Matches();
 
 	void add(Watcher watcher) {
 		if (this.size == this.watchers.length) {
@@ -53,7 +51,7 @@ final class RangeWatchers {
 		return watcher;
 	}
 
-	List<WatchEvent> matches() {
+	Matches matches() {
 		return this.matches;
 	}
 

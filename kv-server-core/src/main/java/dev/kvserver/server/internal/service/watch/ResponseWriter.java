@@ -1,13 +1,16 @@
 package dev.kvserver.server.internal.service.watch;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
 import com.google.protobuf.CodedOutputStream;
+
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.metrics.Histogram;
 import dev.kvserver.server.internal.support.metrics.WatchMetrics;
 
 /**
@@ -23,7 +26,7 @@ final class ResponseWriter {
 
 	private static final int FRAGMENT_BYTES = 2;
 
-	/** Larger responses are always split, since no client can receive them. */
+	/** Larger responses are never sent, since clients cannot receive them. */
 	static final int MESSAGE_BYTES_MAX = 1 << 30;
 
 	private final Supplier<ResponseHeader> prototype;
@@ -113,8 +116,6 @@ final class ResponseWriter {
 	int fitting(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
 		prepareHeader(revision);
 		long bytesMax = watcher.wantsFragments() ? this.options.chunkBytesMax() : this.options.responseBytesMax();
-		// Without previous values, all of a revision is in memory anyway.
-		long revisionBytesMax = watcher.wantsPrevious() ? this.options.wholeBytesMax() : MESSAGE_BYTES_MAX;
 		long size = (long) this.header.length + idBytes(watcher.id());
 		long wholeSize = size;
 		int whole = 0;
@@ -127,7 +128,7 @@ final class ResponseWriter {
 			if (watcher.accepts(event)) {
 				size += this.encoder.encode(watcher, event, view).length;
 			}
-			if ((size > bytesMax && whole > 0) || size - wholeSize > revisionBytesMax) {
+			if ((size > bytesMax && whole > 0) || size - wholeSize > this.options.wholeBytesMax()) {
 				this.encoder.trim();
 				return whole;
 			}
@@ -136,21 +137,43 @@ final class ResponseWriter {
 	}
 
 	/** The maximum size of the events in a fragment of a {@link LargeRevision}. */
-	long fragmentBytesMax(LargeRevision large) {
-		prepareHeader(large.headerRevision());
-		return Math.min(this.options.fragmentBytes(), this.options.wholeBytesMax()) - 1L - this.header.length
-				- idBytes(large.watcher().id()) - FRAGMENT_BYTES;
+	long fragmentBytesMax(Watcher watcher, long revision) {
+		return Math.min(this.options.fragmentBytes(), this.options.wholeBytesMax()) - 1L
+				- head(watcher, revision).length - FRAGMENT_BYTES;
 	}
 
-	/** Sends the fragment that was read last. */
-	void fragment(LargeRevision large, List<WatchEvent> events, StoreView view) {
-		Watcher watcher = large.watcher();
-		prepareHeader(large.headerRevision());
-		int size = this.header.length + idBytes(watcher.id()) + (large.hasMore() ? FRAGMENT_BYTES : 0);
+	/** Sends a fragment of a {@link LargeRevision}. */
+	void fragment(Watcher watcher, List<WatchEvent> events, boolean more, long revision, StoreView view) {
+		prepareHeader(revision);
+		int size = this.header.length + idBytes(watcher.id()) + (more ? FRAGMENT_BYTES : 0);
 		for (WatchEvent event : events) {
 			size += this.encoder.encode(watcher, event, view).length;
 		}
-		write(watcher, events, 0, large.hasMore(), size, view);
+		write(watcher, events, 0, more, size, view);
+		watcher.noteSent();
+	}
+
+	/** The size from which on a {@link ResponsePart} gets no further event. */
+	int partBytes() {
+		return this.options.batchBytesMax();
+	}
+
+	/** Encodes the header and the watch ID. */
+	byte[] head(Watcher watcher, long revision) {
+		prepareHeader(revision);
+		byte[] head = Arrays.copyOf(this.header, this.header.length + idBytes(watcher.id()));
+		writeId(head, this.header.length, watcher.id());
+		return head;
+	}
+
+	/** Copies events into a part from an index on, and sends the responses before it. */
+	void fill(ResponsePart part, int at, Watcher watcher, List<WatchEvent> events, StoreView view) {
+		this.outbox.send(watcher.stream());
+		long begin = Histogram.begin();
+		int count = copy(watcher, events, 0, part.bytes(), at, view);
+		int completed = part.isLast() ? 1 : 0;
+		this.metrics.sent(Histogram.begin() - begin, completed, count);
+		this.responses += completed;
 		watcher.noteSent();
 	}
 
@@ -229,6 +252,13 @@ final class ResponseWriter {
 			target[at++] = WatchResponse.FRAGMENT_FIELD_NUMBER << 3;
 			target[at++] = 1;
 		}
+		batch.noteEvents(copy(watcher, events, from, target, at, view));
+		finish(watcher.stream(), batch);
+	}
+
+	/** Copies the events that a watcher accepts; returns their number. */
+	private int copy(Watcher watcher, List<WatchEvent> events, long from, byte[] target, int start, StoreView view) {
+		int at = start;
 		int count = 0;
 		for (int i = 0; i < events.size(); i++) {
 			WatchEvent event = events.get(i);
@@ -241,8 +271,7 @@ final class ResponseWriter {
 			}
 		}
 		this.events += count;
-		batch.noteEvents(count);
-		finish(watcher.stream(), batch);
+		return count;
 	}
 
 	private void finish(WatchStream stream, ResponseBatch batch) {

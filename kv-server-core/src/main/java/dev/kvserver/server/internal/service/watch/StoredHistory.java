@@ -37,7 +37,7 @@ final class StoredHistory {
 		if (kept != null && kept.from() <= from && from <= kept.last() && view.compactRevision() <= kept.from()) {
 			return kept;
 		}
-		Reader reader = new Reader();
+		Reader reader = new Reader(view);
 		view.history(new Revision(from, 0), last, reader);
 		Chunk chunk = reader.chunk(from, last);
 		this.kept = chunk;
@@ -71,6 +71,12 @@ final class StoredHistory {
 		/** The first revision that was not read, 0 for none. */
 		private long stoppedAt;
 
+		private final StoreView view;
+
+		Reader(StoreView view) {
+			this.view = view;
+		}
+
 		@Override
 		public boolean accept(Revision at, boolean delete, KeyValue stored) {
 			long main = at.main();
@@ -82,7 +88,8 @@ final class StoredHistory {
 					return false;
 				}
 			}
-			WatchEvent event = WatchEvent.stored(main, delete, stored);
+			WatchEvent event = (delete && this.bytes >= StoredHistory.this.bytesMax)
+					? WatchEvent.excessDeletion(main, stored, this.view) : WatchEvent.stored(main, delete, stored);
 			this.bytes += event.sizeBytes();
 			this.events.add(event);
 			return true;

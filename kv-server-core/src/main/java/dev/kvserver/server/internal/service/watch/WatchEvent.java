@@ -19,20 +19,26 @@ abstract class WatchEvent {
 
 	private static final int OVERHEAD_BYTES = 150;
 
+	private static final int ARRAY_BYTES = 32;
+
 	private final long revision;
 
 	private final byte[] key;
 
 	private final boolean delete;
 
+	/** See {@link #excessDeletion}. */
+	private final boolean excess;
+
 	private byte @Nullable [] encoded;
 
 	private byte @Nullable [] encodedWithPrevious;
 
-	private WatchEvent(long revision, byte[] key, boolean delete) {
+	private WatchEvent(long revision, byte[] key, boolean delete, boolean excess) {
 		this.revision = revision;
 		this.key = key;
 		this.delete = delete;
+		this.excess = excess;
 	}
 
 	static WatchEvent fresh(long revision, StoreEvent event) {
@@ -41,7 +47,17 @@ abstract class WatchEvent {
 
 	/** A change from the storage. A delete only has the key. */
 	static WatchEvent stored(long revision, boolean delete, KeyValue kv) {
-		return new Stored(revision, delete, kv);
+		byte[] key = Bytes.of(kv.getKey());
+		return new Stored(revision, key, delete ? null : kv, false);
+	}
+
+	/**
+	 * A stored deletion beyond the memory for a chunk, since one revision can delete all
+	 * keys. It shares its key with the index, and {@link EventEncoder} limits its
+	 * encodings.
+	 */
+	static WatchEvent excessDeletion(long revision, KeyValue kv, StoreView view) {
+		return new Stored(revision, view.sharedKey(Bytes.of(kv.getKey())), null, true);
 	}
 
 	long revision() {
@@ -61,14 +77,19 @@ abstract class WatchEvent {
 		return 2 * contentBytes() + OVERHEAD_BYTES;
 	}
 
-	/** The approximate memory use if it is encoded with its previous value, or else 0. */
-	int bytesWithPrevious() {
+	/** The approximate memory use of the encodings that {@link #evict} drops. */
+	int evictableBytes() {
+		int plain = (this.excess && this.encoded != null) ? this.encoded.length + ARRAY_BYTES : 0;
 		byte[] made = this.encodedWithPrevious;
-		return (made != null) ? made.length + contentBytes() + OVERHEAD_BYTES : 0;
+		return plain + ((made != null) ? made.length + contentBytes() + OVERHEAD_BYTES : 0);
 	}
 
-	void dropPrevious() {
+	/** Drops the encodings that the limits of the history and of chunks do not cover. */
+	void evict() {
 		this.encodedWithPrevious = null;
+		if (this.excess) {
+			this.encoded = null;
+		}
 	}
 
 	/**
@@ -119,7 +140,7 @@ abstract class WatchEvent {
 		private final StoreEvent event;
 
 		Fresh(long revision, StoreEvent event) {
-			super(revision, event.key(), event.isDelete());
+			super(revision, event.key(), event.isDelete(), false);
 			this.event = event;
 		}
 
@@ -148,27 +169,28 @@ abstract class WatchEvent {
 	/** A change that was read from the store. */
 	private static final class Stored extends WatchEvent {
 
-		private final KeyValue kv;
+		/** {@code null} for a deletion. */
+		private final @Nullable KeyValue kv;
 
-		Stored(long revision, boolean delete, KeyValue kv) {
-			super(revision, Bytes.of(kv.getKey()), delete);
+		Stored(long revision, byte[] key, @Nullable KeyValue kv, boolean excess) {
+			super(revision, key, kv == null, excess);
 			this.kv = kv;
 		}
 
 		@Override
 		boolean isCreate() {
-			return !isDelete() && this.kv.getCreateRevision() == revision();
+			return this.kv != null && this.kv.getCreateRevision() == revision();
 		}
 
 		@Override
 		int contentBytes() {
-			return this.kv.getSerializedSize();
+			return (this.kv != null) ? this.kv.getSerializedSize() : key().length;
 		}
 
 		@Override
 		Event message() {
-			if (isDelete()) {
-				KeyValue deleted = this.kv.toBuilder().setModRevision(revision()).build();
+			if (this.kv == null) {
+				KeyValue deleted = KeyValue.newBuilder().setKey(Bytes.wrap(key())).setModRevision(revision()).build();
 				return Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted).build();
 			}
 			return Event.newBuilder().setKv(this.kv).build();

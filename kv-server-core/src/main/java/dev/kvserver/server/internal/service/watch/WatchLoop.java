@@ -420,10 +420,10 @@ public final class WatchLoop implements Agent, EventSink {
 		this.behind++;
 	}
 
-	/** Lets a synced watcher get a new revision in fragments. */
-	void split(Watcher watcher, long revision) {
+	/** Lets a synced watcher get a new revision in steps. */
+	void beginLarge(Watcher watcher, long revision, StoreView view) {
 		fallBehind(watcher, revision);
-		watcher.stream().setLarge(new LargeRevision(watcher, revision));
+		watcher.stream().setLarge(new LargeRevision(watcher, revision, this, this.writer, view));
 		this.catchUp.enqueue(watcher.stream());
 	}
 

@@ -25,9 +25,8 @@ import java.util.concurrent.TimeUnit;
  * raised to 100 ms if lower
  * @param watchersBytesMax the maximum memory use of the watchers of a stream in bytes,
  * including their keys; further ones are rejected
- * @param wholeBytesMax the maximum encoded size in bytes of a revision with previous
- * values that is sent in one response; a larger one is split, whether or not the watcher
- * has asked for fragments
+ * @param wholeBytesMax the maximum encoded size in bytes of a watcher's events of one
+ * revision that are in memory at once; larger ones are read and sent in steps
  */
 public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int historyEventsMax, long historyBytesMax,
 		int chunkRevisionsMax, int chunkBytesMax, int responseBytesMax, int batchBytesMax, int fragmentBytes,

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.service.watch;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Receives the responses of one stream, so that the loop does not depend on gRPC. All
  * methods are called on the loop's thread and must not block.
@@ -28,6 +30,14 @@ public interface WatchSink {
 	 * @param batch at least one response; only valid during the call
 	 */
 	void send(ResponseBatch batch);
+
+	/**
+	 * Returns the sink for responses that are too large to be in memory at once.
+	 * @return {@code null} if the transport only takes complete messages
+	 */
+	default @Nullable PartSink parts() {
+		return null;
+	}
 
 	/**
 	 * Called after requests were handled, so that the sink may accept as many new ones.

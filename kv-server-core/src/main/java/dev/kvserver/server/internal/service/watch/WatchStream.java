@@ -254,7 +254,7 @@ public final class WatchStream {
 		this.serving = serving;
 	}
 
-	/** The revision whose fragments are being sent. */
+	/** The revision that is being sent in steps. */
 	@Nullable LargeRevision large() {
 		return this.large;
 	}

@@ -169,6 +169,16 @@ public final class StoreView {
 		return key != null && key.modRevision() == at.main() && key.sub() == at.sub();
 	}
 
+	/**
+	 * Returns the index's array for a key, also for a deleted one, which takes no further
+	 * memory to keep.
+	 * @return an array that must not be changed; the argument if the index lacks the key
+	 */
+	public byte[] sharedKey(byte[] key) {
+		KeyIndex found = this.index.get(key);
+		return (found != null) ? found.key() : key;
+	}
+
 	@Nullable KeyIndex live(byte[] key) {
 		KeyIndex found = this.index.get(key);
 		return (found != null && found.isLive()) ? found : null;

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.gateway;
 
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.ServiceCalls;
 import dev.kvserver.server.extension.ServiceCalls.Part;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.HeldBody;
@@ -46,6 +49,11 @@ final class ApiCalls implements ServiceCalls {
 
 	/** The objects of a key in a message, and in the collections of the API. */
 	private static final long KEY_BYTES = 400;
+
+	/**
+	 * Appended to an encoded response, it tells the API that the next one continues it.
+	 */
+	private static final ByteString FRAGMENT = WatchResponse.newBuilder().setFragment(true).build().toByteString();
 
 	private final Map<String, GatewayMethod<?, ?>> methods;
 
@@ -277,7 +285,11 @@ final class ApiCalls implements ServiceCalls {
 
 		@Override
 		void write(S message) {
-			A response = this.typed.parseResponse(getMethodDescriptor().streamResponse(message));
+			InputStream encoded = getMethodDescriptor().streamResponse(message);
+			if (message instanceof ResponsePart piece && !piece.isLast()) {
+				encoded = new SequenceInputStream(encoded, FRAGMENT.newInput());
+			}
+			A response = this.typed.parseResponse(encoded);
 			Part part = this.encoder.apply(response);
 			if (part == null) {
 				return;

@@ -11,17 +11,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.RequestMemory;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.transport.http.PendingReply;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
@@ -33,6 +22,19 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.ResponseParts;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.transport.http.PendingReply;
 
 import static java.util.Objects.requireNonNull;
 
@@ -402,8 +404,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	@Override
 	public final Attributes getAttributes() {
 		SocketAddress client = this.query.client();
-		return (client != null) ? Attributes.newBuilder().set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client).build()
-				: Attributes.EMPTY;
+		Attributes.Builder attributes = Attributes.newBuilder().set(ResponseParts.TAKEN, true);
+		return ((client != null) ? attributes.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, client) : attributes).build();
 	}
 
 	@Override

@@ -15,14 +15,16 @@ import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
  * A call with streaming of requests or responses. Each message is sent immediately as a
- * line and as a chunk of its own, since some clients expect a message per chunk. The HTTP
- * response starts with the first message, so that a call that fails before has an HTTP
- * status for the error. All tasks run one at a time on threads of the gateway.
+ * line and as a chunk of its own, since some clients expect a message per chunk. Only one
+ * that comes in parts has several chunks. The HTTP response starts with the first
+ * message, so that a call that fails before has an HTTP status for the error. All tasks
+ * run one at a time on threads of the gateway.
  *
  * @param <Q> the request
  * @param <S> the response
@@ -33,6 +35,12 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 	 * The call is not ready while more bytes than this wait for the conversion to JSON.
 	 */
 	private static final int WAITING_BYTES_MAX = 64 << 10;
+
+	/* What is cut from the JSON of parts, so that their events form one array. */
+
+	private static final String BEFORE_EVENTS = "{\"result\":{\"events\":[";
+
+	private static final String AFTER_EVENTS = "]}}\n";
 
 	private final AtomicInteger waitingBytes = new AtomicInteger();
 
@@ -51,6 +59,9 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 	private long earlyBytes;
 
 	private boolean begun;
+
+	/** Whether a response lacks its last part. */
+	private boolean inLine;
 
 	private boolean closed;
 
@@ -139,9 +150,15 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		}
 	}
 
-	/** Converts a response, and sends it. */
+	/** Converts a response or a part of one, and sends it. */
 	void write(S message) {
-		line(JsonText.of("{\"result\":", message(message), "}\n"));
+		ByteString json = JsonText.of("{\"result\":", message(message), "}\n");
+		if (message instanceof ResponsePart part) {
+			this.inLine = !part.isLast();
+			json = part.isFirst() ? json : ByteString.copyFromUtf8(",").concat(json.substring(BEFORE_EVENTS.length()));
+			json = part.isLast() ? json : json.substring(0, json.size() - AFTER_EVENTS.length());
+		}
+		line(json);
 		beginResponse();
 	}
 
@@ -181,7 +198,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 			return;
 		}
 		if (!status.isOk()) {
-			line(encodeError(status));
+			line(ByteString.copyFromUtf8(this.inLine ? "\n" : "").concat(encodeError(status)));
 		}
 		HttpSink current = this.sink;
 		if (current != null) {

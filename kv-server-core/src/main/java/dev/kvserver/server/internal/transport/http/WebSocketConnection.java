@@ -5,12 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.extension.HttpSink;
-import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -37,6 +32,13 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.HttpSink;
+import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
 
@@ -89,8 +91,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	private @Nullable Future<?> idleCheck;
 
-	/** The start of a line of the response. Only used by the thread that sends. */
-	private ByteString line = ByteString.EMPTY;
+	/** Whether a message to the client lacks its final frame. */
+	private boolean inLine;
 
 	private @Nullable HttpStream stream;
 
@@ -177,7 +179,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		}
 		HttpStream streamed = reply.stream();
 		if (streamed == null) {
-			write(reply.body());
+			write(reply.body().concat(NEWLINE));
 			end();
 			return;
 		}
@@ -356,24 +358,27 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		int start = 0;
 		for (int i = 0; i < piece.size(); i++) {
 			if (piece.byteAt(i) == '\n') {
-				writeLine(this.line.concat(piece.substring(start, i)));
-				this.line = ByteString.EMPTY;
+				writeFrame(piece.substring(start, i), true);
 				start = i + 1;
 			}
 		}
-		this.line = this.line.concat(piece.substring(start));
+		writeFrame(piece.substring(start), false);
 	}
 
-	private void writeLine(ByteString complete) {
-		if (!complete.isEmpty() && !this.disconnected) {
-			this.channel.writeAndFlush(new TextWebSocketFrame(Unpooled.wrappedBuffer(complete.asReadOnlyByteBuffer())));
+	/** Each line is a message. It can be too long to be collected first. */
+	private void writeFrame(ByteString text, boolean last) {
+		if (this.disconnected || (text.isEmpty() && !(last && this.inLine))) {
+			return;
 		}
+		ByteBuf content = Unpooled.wrappedBuffer(text.asReadOnlyByteBuffer());
+		this.channel.writeAndFlush(this.inLine ? new ContinuationWebSocketFrame(last, 0, content)
+				: new TextWebSocketFrame(last, 0, content));
+		this.inLine = !last;
 	}
 
 	@Override
 	public void end() {
-		writeLine(this.line);
-		this.line = ByteString.EMPTY;
+		writeFrame(ByteString.EMPTY, true);
 		if (!this.disconnected) {
 			close(WebSocketCloseStatus.NORMAL_CLOSURE);
 		}

@@ -8,15 +8,17 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeoutException;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.service.rpc.EncodedMessages;
-import dev.kvserver.server.internal.support.metrics.CallMetrics;
-import dev.kvserver.server.internal.support.metrics.Histogram;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
  * A call that is counted in the same way as by etcd (etcd-contract section 5.2):
@@ -163,7 +165,7 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 			return;
 		}
 		this.counters.calls().sent(size(message));
-		if (!this.counters.isUnary()) {
+		if (!this.counters.isUnary() && !(message instanceof ResponsePart part && !part.isLast())) {
 			this.counters.method().sent(1);
 		}
 		delegate().sendMessage(message);

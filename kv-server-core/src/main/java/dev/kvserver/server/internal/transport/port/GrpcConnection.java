@@ -2,7 +2,15 @@ package dev.kvserver.server.internal.transport.port;
 
 import javax.net.ssl.SSLSession;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.SecurityLevel;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
@@ -10,12 +18,6 @@ import dev.kvserver.server.internal.transport.http2.Http2Head;
 import dev.kvserver.server.internal.transport.http2.Http2Requests;
 import dev.kvserver.server.internal.transport.http2.Http2Stream;
 import dev.kvserver.server.tls.TlsContext;
-import io.grpc.Attributes;
-import io.grpc.Grpc;
-import io.grpc.SecurityLevel;
-import io.grpc.Status;
-import io.netty.channel.Channel;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the streams for the requests of an HTTP/2 connection. Confined to its event
@@ -65,7 +67,8 @@ final class GrpcConnection implements Http2Requests {
 		Attributes.Builder attributes = Attributes.newBuilder()
 			.set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
 			.set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
-			.set(EncodedMessages.TAKEN, true);
+			.set(EncodedMessages.TAKEN, true)
+			.set(ResponseParts.TAKEN, true);
 		if (session != null) {
 			attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
 			String commonName = TlsContext.commonName(session);

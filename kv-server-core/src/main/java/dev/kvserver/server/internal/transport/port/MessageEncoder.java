@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.service.rpc.EncodedMessages;
 import io.grpc.Codec;
 import io.grpc.Compressor;
 import io.grpc.CompressorRegistry;
@@ -17,6 +16,9 @@ import io.grpc.Drainable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
 
 /**
  * Encodes the responses of a call, with their prefixes. Used by one thread at a time.
@@ -63,6 +65,9 @@ final class MessageEncoder {
 		if (message instanceof EncodedMessages many) {
 			return (current != null) ? compressed(many, current) : many.bytes();
 		}
+		if (message instanceof ResponsePart part) {
+			return part.isFirst() ? withPrefix(part) : part.bytes();
+		}
 		ByteArrayOutputStream target = new ByteArrayOutputStream();
 		try (InputStream stream = method.streamResponse(message)) {
 			add(stream, current, target);
@@ -71,6 +76,14 @@ final class MessageEncoder {
 			throw new UncheckedIOException("Unexpected failure of an in-memory stream", ex);
 		}
 		return target.toByteArray();
+	}
+
+	/** The message is not compressed, since its size has to be known at its start. */
+	private static byte[] withPrefix(ResponsePart first) {
+		byte[] bytes = new byte[MessageReader.PREFIX_BYTES + first.bytes().length];
+		GrpcStream.writePrefix(false, first.responseBytes(), bytes, 0);
+		System.arraycopy(first.bytes(), 0, bytes, MessageReader.PREFIX_BYTES, first.bytes().length);
+		return bytes;
 	}
 
 	/** The size of a result of {@link #encode}, including the prefixes. */

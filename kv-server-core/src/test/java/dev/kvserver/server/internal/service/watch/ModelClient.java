@@ -56,6 +56,9 @@ final class ModelClient {
 		for (WatchResponse response : this.client.sink.take()) {
 			check(response);
 		}
+		if (this.client.sink.isAborted()) {
+			assertThat(this.watchers.values()).anyMatch(ModelWatcher::hasLostLargeRevision);
+		}
 	}
 
 	private void check(WatchResponse response) {
@@ -145,6 +148,9 @@ final class ModelClient {
 
 	/** Checks that no event is missing after everything was sent. */
 	void checkComplete() {
+		if (this.client.sink.isAborted()) {
+			return;
+		}
 		assertThat(this.sent).isEmpty();
 		assertThat(this.leaving).isEmpty();
 		this.watchers.values().forEach(ModelWatcher::complete);
@@ -200,22 +206,21 @@ final class ModelClient {
 			this.fragments.addAll(response.getEventsList());
 			this.fragmentRevision = response.getHeader().getRevision();
 			if (response.getFragment()) {
-				assertThat(this.request.getFragment() || this.fragments.stream().allMatch(this::isOfLargeRevision))
-					.isTrue();
+				assertThat(this.request.getFragment()).isTrue();
 				return;
 			}
 			whole(List.copyOf(this.fragments));
 			this.fragments.clear();
 		}
 
-		/** Only such a revision is split unasked, or left incomplete by a compaction. */
+		/** Only such a revision is sent in steps, between which a compaction can come. */
 		private boolean isOfLargeRevision(Event event) {
 			List<Event> all = this.history.events()
 				.stream()
 				.filter((each) -> each.getKv().getModRevision() == event.getKv().getModRevision() && wants(each))
 				.toList();
 			int bytes = WatchResponse.newBuilder().addAllEvents(all).build().getSerializedSize();
-			return this.request.getPrevKv() && bytes > this.history.wholeBytesMax();
+			return bytes > this.history.wholeBytesMax();
 		}
 
 		/** Checks a complete response: whole revisions without a gap. */
@@ -285,9 +290,17 @@ final class ModelClient {
 			assertThat(this.fragments)
 				.allMatch((event) -> isOfLargeRevision(event) && event.getKv().getModRevision() < compactRevision);
 			this.fragments.clear();
-			assertThat(compactRevision).isLessThanOrEqualTo(this.history.compactRevision());
+			// The previous values of a revision are lost with the revision before it.
+			assertThat(compactRevision).isLessThanOrEqualTo(
+					this.history.compactRevision() + ((this.request.getPrevKv() && hasLostLargeRevision()) ? 1 : 0));
 			assertThat(Math.max(this.bookmark + 1, this.start)).isLessThan(compactRevision);
 			this.ended = true;
+		}
+
+		boolean hasLostLargeRevision() {
+			Event expected = nextExpected();
+			return !this.ended && expected != null && isOfLargeRevision(expected) && expected.getKv().getModRevision()
+					- (this.request.getPrevKv() ? 1 : 0) < this.history.compactRevision();
 		}
 
 		void complete() {

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.watch;
 
+import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -7,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Records the responses of a stream. It is ready until a number of bytes was sent, like a
  * transport with a window.
  */
-final class RecordingSink implements WatchSink {
+final class RecordingSink implements WatchSink, PartSink {
 
 	private final List<WatchResponse> responses = new ArrayList<>();
 
@@ -29,6 +32,13 @@ final class RecordingSink implements WatchSink {
 
 	private boolean ended;
 
+	private boolean takesParts = true;
+
+	/** The parts of an incomplete response. */
+	private final ByteArrayOutputStream incomplete = new ByteArrayOutputStream();
+
+	private boolean aborted;
+
 	@Override
 	public boolean isReady() {
 		return this.window > 0;
@@ -38,6 +48,7 @@ final class RecordingSink implements WatchSink {
 	public void send(ResponseBatch batch) {
 		assertThat(this.ended).isFalse();
 		assertThat(batch.count()).isPositive();
+		assertThat(this.incomplete.size()).isZero();
 		this.batches++;
 		if (this.window != Long.MAX_VALUE) {
 			this.window -= batch.sizeBytes();
@@ -50,6 +61,42 @@ final class RecordingSink implements WatchSink {
 			}
 			this.responses.add(response);
 		}
+	}
+
+	@Override
+	public void send(ResponsePart part) {
+		assertThat(this.ended || this.aborted).isFalse();
+		assertThat(part.offset()).isEqualTo(this.incomplete.size());
+		assertThat(parse(part.bytes()).getEventsList()).isNotEmpty();
+		this.window -= part.bytes().length;
+		this.incomplete.writeBytes(part.bytes());
+		if (part.isLast()) {
+			this.responses.add(parse(this.incomplete.toByteArray()));
+			this.incomplete.reset();
+		}
+	}
+
+	@Override
+	public @Nullable PartSink parts() {
+		return this.takesParts ? this : null;
+	}
+
+	@Override
+	public void abort() {
+		assertThat(this.incomplete.size()).isPositive();
+		this.aborted = true;
+	}
+
+	void refuseParts() {
+		this.takesParts = false;
+	}
+
+	int incompleteBytes() {
+		return this.incomplete.size();
+	}
+
+	boolean isAborted() {
+		return this.aborted;
 	}
 
 	private static int prefix(ResponseBatch batch, int index) {

@@ -196,7 +196,7 @@ class WatchDeliveryTests {
 		List<String> keys = List.of("a0", "a1", "a2", "a3", "b");
 		keys.forEach((key) -> small.put(key, "x".repeat(700)));
 		Client watching = small.client();
-		watching.create(watch("a", "b").setPrevKv(true));
+		watching.create(watch("a", "b").setPrevKv(true).setFragment(true));
 		watching.create(watch("c"));
 		watching.unblock(live ? 1 : 0);
 		WriteTxn txn = small.store.begin();

@@ -39,13 +39,14 @@ final class EventLog implements KvStore.Watch {
 			.setKey(ALL)
 			.setRangeEnd(ALL)
 			.setStartRevision(startRevision)
+			.setFragment(true)
 			.build();
 		this.watch = store.watch(request, this::take);
 	}
 
 	private synchronized void take(WatchResponse response) {
 		for (Event event : response.getEventsList()) {
-			this.revision = event.getKv().getModRevision();
+			this.revision = event.getKv().getModRevision() - (response.getFragment() ? 1 : 0);
 			KvChange change = KvChange.of(event);
 			if (change.key().startsWith(this.namespace)) {
 				this.changes.add(new KvChange(change.key().substring(this.namespace.length()), change.value()));
