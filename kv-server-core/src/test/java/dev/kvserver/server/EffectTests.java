@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
@@ -74,7 +76,9 @@ class EffectTests {
 			new Way(Operation.DELETE, ElectionGrpc.getResignMethod(), "leader { name: 'own' key: 's/7' rev: 2 }"),
 			new Way(Operation.DELETE, LeaseGrpc.getLeaseRevokeMethod(), "ID: 7"),
 			new Way(Operation.ATTACH, KVGrpc.getPutMethod(), "key: 's/7' ignore_value: true lease: 7"),
-			new Way(Operation.RENEW, LeaseGrpc.getLeaseKeepAliveMethod(), "ID: 7"));
+			new Way(Operation.USE_LEASE, KVGrpc.getPutMethod(), "key: 'own/x' lease: 7"),
+			new Way(Operation.USE_LEASE, LockGrpc.getLockMethod(), "name: 'own' lease: 7"),
+			new Way(Operation.USE_LEASE, LeaseGrpc.getLeaseKeepAliveMethod(), "ID: 7"));
 
 	@Test
 	void aGuardClosesEveryWayToItsKeys() {
@@ -170,11 +174,26 @@ class EffectTests {
 	}
 
 	@Test
+	void aRevocationFailsIfAKeyIsAttachedAfterItWasAllowed() {
+		CompletableFuture<AuthServer> opened = new CompletableFuture<>();
+		try (AuthServer server = open(KvInterceptors.guard((effect) -> {
+			boolean allowed = !effect.writes("t/");
+			put(opened.join(), "t/1", 7);
+			return allowed;
+		}))) {
+			opened.complete(server);
+			assertThat(call(server, LeaseGrpc.getLeaseRevokeMethod(), "ID: 7"))
+				.isEqualTo("UNAVAILABLE: " + EtcdError.LEASE_KEYS_CHANGED.text());
+			assertThat(call(server, LeaseGrpc.getLeaseRevokeMethod(), "ID: 7")).isEqualTo(DENIED);
+		}
+	}
+
+	@Test
 	void theAuditLogHasTheKeyAndTheRevisionOfEveryWay() {
 		for (Way way : WAYS) {
 			try (Logged logged = new Logged(CallAudit.CATEGORY); AuthServer server = open(KvInterceptors.audit())) {
 				assertThat(way.call(server)).isEqualTo("OK");
-				if (server.server().status().revision() > 2) {
+				if (server.server().status().revision() > 2 && way.operation != Operation.USE_LEASE) {
 					assertThat(logged.lines()).singleElement()
 						.asString()
 						.containsPattern(" (put|delete)=\"s/7\".* status=OK revision=3$");

@@ -75,12 +75,12 @@ public interface KvEffect {
 	}
 
 	/**
-	 * Whether the request can put or delete a key with a prefix, or renew its lease.
+	 * Whether the request can put or delete a key with a prefix, or use its lease.
 	 * @param prefix the prefix in UTF-8, empty for all keys
 	 * @return also {@code true} for a range that contains other keys, too
 	 */
 	default boolean writes(String prefix) {
-		return overlaps(prefix, Operation.PUT, Operation.DELETE, Operation.RENEW);
+		return overlaps(prefix, Operation.PUT, Operation.DELETE, Operation.ATTACH, Operation.USE_LEASE);
 	}
 
 	private boolean overlaps(String prefix, Operation... operations) {
@@ -118,11 +118,17 @@ public interface KvEffect {
 		/** Deletes the key. */
 		DELETE,
 
-		/** Attaches the key to a lease, whose end deletes it. The key is also put. */
+		/**
+		 * Attaches the key to a lease, whose end deletes it. A directory of the v2 API
+		 * with a time to live does that to all keys below it.
+		 */
 		ATTACH,
 
-		/** Renews the lease of the key. */
-		RENEW
+		/**
+		 * Renews the lease of the key, or attaches a key to it, after which others may no
+		 * longer be allowed to renew it.
+		 */
+		USE_LEASE
 
 	}
 

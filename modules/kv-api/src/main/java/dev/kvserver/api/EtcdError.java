@@ -140,6 +140,10 @@ public enum EtcdError {
 	 * A request was applied, but its response could not be created. Not an error of etcd.
 	 */
 	RESPONSE_LOST(Status.Code.UNKNOWN, "kvserver: the request was carried out, but there is no response to it"),
+	/**
+	 * A lease was not revoked, since a guard has judged other keys. Not an error of etcd.
+	 */
+	LEASE_KEYS_CHANGED(Status.Code.UNAVAILABLE, "kvserver: the keys of the lease have changed meanwhile; try again"),
 	/** The call requires a leader, and there is none. */
 	NO_LEADER(Status.Code.UNAVAILABLE, "etcdserver: no leader"),
 	/** Only the leader supports the request. */

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -94,6 +95,7 @@ import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvOperations;
+import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -111,6 +113,7 @@ import dev.kvserver.server.tls.TlsOptions;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
@@ -143,6 +146,9 @@ class ForwardingTests {
 	/** Those of the calls with the header {@link #COUNTED}. */
 	private final List<Holding> holdings = new CopyOnWriteArrayList<>();
 
+	/** Applied between the next decision of the guard and its request. */
+	private final AtomicReference<@Nullable PutRequest> afterGuard = new AtomicReference<>();
+
 	private PilotedCluster cluster;
 
 	private X509Bundle ca;
@@ -166,11 +172,20 @@ class ForwardingTests {
 				.withUser("alice", DeclaredUser.NO_PASSWORD.withPassword("secret").withRoles(List.of("a"))));
 		this.cluster.extensions = new KvServerExtensions(List.of(), List.of(),
 				List.of(KvInterceptors.audit(), KvInterceptors.deny(List.of("etcdserverpb.Lease/LeaseGrant")),
-						KvInterceptors.guard((effect) -> !effect.writes("a/guarded") || effect.user().equals("root"))),
+						KvInterceptors.guard(this::allows)),
 				(call, headers) -> user(headers), false, EmptyWebUi.UI, List.of());
 		this.cluster.start(0, 1, 2, CLIENT);
 		this.cluster.awaitVoters(3);
 		this.root = with(plain(CLIENT), KNOWN, "root");
+	}
+
+	private boolean allows(KvEffect effect) {
+		boolean guarded = effect.writes("a/guarded");
+		PutRequest late = this.afterGuard.getAndSet(null);
+		if (late != null) {
+			this.cluster.get(1).store().put(late).join();
+		}
+		return !guarded || effect.user().equals("root");
 	}
 
 	private @Nullable String user(Metadata headers) {
@@ -258,9 +273,12 @@ class ForwardingTests {
 	void aGuardSeesTheKeysOfALeaseEverywhere(int replica) {
 		KvStore store = this.cluster.get(1).store();
 		long lease = store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build()).join().getID();
-		store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a/guarded")).setLease(lease).build()).join();
 		LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
 		Channel alice = loggedIn(plain(replica));
+		this.afterGuard
+			.set(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a/guarded")).setLease(lease).build());
+		assertThatRuntimeException().isThrownBy(() -> LeaseGrpc.newBlockingStub(alice).leaseRevoke(revoke))
+			.withMessageStartingWith("UNAVAILABLE");
 		assertThat(outcome(() -> LeaseGrpc.newBlockingStub(alice).leaseRevoke(revoke)))
 			.isEqualTo(EtcdError.PERMISSION_DENIED.text());
 		Channel allowed = with(plain(replica), KNOWN, "root");

@@ -146,6 +146,18 @@ class V2AccessTests {
 	}
 
 	@Test
+	void aDirectoryWithGuardedKeysCanNeitherBeDeletedNorExpire() {
+		try (V2Server guarded = new V2Server(KvInterceptors.guard((effect) -> !effect.writes("old/app/secret/")))) {
+			assertThat(guarded.send("PUT /app?dir=true").statusCode()).isEqualTo(201);
+			assertThat(guarded.send("PUT /app/open?dir=true&ttl=600").statusCode()).isEqualTo(201);
+			for (String request : List.of("PUT /app/secret/k", "DELETE /app?recursive=true",
+					"PUT /app?dir=true&prevExist=true&ttl=1")) {
+				assertThat(guarded.send(request).statusCode()).as(request).isEqualTo(401);
+			}
+		}
+	}
+
+	@Test
 	void pagesOfOtherOriginsAreRefused() {
 		this.v2.headers.put("Origin", "http://evil.example");
 		assertThat(this.v2.send("POST /a").statusCode()).isEqualTo(403);

@@ -47,7 +47,8 @@ class GuardTests {
 
 	@Test
 	void aGuardSeesTheUserOfSpringSecurity() {
-		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE)) {
+		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE,
+				"kv.server.interceptors.order=guard")) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "teams/bob/x")).containsOnly(DENIED);
 				assertThat(attempts(context, way, "alice", "teams/alice/x")).containsOnly("OK");
@@ -77,6 +78,16 @@ class GuardTests {
 				assertThat(way.call(context, LockGrpc.getUnlockMethod(), UnlockRequest.getDefaultInstance(), Map.of()))
 					.startsWith("UNAUTHENTICATED");
 			}
+		}
+	}
+
+	@Test
+	void thatRuleStaysOnTheApplicationsServerIfTheClientPortExcludesIt() {
+		try (ConfigurableApplicationContext context = Applications.start(Reserved.class, Applications.EXPOSE,
+				"kv.server.interceptors.exclude=security")) {
+			assertThat(attempts(context, WayIn.APPLICATION_SERVER, "alice", "other"))
+				.allMatch((outcome) -> outcome.startsWith("PERMISSION_DENIED"));
+			assertThat(attempts(context, WayIn.CLIENT_PORT, "alice", "other")).containsOnly("OK");
 		}
 	}
 

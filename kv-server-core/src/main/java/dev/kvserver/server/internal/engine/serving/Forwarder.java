@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.google.protobuf.Empty;
-import com.google.protobuf.Int64Value;
 import com.google.protobuf.StringValue;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -20,6 +19,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.proto.replicapb.LeaseKeys;
+import dev.kvserver.proto.replicapb.LeaseKeysRequest;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.engine.autopilot.Routes;
@@ -30,6 +30,7 @@ import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.RemoteAuth;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
 import dev.kvserver.server.internal.service.rpc.ResponseParts;
+import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.SlowCalls;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -103,8 +104,8 @@ public final class Forwarder implements AutoCloseable {
 			.thenApply(StringValue::getValue);
 	}
 
-	private CompletableFuture<LeaseKeys> leaseKeys(long id) {
-		return new MemberCall<>(LeaseLookup.METHOD, Int64Value.of(id), Metadata::new, LOOKUP_TIMEOUT)
+	private CompletableFuture<LeaseKeys> leaseKeys(LeaseKeysRequest request) {
+		return new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT)
 			.send(this.autopilot.routes(), Routes.ANY);
 	}
 
@@ -176,8 +177,10 @@ public final class Forwarder implements AutoCloseable {
 			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		ReportedCaller caller = this.auth.report(call, headers);
+		RevocationCondition condition = RevocationCondition.current();
 		ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, () -> {
 			Metadata sent = caller.headers();
+			condition.addTo(sent);
 			sent.put(LeaderInterceptor.HAS_LEADER, Boolean.toString(wantsLeader));
 			if (ResponseParts.areTakenBy(call)) {
 				sent.put(ResponseParts.WRAPPED, "true");

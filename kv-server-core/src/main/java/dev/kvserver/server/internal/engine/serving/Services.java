@@ -43,6 +43,7 @@ import dev.kvserver.server.internal.service.rpc.LimitedReads;
 import dev.kvserver.server.internal.service.rpc.MaintenanceService;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
+import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.service.rpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
@@ -134,7 +135,7 @@ public final class Services {
 	}
 
 	private static LeaseLookup leaseLookup(Engine engine) {
-		return LeaseLookup.of(engine.lessor(), engine.barrier(), engine.workers().readers());
+		return LeaseLookup.of(engine.lessor(), engine.barrier());
 	}
 
 	private static Chain ofEmbedder(Engine engine) {
@@ -143,7 +144,7 @@ public final class Services {
 	}
 
 	private static Chain ofForwarded(Engine engine) {
-		return new Chain(List.of(new AnnouncedResponses(), new Chain(ofMember(engine)),
+		return new Chain(List.of(new AnnouncedResponses(), RevocationCondition::provide, new Chain(ofMember(engine)),
 				ReportedCaller.interceptor(engine.auth().store())));
 	}
 

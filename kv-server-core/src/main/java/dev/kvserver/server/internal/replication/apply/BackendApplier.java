@@ -84,6 +84,7 @@ final class BackendApplier implements Applier {
 			return grant(request.getLeaseGrant());
 		}
 		if (request.hasLeaseRevoke()) {
+			this.lessor.checkKeys(request.getLeaseRevoke().getID(), request.getHeader().getLeaseKeysHash());
 			return revoke(request.getLeaseRevoke());
 		}
 		if (request.hasLeaseExpire()) {

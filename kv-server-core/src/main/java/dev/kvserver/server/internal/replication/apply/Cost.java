@@ -115,11 +115,14 @@ public record Cost(long storedBytes, long copies, long copiedBytes, long respons
 				this.responseBytes + other.responseBytes, this.steps + other.steps);
 	}
 
-	/** The highest cost of doing one of the two. */
+	/**
+	 * The highest cost of doing one of the two. Steps add up, since counting them takes
+	 * as long for a branch that is not taken.
+	 */
 	Cost or(Cost other) {
 		return new Cost(Math.max(this.storedBytes, other.storedBytes), Math.max(this.copies, other.copies),
 				Math.max(this.copiedBytes, other.copiedBytes), Math.max(this.responseKeys, other.responseKeys),
-				Math.max(this.responseBytes, other.responseBytes), Math.max(this.steps, other.steps));
+				Math.max(this.responseBytes, other.responseBytes), this.steps + other.steps);
 	}
 
 }

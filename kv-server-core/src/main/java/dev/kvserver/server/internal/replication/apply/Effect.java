@@ -3,7 +3,9 @@ package dev.kvserver.server.internal.replication.apply;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +39,25 @@ import dev.kvserver.server.internal.store.mvcc.TxnRead;
  */
 public final class Effect {
 
+	/**
+	 * Ends the key that describes a directory of the v2 API. If it has a time to live,
+	 * the server later deletes all keys of the directory with its own permissions.
+	 */
+	private static final ByteString DIRECTORY_META = ByteString.copyFromUtf8("/\0.meta");
+
+	/**
+	 * Its value without a time to live, as the class {@code Meta} of that API writes it.
+	 */
+	private static final Pattern WITHOUT_TTL = Pattern
+		.compile("\\{\"action\":\"\\w+\",\"time\":\\d+,\"ttl\":-\\d,\"createdIndex\":\\d+,\"refresh\":\\w+}");
+
 	/** Only set during the walk, so that a waiting request does not keep an old index. */
 	private @Nullable TxnRead state;
 
 	private final List<KeyAccess> keys = new ArrayList<>(2);
 
-	private final List<LeaseAccess> leases = new ArrayList<>(0);
+	/** A transaction can name a lease with many keys many times. */
+	private final Set<LeaseAccess> leases = new LinkedHashSet<>();
 
 	private Cost cost = Cost.NONE;
 
@@ -152,7 +167,8 @@ public final class Effect {
 			compares = (this.state != null) ? compares.plus(Cost.ofCompare(this.state, compare)) : compares;
 		}
 		long stepsLeft = stepsMax - compares.steps();
-		return compares.plus(walk(request.getSuccessList(), stepsLeft).or(walk(request.getFailureList(), stepsLeft)));
+		Cost success = walk(request.getSuccessList(), stepsLeft);
+		return compares.plus(success.or(walk(request.getFailureList(), stepsLeft - success.steps())));
 	}
 
 	private Cost walk(List<RequestOp> ops, long stepsMax) {
@@ -179,7 +195,12 @@ public final class Effect {
 		KvKeyRange key = new KvKeyRange(request.getKey(), ByteString.EMPTY);
 		add(Operation.PUT, key);
 		if (request.getLease() != 0) {
-			add(Operation.ATTACH, key).addLease(Operation.ATTACH, request.getLease());
+			add(Operation.ATTACH, key).addLease(Operation.USE_LEASE, request.getLease());
+		}
+		if (request.getKey().endsWith(DIRECTORY_META)
+				&& !WITHOUT_TTL.matcher(request.getValue().toStringUtf8()).matches()) {
+			int end = request.getKey().size() - DIRECTORY_META.size() + 1;
+			add(Operation.ATTACH, KvKeyRange.ofPrefix(request.getKey().substring(0, end)));
 		}
 		Cost put = request.getIgnoreValue() ? Cost.ofPut(request).plus(Cost.ofCopy(size(key))) : Cost.ofPut(request);
 		return request.getPrevKv() ? put.plus(readPrevious(key)) : put;
@@ -206,7 +227,7 @@ public final class Effect {
 	}
 
 	/** Returns the leases that the request names, in its order. Must not be changed. */
-	public List<LeaseAccess> leases() {
+	public Set<LeaseAccess> leases() {
 		return this.leases;
 	}
 
@@ -236,8 +257,7 @@ public final class Effect {
 		if (this.leases.isEmpty() || auth.isAdmin(caller)) {
 			return;
 		}
-		// A transaction can name a lease with many keys many times.
-		for (LeaseAccess access : new LinkedHashSet<>(this.leases)) {
+		for (LeaseAccess access : this.leases) {
 			for (byte[] key : keysOfLease.apply(access.id())) {
 				check(auth, caller, access.operation(), KeyRange.single(key));
 			}
@@ -265,7 +285,7 @@ public final class Effect {
 	/**
 	 * An operation on the keys of a lease.
 	 *
-	 * @param operation the operation; {@code ATTACH} adds another key to them
+	 * @param operation the operation
 	 * @param id the lease
 	 */
 	public record LeaseAccess(Operation operation, long id) {

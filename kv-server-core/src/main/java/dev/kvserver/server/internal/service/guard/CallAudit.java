@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -52,7 +53,6 @@ public final class CallAudit implements KvServerInterceptor {
 	/** Further keys continue in another line, since collectors cut long ones. */
 	private static final int KEYS_LENGTH_MAX = 4_096;
 
-	/** Such a call has written nothing, so one line is enough for any request. */
 	private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED,
 			Status.Code.INVALID_ARGUMENT);
 
@@ -107,6 +107,11 @@ public final class CallAudit implements KvServerInterceptor {
 		return executed.build();
 	}
 
+	/** Such a call has written nothing, so one line is enough for any request. */
+	private static boolean isRefusal(Status status) {
+		return REFUSALS.contains(status.getCode()) || EtcdError.NO_SPACE.text().equals(status.getDescription());
+	}
+
 	/** A call that logs its end. */
 	private static final class Audited<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -127,7 +132,7 @@ public final class CallAudit implements KvServerInterceptor {
 
 		Audited(ServerCall<Q, A> call, Metadata headers) {
 			super(call);
-			this.effects = new CallEffects(call, headers);
+			this.effects = new CallEffects(call, headers, null);
 		}
 
 		/**
@@ -187,7 +192,8 @@ public final class CallAudit implements KvServerInterceptor {
 			else if (response instanceof CampaignResponse campaign) {
 				noteHeld(campaign.getLeader().getKey());
 			}
-			if (response instanceof Message message && !(this.puts.isEmpty() && this.deletes.isEmpty())) {
+			if (response instanceof Message message
+					&& MethodEffects.kind(this.effects.method(), this.request) == CallKind.WRITE) {
 				FieldDescriptor header = message.getDescriptorForType().findFieldByName("header");
 				this.revision = ((ResponseHeader) message.getField(header)).getRevision();
 			}
@@ -197,8 +203,7 @@ public final class CallAudit implements KvServerInterceptor {
 		@Override
 		public void close(Status status, Metadata trailers) {
 			if (this.closed.compareAndSet(false, true) && isAudited()) {
-				log(status.getCode() + ((this.revision > 0) ? " revision=" + this.revision : ""),
-						REFUSALS.contains(status.getCode()));
+				log(status.getCode() + ((this.revision > 0) ? " revision=" + this.revision : ""), isRefusal(status));
 			}
 			super.close(status, trailers);
 		}

@@ -6,19 +6,28 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.server.extension.KvEffect;
+import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.service.rpc.Caller;
+import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 
 import static java.util.Objects.requireNonNull;
 
 /** Describes the requests of one call. Created in the context of the call. */
 final class CallEffects {
+
+	private static final ByteString SUCCESSOR = ByteString.copyFrom(new byte[1]);
+
+	/** A transaction can name many leases. Beyond this, they count as all keys. */
+	private static final int LEASED_RANGES_MAX = 10_000;
 
 	private final @Nullable Caller caller = Caller.CURRENT.get();
 
@@ -28,7 +37,11 @@ final class CallEffects {
 
 	private final Metadata headers;
 
-	CallEffects(ServerCall<?, ?> call, Metadata headers) {
+	/** Receives the keys by which a revocation is judged; none if it is only logged. */
+	private final @Nullable RevocationCondition condition;
+
+	CallEffects(ServerCall<?, ?> call, Metadata headers, @Nullable RevocationCondition condition) {
+		this.condition = condition;
 		this.call = call;
 		this.headers = headers;
 	}
@@ -50,8 +63,15 @@ final class CallEffects {
 		return new RequestEffect(MethodEffects.kind(method(), request), MethodEffects.effect(method(), request));
 	}
 
-	private List<KvKeyRange> keysOf(long lease) {
-		return requireNonNull(this.leases, "an interceptor has dropped the context").ranges(lease);
+	/** As for roles, the frequent renewals and puts do not wait for the leader. */
+	private List<KvKeyRange> keysOf(Effect.LeaseAccess access) {
+		LeaseKeys found = requireNonNull(this.leases, "an interceptor has dropped the context").read(access.id(),
+				access.operation() != Operation.USE_LEASE);
+		if (access.operation() == Operation.DELETE && this.condition != null) {
+			this.condition.expect(found);
+		}
+		return found.getAbridged() ? List.of(new KvKeyRange(found.getKeys(0), found.getKeys(1).concat(SUCCESSOR)))
+				: found.getKeysList().stream().map(MethodEffects::single).toList();
 	}
 
 	private final class RequestEffect implements KvEffect {
@@ -90,9 +110,11 @@ final class CallEffects {
 				}
 			}
 			for (Effect.LeaseAccess access : this.effect.leases()) {
-				// Attaching a key does nothing to the other keys of the lease.
-				if (access.operation() == operation && operation != Operation.ATTACH) {
-					found.addAll(keysOf(access.id()));
+				if (access.operation() == operation) {
+					if (found.size() > LEASED_RANGES_MAX) {
+						return List.of(KvKeyRange.ofPrefix(ByteString.EMPTY));
+					}
+					found.addAll(keysOf(access));
 				}
 			}
 			return Collections.unmodifiableList(found);

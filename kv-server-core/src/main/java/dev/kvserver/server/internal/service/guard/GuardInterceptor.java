@@ -20,6 +20,7 @@ import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
 
@@ -101,7 +102,7 @@ public final class GuardInterceptor implements KvServerInterceptor {
 		Guarded(ServerCall<Q, ?> call, Metadata headers, ServerCall.Listener<Q> delegate) {
 			super(delegate);
 			this.call = call;
-			this.effects = new CallEffects(call, headers);
+			this.effects = new CallEffects(call, headers, RevocationCondition.current());
 		}
 
 		@Override

@@ -1,14 +1,10 @@
 package dev.kvserver.server.internal.service.guard;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 import com.google.common.base.Throwables;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Int64Value;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -26,23 +22,23 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.BlockingCall;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.replicapb.LeaseKeys;
-import dev.kvserver.server.extension.KvKeyRange;
+import dev.kvserver.proto.replicapb.LeaseKeysRequest;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 
 /**
  * Tells the following interceptors the keys of a lease, which its requests do not name.
  *
- * @param keys starts a linearizable read of a lease; must not block
+ * @param keys starts a read of a lease; must not block
  */
-public record LeaseLookup(LongFunction<CompletableFuture<LeaseKeys>> keys) implements ServerInterceptor {
+public record LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys>> keys) implements ServerInterceptor {
 
 	/** Returns the keys of the lease with an id to a replica that forwards calls. */
-	public static final MethodDescriptor<Int64Value, LeaseKeys> METHOD = MethodDescriptor
-		.newBuilder(ProtoUtils.marshaller(Int64Value.getDefaultInstance()),
+	public static final MethodDescriptor<LeaseKeysRequest, LeaseKeys> METHOD = MethodDescriptor
+		.newBuilder(ProtoUtils.marshaller(LeaseKeysRequest.getDefaultInstance()),
 				ProtoUtils.marshaller(LeaseKeys.getDefaultInstance()))
 		.setType(MethodDescriptor.MethodType.UNARY)
 		.setFullMethodName("replicapb.Leases/Keys")
@@ -53,38 +49,29 @@ public record LeaseLookup(LongFunction<CompletableFuture<LeaseKeys>> keys) imple
 
 	static final Context.Key<@Nullable LeaseLookup> CURRENT = Context.key("kv-lease-lookup");
 
-	/** Many calls can hold a list at the same time, so a long one is abridged. */
-	private static final int KEYS_MAX = 1_000;
-
-	private static final int BYTES_MAX = 128 << 10;
-
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private static final ByteString SUCCESSOR = ByteString.copyFrom(new byte[1]);
-
-	/** Returns the lookup of a member, which reads the leases with {@code readers}. */
-	public static LeaseLookup of(Lessor lessor, ReadBarrier barrier, Executor readers) {
-		return new LeaseLookup((id) -> {
-			CompletableFuture<Long> current = new CompletableFuture<>();
-			barrier.await(ReadBarrier.Reader.of(() -> current.complete(id), current::completeExceptionally));
-			return current.thenApplyAsync((same) -> describe(lessor.find(id)), readers);
+	/** Returns the lookup of a member. */
+	public static LeaseLookup of(Lessor lessor, ReadBarrier barrier) {
+		return new LeaseLookup((request) -> {
+			CompletableFuture<LeaseKeys> keys = new CompletableFuture<>();
+			Runnable read = () -> {
+				Lease lease = lessor.find(request.getId());
+				keys.complete((lease != null) ? lease.describeKeys() : LeaseKeys.getDefaultInstance());
+			};
+			if (request.getLinearizable()) {
+				barrier.await(ReadBarrier.Reader.of(read, keys::completeExceptionally));
+			}
+			else {
+				read.run();
+			}
+			return keys;
 		});
-	}
-
-	private static LeaseKeys describe(@Nullable Lease lease) {
-		List<byte[]> all = (lease != null) ? lease.keys() : List.of();
-		boolean abridged = all.size() > KEYS_MAX
-				|| (all.size() > 2 && all.stream().mapToLong((key) -> key.length).sum() > BYTES_MAX);
-		List<byte[]> listed = abridged ? List.of(all.get(0), all.get(all.size() - 1)) : all;
-		return LeaseKeys.newBuilder()
-			.setAbridged(abridged)
-			.addAllKeys(listed.stream().map(Bytes::wrap).toList())
-			.build();
 	}
 
 	/**
 	 * Whether a built-in interceptor may wait for a lookup in a call, which then has to
-	 * run on threads that may block. Only guards look at renewals, and always run there.
+	 * run on threads that may block. Guards of the application always run there.
 	 */
 	public static boolean isNeededBy(ServerCall<?, ?> call) {
 		String method = call.getMethodDescriptor().getFullMethodName();
@@ -95,16 +82,15 @@ public record LeaseLookup(LongFunction<CompletableFuture<LeaseKeys>> keys) imple
 	@Override
 	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		return LeaseGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
-				? Contexts.interceptCall(Context.current().withValue(CURRENT, this), call, headers, next)
-				: next.startCall(call, headers);
+		return Contexts.interceptCall(Context.current().withValue(CURRENT, this), call, headers,
+				(same, metadata) -> RevocationCondition.provide(same, metadata, next));
 	}
 
 	/** Returns the keys of a lease, none if it does not exist. Blocks. */
-	List<KvKeyRange> ranges(long id) {
-		LeaseKeys found = BlockingCall.await(this.keys.apply(id), TIMEOUT);
-		return found.getAbridged() ? List.of(new KvKeyRange(found.getKeys(0), found.getKeys(1).concat(SUCCESSOR)))
-				: found.getKeysList().stream().map(MethodEffects::single).toList();
+	LeaseKeys read(long id, boolean linearizable) {
+		return BlockingCall.await(
+				this.keys.apply(LeaseKeysRequest.newBuilder().setId(id).setLinearizable(linearizable).build()),
+				TIMEOUT);
 	}
 
 	/** Returns the implementation of {@link #SERVICE}. */
@@ -115,8 +101,8 @@ public record LeaseLookup(LongFunction<CompletableFuture<LeaseKeys>> keys) imple
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-	private void respond(Int64Value id, StreamObserver<LeaseKeys> observer) {
-		this.keys.apply(id.getValue()).whenComplete((found, failure) -> {
+	private void respond(LeaseKeysRequest request, StreamObserver<LeaseKeys> observer) {
+		this.keys.apply(request).whenComplete((found, failure) -> {
 			if (failure != null) {
 				observer.onError(Statuses.of(Throwables.getRootCause(failure)));
 			}

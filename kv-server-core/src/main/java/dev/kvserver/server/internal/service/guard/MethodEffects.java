@@ -76,7 +76,7 @@ public final class MethodEffects {
 		declare(LeaseGrpc.getLeaseRevokeMethod(), CallKind.WRITE,
 				(effect, request) -> effect.addLease(Operation.DELETE, request.getID()));
 		declare(LeaseGrpc.getLeaseKeepAliveMethod(), CallKind.READ,
-				(effect, request) -> effect.addLease(Operation.RENEW, request.getID()));
+				(effect, request) -> effect.addLease(Operation.USE_LEASE, request.getID()));
 		declare(LeaseGrpc.getLeaseTimeToLiveMethod(), CallKind.READ, (effect, request) -> {
 			if (request.getKeys()) {
 				effect.addLease(Operation.READ, request.getID());
@@ -117,7 +117,7 @@ public final class MethodEffects {
 	}
 
 	private static Effect session(Effect effect, long lease) {
-		return (lease == 0) ? effect.addGrant() : effect;
+		return (lease == 0) ? effect.addGrant() : effect.addLease(Operation.USE_LEASE, lease);
 	}
 
 	private static KvKeyRange queue(ByteString name) {

@@ -214,7 +214,7 @@ public final class Access {
 		// The application must not fail if auth is enabled before its request is applied.
 		AuthInfo info = credentials.isEmbedder() ? AuthInfo.EMBEDDER : identify(credentials);
 		if (!info.isAnonymous()) {
-			request.setHeader(info.header());
+			request.mergeHeader(info.header());
 		}
 		proposer.propose(request.build(), completion);
 	}

@@ -84,12 +84,12 @@ final class KvWrites {
 	 * @param request a put, a deletion, or a transaction whose nesting was checked
 	 */
 	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
-		Effect effect = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX);
-		Cost cost = effect.cost();
-		this.quota.require(cost.storedBytes());
+		Effect effect = Effect.of(request);
+		this.quota.require(effect.cost().storedBytes());
 		this.checks.check(request);
-		// Later errors can reveal the size of data.
+		// Only then is the index read, which takes time and reveals the size of data.
 		Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkWrite(caller, effect), (user) -> {
+			Cost cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
 			cost.checkCopies(this.copiedBytesMax);
 			if (!user.isAnonymous()) {
 				request.setHeader(user.header());

@@ -144,8 +144,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	@Override
 	public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
 		UnaryCompletion<LeaseRevokeResponse> completion = new UnaryCompletion<>(observer);
-		Attempt.now(completion, () -> this.access.propose(this.proposer, this.access.ofCall(),
-				InternalRaftRequest.newBuilder().setLeaseRevoke(request), completion));
+		InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request);
+		RevocationCondition.current().addTo(entry);
+		Attempt.now(completion, () -> this.access.propose(this.proposer, this.access.ofCall(), entry, completion));
 	}
 
 	@Override

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.rpc;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -10,6 +11,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -46,6 +48,11 @@ final class WriteWindow {
 	/** The memory of the waiting requests. */
 	private final AtomicLong waitingBytes = new AtomicLong();
 
+	/**
+	 * Counts proposals that have timed out. The writes that wait behind one fail, too.
+	 */
+	private final AtomicInteger timeouts = new AtomicInteger();
+
 	/** Keeps the order, and prevents a deep recursion if all fail at once. */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
@@ -58,12 +65,12 @@ final class WriteWindow {
 	 * Proposes a write when the window has room for it, or fails it with
 	 * {@code TOO_MANY_REQUESTS} if too many are waiting.
 	 * @param request the request
-	 * @param storedBytesMax the most that it can store; with 0, it never waits
+	 * @param storedBytesMax the most that it can store; 0 for a deletion
 	 * @param propose checks the quota and proposes; receives the completion to use
 	 */
 	void add(Message request, long storedBytesMax, Completion completion, Consumer<Completion> propose) {
 		Write write = new Write(request, storedBytesMax, completion, propose);
-		if (storedBytesMax == 0 || (this.waiting.isEmpty() && reserve(storedBytesMax))) {
+		if (this.waiting.isEmpty() && reserve(storedBytesMax)) {
 			write.start();
 		}
 		else if (this.waitingBytes.get() >= this.waitingBytesMax) {
@@ -80,7 +87,7 @@ final class WriteWindow {
 		long pending;
 		do {
 			pending = this.pendingBytes.get();
-			if (pending > 0 && !this.quota.hasRoom(SHARES * (pending + bytes))) {
+			if (pending > 0 && bytes > 0 && !this.quota.hasRoom(SHARES * (pending + bytes))) {
 				return false;
 			}
 		}
@@ -91,8 +98,8 @@ final class WriteWindow {
 	/** A write leaves the queue after its start, so that no later one overtakes it. */
 	private void startWaiting() {
 		for (Write next = this.waiting.peek(); next != null && reserve(next.bytes); next = this.waiting.peek()) {
-			if (next.completion.isAbandoned()) {
-				next.failed(EtcdError.TIMEOUT.exception());
+			if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {
+				next.end().failed(EtcdError.TIMEOUT.exception());
 			}
 			else {
 				next.start();
@@ -119,6 +126,8 @@ final class WriteWindow {
 
 		private final Consumer<Completion> propose;
 
+		private final int timeoutsBefore = WriteWindow.this.timeouts.get();
+
 		/** Sending a response can fail, which is a second outcome on the same thread. */
 		private boolean ended;
 
@@ -144,6 +153,9 @@ final class WriteWindow {
 
 		@Override
 		public void failed(Throwable failure) {
+			if (failure instanceof KvTimeoutException) {
+				WriteWindow.this.timeouts.incrementAndGet();
+			}
 			end().failed(failure);
 		}
 

@@ -5,6 +5,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
+import dev.kvserver.proto.replicapb.LeaseKeys;
+import dev.kvserver.server.internal.store.key.Bytes;
+
 /**
  * An immutable set of keys in unsigned byte order: the keys of one lease.
  * <p>
@@ -26,6 +29,10 @@ final class KeySet {
 	static final KeySet EMPTY = new KeySet(new byte[0][][], 0);
 
 	private static final int CHUNK_MAX = 128;
+
+	private static final int LISTED_KEYS_MAX = 1_000;
+
+	private static final int LISTED_BYTES_MAX = 128 << 10;
 
 	private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
@@ -81,6 +88,24 @@ final class KeySet {
 			keys.addAll(Arrays.asList(chunk));
 		}
 		return keys;
+	}
+
+	/** Lists the keys within a limit, since many calls can hold such a list at once. */
+	LeaseKeys describe() {
+		LeaseKeys.Builder listed = LeaseKeys.newBuilder();
+		long bytes = 0;
+		for (byte[] key : (this.size <= LISTED_KEYS_MAX) ? toList() : List.<byte[]>of()) {
+			listed.addKeys(Bytes.wrap(key));
+			bytes += key.length;
+		}
+		if (this.size > LISTED_KEYS_MAX || (this.size > 2 && bytes > LISTED_BYTES_MAX)) {
+			byte[][] last = this.chunks[this.chunks.length - 1];
+			listed.clearKeys()
+				.addKeys(Bytes.wrap(this.chunks[0][0]))
+				.addKeys(Bytes.wrap(last[last.length - 1]))
+				.setAbridged(true);
+		}
+		return listed.build();
 	}
 
 	/**

@@ -5,8 +5,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
-import dev.kvserver.api.EtcdError;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.replicapb.LeaseKeys;
+import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
  * A lease with its keys and its deadline. It is used by three kinds of threads: the apply
@@ -128,6 +134,20 @@ public final class Lease {
 		return this.keys.size();
 	}
 
+	/** The {@link #keys()}, or the first and the last of many. Any thread. */
+	public LeaseKeys describeKeys() {
+		return this.keys.describe();
+	}
+
+	/** Identifies such a description by a number that is never 0. */
+	public static long hash(LeaseKeys keys) {
+		Hasher hasher = Hashing.sha256().newHasher().putBoolean(keys.getAbridged());
+		for (ByteString key : keys.getKeysList()) {
+			hasher.putInt(key.size()).putBytes(Bytes.of(key));
+		}
+		return hasher.hash().asLong() | 1;
+	}
+
 	// Methods for the apply thread.
 
 	/** Returns whether this is the first change of the keys since they were published. */
@@ -158,6 +178,10 @@ public final class Lease {
 
 	List<byte[]> stagedKeys() {
 		return this.stagedKeys.toList();
+	}
+
+	long stagedKeysHash() {
+		return hash(this.stagedKeys.describe());
 	}
 
 	boolean isRevoked() {

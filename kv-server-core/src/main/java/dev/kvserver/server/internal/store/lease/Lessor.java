@@ -174,6 +174,19 @@ public final class Lessor {
 	}
 
 	/**
+	 * Checks that a lease, if it exists, has the expected keys. Apply thread.
+	 * @param id the id
+	 * @param hash their {@link Lease#hash}, 0 for any keys
+	 * @throws dev.kvserver.api.EtcdException {@code LEASE_KEYS_CHANGED}
+	 */
+	public void checkKeys(long id, long hash) {
+		Lease lease = (hash != 0) ? current(id) : null;
+		if (lease != null && lease.stagedKeysHash() != hash) {
+			throw EtcdError.LEASE_KEYS_CHANGED.exception();
+		}
+	}
+
+	/**
 	 * Revokes a lease. Apply thread; the caller deletes the keys.
 	 * @param id the id
 	 * @param batch deletes the stored lease

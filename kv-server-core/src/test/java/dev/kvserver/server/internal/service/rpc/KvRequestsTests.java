@@ -12,8 +12,14 @@ import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -35,12 +41,9 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.KvServerOptions;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 /** Reads from memory run on the calling thread, those from the disk in the pool. */
 class KvRequestsTests {
@@ -145,6 +148,37 @@ class KvRequestsTests {
 		assertThat(answers.get(0)).isCompletedExceptionally();
 		assertThat(answers.get(1)).isCompleted();
 		assertThat(answers.get(2)).isNotDone();
+	}
+
+	@Test
+	void writesWaitInOrderAndFailWithTheProposalBeforeThem() {
+		KvRequests requests = requests(Runnable::run);
+		PutRequest copy = PutRequest.newBuilder().setKey(RANGE.getKey()).setIgnoreValue(true).build();
+		for (int sent = 0; this.proposed.size() == sent; sent++) {
+			requests.put(copy, new Answer());
+		}
+		int pending = this.proposed.size();
+		Answer deletion = new Answer();
+		requests.deleteRange(DeleteRangeRequest.newBuilder().setKey(RANGE.getKey()).build(), deletion);
+		assertThat(deletion).isNotDone();
+		this.proposed.get(0).failed(EtcdError.DEADLINE_EXCEEDED.exception());
+		assertThat(deletion).isCompletedExceptionally();
+		assertThat(this.proposed).hasSize(pending);
+	}
+
+	@Test
+	void theWorkOfBranchesThatAreNotTakenCounts() {
+		RequestOp tree = RequestOp.newBuilder()
+			.setRequestRange(RANGE.toBuilder().setRangeEnd(ByteString.copyFromUtf8("z")).setRevision(2))
+			.build();
+		for (int depth = 0; depth < 12; depth++) {
+			tree = RequestOp.newBuilder()
+				.setRequestTxn(TxnRequest.newBuilder().addSuccess(tree).addFailure(tree))
+				.build();
+		}
+		Answer answer = new Answer();
+		requests(Runnable::run).txn(tree.getRequestTxn(), answer);
+		assertThatException().isThrownBy(() -> answer.getNow(RANGE)).withMessageContaining("too many operations");
 	}
 
 	private static TxnRequest.Builder manyCompares() {

@@ -39,6 +39,8 @@ public final class InterceptorChain {
 	 */
 	private final List<ServerInterceptor> methodRules;
 
+	private final Supplier<List<ServerInterceptor>> excludedRules;
+
 	private final boolean springObserves;
 
 	private final Supplier<ServerInterceptor> exceptions;
@@ -74,9 +76,12 @@ public final class InterceptorChain {
 		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
 		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
 		this.links = List.copyOf(all);
-		this.methodRules = hasSpringSecurity(context)
-				? all.stream().flatMap((link) -> SecurityGuards.methodRules(link.interceptor()).stream()).toList()
-				: List.of();
+		this.methodRules = methodRules(all.stream().map(Link::interceptor), context);
+		// The application's server also applies the global ones that are excluded here.
+		this.excludedRules = SingletonSupplier.of(() -> methodRules(beans.names()
+			.stream()
+			.filter((name) -> beans.isGlobal(name) && properties.getExclude().contains(name))
+			.map(beans::get), context));
 		this.springObserves = beans.springObserves();
 		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
 		this.authenticator = authenticator(principals, context);
@@ -85,10 +90,17 @@ public final class InterceptorChain {
 		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable() != null;
 	}
 
+	private static List<ServerInterceptor> methodRules(Stream<ServerInterceptor> interceptors,
+			ApplicationContext context) {
+		return hasSpringSecurity(context)
+				? interceptors.flatMap((each) -> SecurityGuards.methodRules(each).stream()).toList() : List.of();
+	}
+
 	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
 		List<String> known = Stream.concat(BUILT_IN_NAMES.stream(), beans.names().stream()).toList();
 		KnownNames.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
 		KnownNames.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
+
 	}
 
 	private static List<Link> builtIn(List<String> names, InterceptorProperties properties,
@@ -105,7 +117,7 @@ public final class InterceptorChain {
 	}
 
 	private static int position(Link link, List<String> order) {
-		int position = order.indexOf(link.name());
+		int position = link.isGuard() ? -1 : order.indexOf(link.name());
 		return (position >= 0) ? position : order.size();
 	}
 
@@ -167,7 +179,7 @@ public final class InterceptorChain {
 	/**
 	 * Returns the interceptors for a service to which Spring gRPC applies the global ones
 	 * itself: one of the application, or one of etcd's on the application's server.
-	 * @return the interceptors in their order. The last one handles exceptions, and may
+	 * @return the interceptors in their order. One of them handles exceptions, and may
 	 * block, as the global ones may
 	 */
 	public List<ServerInterceptor> withoutGlobalOnes() {
@@ -175,6 +187,7 @@ public final class InterceptorChain {
 			.filter((link) -> link.kind() != Kind.GLOBAL && !(this.springObserves && link.isObservation()))
 			.toList());
 		interceptors.add(this.exceptions.get());
+		interceptors.addAll(this.excludedRules.get());
 		return interceptors;
 	}
 
@@ -186,7 +199,7 @@ public final class InterceptorChain {
 		List<ServerInterceptor> interceptors = new ArrayList<>();
 		boolean handled = false;
 		for (Link link : chosen) {
-			if (link.kind() == Kind.BUILT_IN && !link.name().equals(BuiltInInterceptors.GUARD)) {
+			if (link.kind() == Kind.BUILT_IN && !link.isGuard()) {
 				handled = false;
 			}
 			else if (!handled && KvServerInterceptor.mayBlock(link.interceptor())) {
@@ -227,6 +240,10 @@ public final class InterceptorChain {
 
 		boolean isObservation() {
 			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.OBSERVATION);
+		}
+
+		boolean isGuard() {
+			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.GUARD);
 		}
 
 		boolean isRateLimit() {

@@ -67,7 +67,7 @@ final class SecurityGuards {
 				return next.startCall(call, headers);
 			}
 			return KvInterceptors.guard(withCaller((effect) -> {
-				if (effect.writes("") || effect.reads("")) {
+				if (effect.isAdministrative() || effect.writes("") || effect.reads("")) {
 					authorize(call, headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
 				}
 				return true;
