@@ -28,6 +28,7 @@ import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.Forwarder;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
+import dev.kvserver.server.internal.engine.serving.MemoryUse;
 import dev.kvserver.server.internal.engine.serving.OwnCalls;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
@@ -39,12 +40,13 @@ import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
-import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.MetricFamily;
@@ -105,12 +107,14 @@ public final class KvServer implements AutoCloseable {
 	 * @return the server
 	 * @throws dev.kvserver.server.failure.StorageException if the data directory cannot
 	 * be used; the message contains the reason and what to do
+	 * @throws IllegalArgumentException if the {@link MemoryPlan} does not fit
 	 */
 	public static KvServer open(KvServerOptions options) {
 		return open(options, DiskOptions.DEFAULT);
 	}
 
 	static KvServer open(KvServerOptions options, DiskOptions disk) {
+		MemoryPlan.check(options, "memoryBytes", "maxRequestBytes", "maxBufferedBytes");
 		return new KvServer(options, disk);
 	}
 
@@ -129,7 +133,7 @@ public final class KvServer implements AutoCloseable {
 		}
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 		PortOptions port = PortOptions.builder().addresses(List.of(address)).build();
-		try (KvServer server = open(KvServerOptions.builder().port(port).build())) {
+		try (KvServer server = open(KvServerOptions.builder().port(port).memoryBytes(MemoryPlan.SMALL_BYTES).build())) {
 			server.listen();
 			server.store().put("key", ByteString.EMPTY, PRELOAD_TIMEOUT);
 		}
@@ -143,7 +147,7 @@ public final class KvServer implements AutoCloseable {
 	 * list for TLS cannot be used
 	 */
 	public static void verifyKeys(KvServerOptions options) {
-		TokenProvider.of(options.auth(), () -> 0);
+		TokenProvider.of(options.auth(), 0, () -> 0);
 		TlsOptions tls = options.port().tls();
 		if (tls != null) {
 			tls.tryOut();
@@ -252,8 +256,7 @@ public final class KvServer implements AutoCloseable {
 		synchronized (this.lock) {
 			Autopilot autopilot = this.engine.autopilot();
 			Forwarder forwarder = (autopilot != null)
-					? new Forwarder(this.options, autopilot, KvPort.memory(this.options.port()), added, authenticator)
-					: null;
+					? new Forwarder(this.options, autopilot, autopilot::responses, added, authenticator) : null;
 			AttachedServices services = new AttachedServices(Services.descriptors(this.options),
 					(on) -> Services.forClients(this.options, on, this::clientUrls),
 					(on) -> Services.interceptors(this.options, on, added, authenticator, forwarder), forwarder);
@@ -447,6 +450,15 @@ public final class KvServer implements AutoCloseable {
 	 */
 	public KvServerStatus status() {
 		return this.engine.read((current) -> StatusReader.read(current, this.options, clientUrls()));
+	}
+
+	/**
+	 * Returns the memory plan and its use, also on a replica that is not a member. Any
+	 * thread; does not block.
+	 * @return the plan and its use
+	 */
+	public KvMemoryStatus memory() {
+		return MemoryUse.read(MemoryPlan.of(this.options), this.engine.get(), this.port, this.engine.peers());
 	}
 
 	/**

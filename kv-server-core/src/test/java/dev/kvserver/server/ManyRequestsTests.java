@@ -25,7 +25,6 @@ import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortAddress.Serves;
-import dev.kvserver.server.options.PortLimits;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +58,7 @@ class ManyRequestsTests {
 	/** Values are not in memory after a restart. */
 	@Test
 	void readsAfterARestart() throws Exception {
-		try (KvServer server = KvServer.open(options())) {
+		try (KvServer server = KvServer.open(options().build())) {
 			List<CompletableFuture<PutResponse>> puts = new ArrayList<>();
 			for (int i = 0; i < READS; i++) {
 				puts.add(server.store().put(PutRequest.newBuilder().setKey(key(i)).setValue(key(i)).build()));
@@ -106,7 +105,8 @@ class ManyRequestsTests {
 	}
 
 	private void run(Requests requests) throws Exception {
-		KvServerOptions options = options();
+		// The shares for requests and for reads have room for all of them.
+		KvServerOptions options = options().memoryBytes(16L << 30).build();
 		try (Engine engine = Engine.open(options, new DataOpener(DiskOptions.DEFAULT, null), () -> {
 		}); ClientPort listener = new ClientPort(options, options.port(), engine, null, KvServerExtensions.NONE)) {
 			listener.open();
@@ -146,11 +146,8 @@ class ManyRequestsTests {
 		this.arrived.countDown();
 	}
 
-	private KvServerOptions options() {
-		return KvServerOptions.builder()
-			.dataDirectory(this.directory)
-			.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(10L * LARGE_PUTS * MEGABYTE)).build())
-			.build();
+	private KvServerOptions.Builder options() {
+		return KvServerOptions.builder().dataDirectory(this.directory).port(Loopback.PORT);
 	}
 
 	private static ByteString key(int number) {

@@ -16,6 +16,7 @@ import dev.kvserver.server.internal.transport.peer.PeerPort;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;
@@ -162,7 +163,10 @@ class PeerPortTests {
 
 	@Test
 	void callsFailUntilServicesAreAdded() {
-		try (PeerPort port = PeerPort.open(PORT)) {
+		try (PeerPort port = PeerPort.open(PORT,
+				MemoryPlan.of(KvServerOptions.builder()
+					.cluster(new ClusterOptions(ClusterOptions.DEFAULTS.peerUrls(), "test", PORT, null))
+					.build()))) {
 			InetSocketAddress address = (InetSocketAddress) port.addresses().get(0);
 			ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();
 			HealthGrpc.HealthBlockingStub stub = HealthGrpc.newBlockingStub(channel);

@@ -81,7 +81,7 @@ final class SimulatedServer {
 
 	private final Lessor lessor = new Lessor(2);
 
-	private final AuthStore auth = new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0));
+	private final AuthStore auth = new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0));
 
 	private final ApplyLoop apply;
 

@@ -36,12 +36,14 @@ import dev.kvserver.server.options.PortAddress.Serves;
  * @param shutdownGrace how long a drain waits for unary calls; at most 100 years
  * @param auth how users are authenticated once auth is enabled
  * @param clock the source of time
+ * @param memoryBytes the heap that the server may use, which its {@link MemoryPlan}
+ * divides; by default half of the heap
  */
 public record KvServerOptions(String name, String version, ClusterOptions cluster, PortOptions port,
 		@Nullable String inProcessName, List<String> advertisedUrls, StoreOptions store, LogOptions log,
 		CompactionOptions compaction, LeaseOptions lease, HttpEndpoints endpoints, OptionalServices services,
 		int maxTxnOps, Duration watchProgressNotifyInterval, FailurePolicy onFailure, RequestLogOptions requestLog,
-		Duration shutdownGrace, AuthOptions auth, Clock clock) {
+		Duration shutdownGrace, AuthOptions auth, Clock clock, long memoryBytes) {
 
 	private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
@@ -69,6 +71,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			// It must stay alone: without its data, it would not know of other members.
 			cluster = cluster.withGrowth(null);
 		}
+		Checks.require(memoryBytes > 0, "memoryBytes", memoryBytes, "above 0");
 		Checks.require(maxTxnOps > 0, "maxTxnOps", maxTxnOps, "above 0");
 		Checks.positive(watchProgressNotifyInterval, "watchProgressNotifyInterval");
 		Checks.notNegative(shutdownGrace, "shutdownGrace");
@@ -84,7 +87,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		return new KvServerOptions(this.name, this.version, value, this.port, this.inProcessName, this.advertisedUrls,
 				this.store, this.log, this.compaction, this.lease, this.endpoints, this.services, this.maxTxnOps,
 				this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace, this.auth,
-				this.clock);
+				this.clock, this.memoryBytes);
 	}
 
 	/**
@@ -117,7 +120,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
 				this.advertisedUrls, value, this.log, this.compaction, this.lease, this.endpoints, this.services,
 				this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace,
-				this.auth, this.clock);
+				this.auth, this.clock, this.memoryBytes);
 	}
 
 	/**
@@ -168,6 +171,8 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		private AuthOptions auth = AuthOptions.DEFAULTS;
 
 		private Clock clock = Clock.system();
+
+		private long memoryBytes = MemoryPlan.inApplication(MemoryPlan.heapBytes());
 
 		private Builder() {
 		}
@@ -298,6 +303,12 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return this;
 		}
 
+		/** Sets {@link KvServerOptions#memoryBytes()}. */
+		public Builder memoryBytes(long value) {
+			this.memoryBytes = value;
+			return this;
+		}
+
 		/**
 		 * Stores the data in a directory; shorthand for the option of {@link #store}.
 		 * @param value the data directory, {@code null} for memory
@@ -328,7 +339,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 			return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
 					this.advertisedUrls, this.store, this.log, this.compaction, this.lease, this.endpoints,
 					this.services, this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog,
-					this.shutdownGrace, this.auth, this.clock);
+					this.shutdownGrace, this.auth, this.clock, this.memoryBytes);
 		}
 
 	}

@@ -15,9 +15,9 @@ package dev.kvserver.server.options;
  * @param maxResets calls that a connection can reset within 30 seconds before it gets no
  * further calls; 0 for no limit. Default 10,000: clients reset that many when all their
  * deadlines pass at once, and an attack is above that within a moment
- * @param maxBufferedBytes memory for responses in transit; large requests can use a
- * quarter of it in addition. When it is used up, large requests and responses wait, and
- * calls whose responses are not read are ended. 0, the default, for a quarter of the heap
+ * @param maxBufferedBytes memory for responses in transit, in place of the share that the
+ * {@link MemoryPlan} gives them; the share of the data changes accordingly. 0, the
+ * default, leaves it to the plan
  * @param windowBytes HTTP/2 flow-control window per connection and per stream. Default 1
  * MiB
  */

@@ -19,22 +19,19 @@ import dev.kvserver.server.backup.KvBackup;
  * {@code null}, the default, for none
  * @param quotaBytes the space the data can use before writes are refused with NOSPACE; 0
  * for the default, etcd's 2 GiB; negative for no limit
- * @param valueCacheBytes memory for values in the index; -1, the default, for a quarter
- * of the heap
  * @param blockCacheBytes memory of RocksDB's block cache. Default 64 MiB
  * @param backup makes the backups; {@code null}, the default, for none
  * @param discardedBranches the writes that may be given up where two histories have met,
  * by the names in the log. Default none
  */
 public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirectory, @Nullable RestoreOptions restore,
-		long quotaBytes, long valueCacheBytes, long blockCacheBytes, @Nullable KvBackup backup,
-		List<String> discardedBranches) {
+		long quotaBytes, long blockCacheBytes, @Nullable KvBackup backup, List<String> discardedBranches) {
 
 	/** etcd's quota: 2 GiB. */
 	public static final long QUOTA_BYTES_DEFAULT = 2L << 30;
 
 	/** Keeps the data in memory. */
-	public static final StoreOptions DEFAULTS = new StoreOptions(null, null, null, QUOTA_BYTES_DEFAULT, -1,
+	public static final StoreOptions DEFAULTS = new StoreOptions(null, null, null, QUOTA_BYTES_DEFAULT,
 			64L * 1024 * 1024, null, List.of());
 
 	/**
@@ -46,7 +43,6 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 				"only together with dataDirectory");
 		Checks.require(restore == null || restore.backup() != null || dataDirectory != null, "restore", restore,
 				"only together with dataDirectory");
-		Checks.require(valueCacheBytes >= -1, "valueCacheBytes", valueCacheBytes, "-1 or more");
 		Checks.notNegative(blockCacheBytes, "blockCacheBytes");
 		Checks.require(discardedBranches.stream().allMatch(History.BRANCH.asMatchPredicate()), "discardedBranches",
 				discardedBranches, "names from the log, such as 5f3a9c01d2e4b687-29");
@@ -60,8 +56,8 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 * @return the changed options
 	 */
 	public StoreOptions withDirectories(@Nullable Path data, @Nullable Path wal) {
-		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.valueCacheBytes, this.blockCacheBytes,
-				this.backup, this.discardedBranches);
+		return new StoreOptions(data, wal, this.restore, this.quotaBytes, this.blockCacheBytes, this.backup,
+				this.discardedBranches);
 	}
 
 	/**
@@ -70,8 +66,8 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 * @return the changed options
 	 */
 	public StoreOptions withRestore(@Nullable RestoreOptions value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, value, this.quotaBytes, this.valueCacheBytes,
-				this.blockCacheBytes, this.backup, this.discardedBranches);
+		return new StoreOptions(this.dataDirectory, this.walDirectory, value, this.quotaBytes, this.blockCacheBytes,
+				this.backup, this.discardedBranches);
 	}
 
 	/**
@@ -80,32 +76,26 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 	 * @return the changed options
 	 */
 	public StoreOptions withQuotaBytes(long value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, value, this.valueCacheBytes,
-				this.blockCacheBytes, this.backup, this.discardedBranches);
-	}
-
-	/** Returns a copy with another {@link #valueCacheBytes()}. */
-	public StoreOptions withValueCacheBytes(long value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
-				this.blockCacheBytes, this.backup, this.discardedBranches);
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, value, this.blockCacheBytes,
+				this.backup, this.discardedBranches);
 	}
 
 	/** Returns a copy with another {@link #blockCacheBytes()}. */
 	public StoreOptions withBlockCacheBytes(long value) {
-		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, value, this.backup, this.discardedBranches);
+		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes, value,
+				this.backup, this.discardedBranches);
 	}
 
 	/** Returns a copy with another {@link #backup()}. */
 	public StoreOptions withBackup(@Nullable KvBackup value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, this.blockCacheBytes, value, this.discardedBranches);
+				this.blockCacheBytes, value, this.discardedBranches);
 	}
 
 	/** Returns a copy with other {@link #discardedBranches()}. */
 	public StoreOptions withDiscardedBranches(List<String> value) {
 		return new StoreOptions(this.dataDirectory, this.walDirectory, this.restore, this.quotaBytes,
-				this.valueCacheBytes, this.blockCacheBytes, this.backup, value);
+				this.blockCacheBytes, this.backup, value);
 	}
 
 	/**

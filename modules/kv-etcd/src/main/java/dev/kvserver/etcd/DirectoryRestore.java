@@ -18,6 +18,7 @@ import dev.kvserver.etcd.log.GoFiles;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.StoreOptions;
 
@@ -82,9 +83,13 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 		// The quota of the later server is not known, and an alarm would stay.
 		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, null)
 			.withRestore(RestoreOptions.of(snapshot))
-			.withQuotaBytes(-1)
-			.withValueCacheBytes(0);
-		KvServer.open(KvServerOptions.builder().store(store).build()).close();
+			.withQuotaBytes(-1);
+		KvServer
+			.open(KvServerOptions.builder()
+				.store(store)
+				.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
+				.build())
+			.close();
 		this.progress.requireRunning();
 		Files.move(data, this.target.member());
 		try (FileChannel channel = FileChannel.open(this.target.directory())) {

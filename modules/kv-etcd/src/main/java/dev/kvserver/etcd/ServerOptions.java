@@ -33,6 +33,7 @@ import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortAddress;
@@ -105,8 +106,9 @@ final class ServerOptions {
 	}
 
 	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
+		long memoryBytes = this.values.number(EtcdFlag.MEMORY_BYTES);
 		try {
-			return KvServerOptions.builder()
+			KvServerOptions options = KvServerOptions.builder()
 				.name(this.values.text(EtcdFlag.NAME))
 				.version(ETCD_VERSION)
 				.port(port())
@@ -130,7 +132,10 @@ final class ServerOptions {
 				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
 					.withSlowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION)))
 				.auth(auth())
+				.memoryBytes((memoryBytes > 0) ? memoryBytes : MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
 				.build();
+			MemoryPlan.check(options, "--memory-bytes", "--max-request-bytes", "");
+			return options;
 		}
 		catch (IllegalArgumentException ex) {
 			throw new FlagException(String.valueOf(ex.getMessage()));

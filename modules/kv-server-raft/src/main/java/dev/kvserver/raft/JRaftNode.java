@@ -16,9 +16,13 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import com.alipay.sofa.jraft.util.Utils;
+import com.google.protobuf.Message;
 import dev.kvserver.raft.log.RaftLog;
 import dev.kvserver.raft.peer.JRaftFilter;
 import dev.kvserver.raft.peer.MemberNames;
@@ -63,12 +67,14 @@ final class JRaftNode {
 
 	private final RaftLog log;
 
+	private final EntryMemory memory;
+
 	private volatile boolean running;
 
 	/** Guarded by this. */
 	private boolean closed;
 
-	JRaftNode(MemberIdentity identity, PeerNodeOptions options, MemberFiles files,
+	JRaftNode(MemberIdentity identity, PeerNodeOptions options, MemberFiles files, EntryMemory memory,
 			Function<RaftServerService, HistoryGuard> guard) {
 		String group = MemberNames.group(identity.clusterId());
 		JRaftThreads.register(group);
@@ -76,7 +82,8 @@ final class JRaftNode {
 		this.options = options;
 		this.log = files.log();
 		this.heartbeatMillis = options.getElectionTimeoutMs() / options.getRaftOptions().getElectionHeartbeatFactor();
-		this.node = new NodeImpl(group, this.name);
+		this.memory = memory;
+		this.node = new LimitedNode(group, this.name, memory);
 		this.fields = new JRaftFields(this.node);
 		options.setServiceFactory(new JRaftStorage(files));
 		this.guard = guard.apply(this.node);
@@ -215,7 +222,7 @@ final class JRaftNode {
 	 * @param notTaken run if the entry was certainly not appended and never will be
 	 */
 	void log(ByteBuffer entry, long term, Runnable notTaken) {
-		if (!this.running) {
+		if (!this.running || (term == ANY_TERM && this.memory.isFull())) {
 			notTaken.run();
 			return;
 		}
@@ -224,7 +231,7 @@ final class JRaftNode {
 				notTaken.run();
 			}
 		};
-		log(new Task(entry, done, term));
+		log(new Task(entry, this.memory.proposed(entry.remaining(), done), term));
 	}
 
 	/** Appends an entry if this member leads. The node must have been started. */
@@ -309,6 +316,29 @@ final class JRaftNode {
 		if (interrupted) {
 			Thread.currentThread().interrupt();
 		}
+	}
+
+	/** A node that refuses entries while it has no memory for them. */
+	private static final class LimitedNode extends NodeImpl {
+
+		private static final ErrorResponse BUSY = ErrorResponse.newBuilder()
+			.setErrorCode(RaftError.EBUSY.getNumber())
+			.setErrorMsg("this member has not applied the earlier entries yet")
+			.build();
+
+		private final EntryMemory memory;
+
+		LimitedNode(String group, PeerId name, EntryMemory memory) {
+			super(group, name);
+			this.memory = memory;
+		}
+
+		@Override
+		public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+			boolean fits = request.getEntriesCount() == 0 || this.memory.tryReceive(request, getLastAppliedLogIndex());
+			return fits ? super.handleAppendEntriesRequest(request, done) : BUSY;
+		}
+
 	}
 
 }

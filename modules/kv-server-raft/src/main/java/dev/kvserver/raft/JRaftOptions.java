@@ -8,10 +8,12 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.google.common.primitives.Longs;
 import dev.kvserver.raft.peer.PeerNodeOptions;
 import dev.kvserver.raft.peer.PeerRaftOptions;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.options.PeerOptions;
 
 /** The options of SOFAJRaft. Many of its defaults do not suit a database. */
@@ -39,8 +41,7 @@ final class JRaftOptions {
 	 */
 	private static final int READ_LAG = 10_000;
 
-	/** The limit for entries that are not on the disk or not applied yet. */
-	private static final long MEMORY_BYTES = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 8);
+	private static final int MESSAGE_BYTES_MIN = 32 << 10;
 
 	private static final int RESPONSE_THREADS = 6;
 
@@ -58,7 +59,8 @@ final class JRaftOptions {
 		}
 	}
 
-	static PeerNodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {
+	static PeerNodeOptions of(ClusterMember member, Peers peers, StateMachine state, List<PeerId> voters) {
+		PeerOptions options = member.peers();
 		int electionMillis = (int) options.electionTimeout().toMillis();
 		PeerNodeOptions node = new PeerNodeOptions(peers);
 		node.setElectionTimeoutMs(electionMillis);
@@ -80,11 +82,11 @@ final class JRaftOptions {
 		node.setSharedStepDownTimer(true);
 		node.setSharedSnapshotTimer(true);
 		node.setSharedTimerPool(true);
-		node.setRaftOptions(raft(options, peers, electionMillis));
+		node.setRaftOptions(raft(options, peers, electionMillis, member.sentBytes()));
 		return node;
 	}
 
-	private static RaftOptions raft(PeerOptions options, Peers peers, int electionMillis) {
+	private static RaftOptions raft(PeerOptions options, Peers peers, int electionMillis, long sentBytes) {
 		RaftOptions raft = new PeerRaftOptions(peers);
 		raft.setSync(true);
 		// The log has checksums of its own, which cost a tenth of SOFAJRaft's.
@@ -99,7 +101,12 @@ final class JRaftOptions {
 		raft.setMaxAppendBufferSize(BATCH_BYTES);
 		raft.setMaxByteCountPerRpc(BATCH_BYTES);
 		raft.setMaxEntriesSize(MESSAGE_ENTRIES);
-		raft.setMaxLogsInMemoryBytes(MEMORY_BYTES);
+		// EntryMemory has this limit.
+		raft.setMaxLogsInMemoryBytes(-1);
+		// The messages to a member that catches up should fit into its part of the
+		// memory.
+		raft.setMaxBodySize((int) Longs.constrainToRange(sentBytes / 3 / MESSAGES_UNDER_WAY, MESSAGE_BYTES_MIN,
+				raft.getMaxBodySize()));
 		raft.setMaxReplicatorInflightMsgs(MESSAGES_UNDER_WAY);
 		return raft;
 	}

@@ -53,6 +53,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final int batchBytesMax;
 
+	private final EntryMemory memory;
+
 	private final Executor executor;
 
 	private final Progress applying = new Progress("applying entries");
@@ -70,10 +72,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	 * @param peers the connections to other members
 	 * @param progress records what is committed
 	 * @param batchBytesMax the maximum size of entries that are applied at once
+	 * @param memory counts the entries
 	 * @param executor runs blocking work
 	 */
 	JRaftStateMachine(StateMachine state, PendingProposals proposals, long incarnation, Leadership leadership,
-			Peers peers, ProgressKeeper progress, int batchBytesMax, Executor executor) {
+			Peers peers, ProgressKeeper progress, int batchBytesMax, EntryMemory memory, Executor executor) {
 		this.state = state;
 		this.proposals = proposals;
 		this.incarnation = incarnation;
@@ -81,6 +84,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		this.peers = peers;
 		this.progress = progress;
 		this.batchBytesMax = batchBytesMax;
+		this.memory = memory;
 		this.executor = executor;
 	}
 
@@ -90,6 +94,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		long term = this.state.appliedTerm();
 		List<LogEntry> batch = new ArrayList<>();
 		int bytes = 0;
+		long proposedBytes = 0;
 		while (entries.hasNext()) {
 			ByteBuffer data = entries.getData();
 			if (entries.getIndex() > appliedIndex) {
@@ -98,6 +103,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 				batch.add((entry.term() != term) ? firstOfTerm(entry, data) : entry);
 				term = entry.term();
 			}
+			proposedBytes += EntryMemory.bytesOf(entries.done());
 			entries.next();
 			if (batch.size() >= BATCH_ENTRIES || bytes >= this.batchBytesMax) {
 				commit(batch);
@@ -108,6 +114,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 		if (!batch.isEmpty()) {
 			commit(batch);
 		}
+		this.memory.applied(this.state.appliedIndex(), proposedBytes);
 	}
 
 	/** All members derive the same random id for the epoch that begins here. */

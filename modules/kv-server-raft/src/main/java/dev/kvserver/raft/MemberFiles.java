@@ -126,7 +126,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 	static MemberFiles open(ClusterMember member, StateMachine state, Peers peers, Executor blocking) {
 		RaftLog log = null;
 		try {
-			log = RaftLog.open(member.disk().synced(), log(member.directory()), blocking);
+			log = RaftLog.open(member.disk().synced(), log(member.directory()), member.cachedBytes(), blocking);
 			Path directory = member.snapshots();
 			long memberId = member.identity().memberId();
 			if (member.peers().forceNewCluster() && log.getLastLogIndex() < state.appliedIndex()) {

@@ -143,12 +143,13 @@ final class RaftMember implements Consensus {
 				timeouts);
 		this.log = files.log();
 		this.snapshots = files.snapshots();
+		EntryMemory memory = new EntryMemory(member.unappliedBytes(), this.log::storedIndex);
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
-				this.peers, this.progress, member.limits().batchBytesMax(), blocking);
+				this.peers, this.progress, member.limits().batchBytesMax(), memory, blocking);
 		this.node = new JRaftNode(member.identity(),
-				JRaftOptions.of(this.options, this.peers, machine,
+				JRaftOptions.of(member, this.peers, machine,
 						this.options.existing() ? List.of() : MemberFiles.voters(state)),
-				files, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
+				files, memory, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();
 		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
 				ELECTIONS * electionNanos, this.metrics);

@@ -22,7 +22,7 @@ final class StoppedLog implements AutoCloseable {
 
 	StoppedLog(Path directory) {
 		this.directory = directory;
-		this.log = RaftLog.open(new FileDisk(), directory, Runnable::run);
+		this.log = RaftLog.open(new FileDisk(), directory, 0, Runnable::run);
 	}
 
 	/** Passes on the requests that follow the last entry of the store. */

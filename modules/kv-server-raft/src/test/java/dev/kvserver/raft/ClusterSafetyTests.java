@@ -112,7 +112,7 @@ class ClusterSafetyTests {
 		}
 		VoteFile.create(MemberFiles.vote(files(0)), 1);
 		VoteFile.create(MemberFiles.vote(files(1)), 1);
-		RaftLog log = RaftLog.open(new FileDisk(), MemberFiles.log(files(0)), Runnable::run);
+		RaftLog log = RaftLog.open(new FileDisk(), MemberFiles.log(files(0)), 0, Runnable::run);
 		LogEntry first = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
 		first.setId(new LogId(1, 1));
 		first.setPeers(voters);
@@ -269,8 +269,8 @@ class ClusterSafetyTests {
 		MemberIdentity identity = MemberIdentity.of(urls, List.of(urls), "test");
 		Peers peers = new Peers(new ClusterMember(identity, "3.7.0", PeerOptions.builder(Map.of("m0", urls)).build(),
 				null, this.directory, this.directory, new ProgressFiles(List.of(), identity, List.of(), () -> {
-				}), new FileDisk(), LogLimits.DEFAULTS, System::nanoTime), 1, Runnable::run, (id) -> List.of(),
-				(id) -> {
+				}), new FileDisk(), LogLimits.DEFAULTS, 256 << 20, System::nanoTime), 1, Runnable::run,
+				(id) -> List.of(), (id) -> {
 				}, (id, reason) -> {
 				}, new ClusterMetrics(1));
 		PeerReceiver receiver = new PeerReceiver(identity, "3.7.0", 1, (id) -> false,

@@ -357,7 +357,7 @@ class RaftMemberTests {
 	 */
 	private long appendUncommitted(ToyMember stopped, int count) {
 		Path files = this.directory.resolve("m" + stopped.id()).resolve("raft");
-		RaftLog log = RaftLog.open(new FileDisk(), MemberFiles.log(files), Runnable::run);
+		RaftLog log = RaftLog.open(new FileDisk(), MemberFiles.log(files), 0, Runnable::run);
 		InternalRaftRequest request = InternalRaftRequest.newBuilder()
 			.setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("-1")))
 			.build();

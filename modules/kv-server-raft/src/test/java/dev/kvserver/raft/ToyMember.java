@@ -156,7 +156,7 @@ final class ToyMember implements AutoCloseable {
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
-				}), this.disk.disk(), LogLimits.DEFAULTS, this.cluster::nanoTime), opened);
+				}), this.disk.disk(), LogLimits.DEFAULTS, 256 << 20, this.cluster::nanoTime), opened);
 		this.consensus = next;
 		next.start();
 	}

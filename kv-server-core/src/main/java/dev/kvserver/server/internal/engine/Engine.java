@@ -51,6 +51,7 @@ import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvBackupStatus;
 
 /**
@@ -166,7 +167,7 @@ public final class Engine implements AutoCloseable {
 
 	private static WatchLoop startWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
 			long memberId, EngineResources resources) {
-		WatchOptions watchOptions = WatchOptions.defaults()
+		WatchOptions watchOptions = WatchOptions.of(MemoryPlan.of(options))
 			.withRequestBytesMax(options.port().limits().maxRequestBytes())
 			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
 		WatchLoop loop = new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);

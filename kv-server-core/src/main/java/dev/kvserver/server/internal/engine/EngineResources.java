@@ -10,8 +10,9 @@ import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.LoopThreads;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 
 /**
  * What all parts of an engine share: its threads, its memory, its failure, and the list
@@ -27,7 +28,7 @@ final class EngineResources implements LoopThreads {
 
 	private final Workers workers;
 
-	private final HeapQuota heap = new HeapQuota();
+	private final HeapQuota heap;
 
 	private final Closer closer = new Closer();
 
@@ -36,8 +37,10 @@ final class EngineResources implements LoopThreads {
 	EngineResources(KvServerOptions options, EngineFailure failure) {
 		this.clock = options.clock();
 		this.failure = failure;
-		this.memory = KvPort.memory(options.port());
-		this.workers = new Workers(this.memory);
+		MemoryPlan plan = MemoryPlan.of(options);
+		this.heap = new HeapQuota(plan.bytes(MemoryShare.DATA));
+		this.memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
+		this.workers = new Workers(plan, this.memory);
 	}
 
 	@Override

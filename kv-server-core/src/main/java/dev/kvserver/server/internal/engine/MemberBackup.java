@@ -38,7 +38,7 @@ final class MemberBackup implements AutoCloseable {
 		this.options = options;
 		this.data = data;
 		this.owner = owner;
-		this.journal = BackupJournal.open(data.storage(), store, options.store().quotaBytes(), options.clock());
+		this.journal = BackupJournal.open(data.storage(), store, options);
 	}
 
 	/** Opens the journal before the replay. Returns {@code null} without backups. */

@@ -39,7 +39,7 @@ import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.options.KvServerOptions;
-import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.MemoryPlan;
 
 import static java.util.Objects.requireNonNull;
 
@@ -85,7 +85,7 @@ public final class OfflineSnapshot {
 	}
 
 	private static long saveCopy(Path copy, Path target) throws IOException {
-		KvServerOptions options = KvServerOptions.builder().store(StoreOptions.DEFAULTS.withValueCacheBytes(0)).build();
+		KvServerOptions options = KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build();
 		EngineResources resources = new EngineResources(options, new EngineFailure(() -> {
 		}));
 		try {

@@ -103,7 +103,7 @@ final class Replication {
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
-		this.opener = new ConsensusOpener(options, data, state, this.apply, resources.memory());
+		this.opener = new ConsensusOpener(options, data, state, this.apply);
 		this.consensus = resources.closer()
 			.add(this.opener.open(source, this::handle, resources,
 					(cause) -> resources.failure().report("kv-consensus", cause)));

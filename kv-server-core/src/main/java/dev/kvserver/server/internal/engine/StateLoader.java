@@ -16,6 +16,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.Closer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 
 /** Loads the replicated state as it was last stored. The log can have later entries. */
 final class StateLoader {
@@ -62,9 +64,7 @@ final class StateLoader {
 	}
 
 	private MvccOptions mvccOptions() {
-		long wanted = this.options.store().valueCacheBytes();
-		return new MvccOptions((wanted >= 0) ? wanted : MvccOptions.defaults().valueCacheBytes(),
-				this.options.compaction().batchLimit());
+		return new MvccOptions(this.resources.heap().bytesMax(), this.options.compaction().batchLimit());
 	}
 
 	private Lessor loadLeases(MvccStore store) {
@@ -96,7 +96,8 @@ final class StateLoader {
 
 	private AuthStore loadUsers() {
 		InstantSource time = InstantSource.system();
-		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(), () -> time.instant().getEpochSecond()),
+		AuthStore users = new AuthStore(TokenProvider.of(this.options.auth(),
+				MemoryPlan.of(this.options).bytes(MemoryShare.TOKENS), () -> time.instant().getEpochSecond()),
 				this.options.auth().requiresAuth());
 		users.load(this.data.storage());
 		this.resources.heap().count(users::heapBytes);

@@ -8,6 +8,8 @@ import dev.kvserver.server.internal.service.rpc.Snapshots;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 
 /**
  * The thread pools of an engine, for work that must not block an event loop. A pool has
@@ -22,14 +24,14 @@ public final class Workers implements AutoCloseable {
 	/** Most of them wait for the disk if the data is larger than the memory. */
 	private static final int READERS = 8;
 
-	/** Waiting reads use less than a tenth of the heap. */
-	private static final int READERS_WAITING_MAX = (int) Math.min(1 << 20, Runtime.getRuntime().maxMemory() >> 14);
+	/** A waiting read with its call. */
+	private static final int READ_BYTES = 1_536;
 
 	private static final int SCRAPES_WAITING_MAX = 64;
 
 	private static final int INSPECTIONS_WAITING_MAX = 256;
 
-	private final WorkerPool readers = new WorkerPool("kv-reader", READERS, READERS_WAITING_MAX).slowingCallers();
+	private final WorkerPool readers;
 
 	private final WorkerPool gateway = new WorkerPool("kv-gateway", THREADS, GatewayJobs.WAITING_MAX);
 
@@ -47,8 +49,12 @@ public final class Workers implements AutoCloseable {
 
 	private final GatewayJobs gatewayJobs;
 
-	public Workers(MemoryBudget memory) {
-		this.gatewayJobs = new GatewayJobs(this.gateway.executor(), memory);
+	/** Creates the pools, whose large jobs count in the budget for responses. */
+	public Workers(MemoryPlan plan, MemoryBudget memory) {
+		this.readers = new WorkerPool("kv-reader", READERS, (int) (plan.bytes(MemoryShare.READS) / READ_BYTES))
+			.slowingCallers();
+		this.gatewayJobs = new GatewayJobs(this.gateway.executor(), memory, plan.bytes(MemoryShare.OPEN),
+				plan.bytes(MemoryShare.ABANDONED));
 	}
 
 	/** Runs large reads, and those of values on the disk. */

@@ -14,6 +14,7 @@ import dev.kvserver.server.KvDataDirectory;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvServerStatus;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -111,8 +112,8 @@ public final class EarlyServer implements AutoCloseable {
 		// There is nothing to import, and the final options may have a snapshot or a
 		// cluster for the directory. So it is left alone.
 		boolean empty = alone && fresh && !restores;
-		return new EarlyServer(empty ? KvServerOptions.builder().build() : options.withBackup(deferred), backup, fresh,
-				cluster.getStartTimeout());
+		return new EarlyServer(empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
+				: options.withBackup(deferred), backup, fresh, cluster.getStartTimeout());
 	}
 
 	/**

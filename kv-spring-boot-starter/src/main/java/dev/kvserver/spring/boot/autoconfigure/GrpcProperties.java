@@ -50,9 +50,9 @@ public class GrpcProperties {
 	private int maxResets = 10000;
 
 	/**
-	 * Maximum memory for responses in transit. Large requests can use a quarter of it in
-	 * addition. When it is used up, large ones wait, and calls of clients that do not
-	 * read are ended. When 0, a quarter of the maximum heap size.
+	 * Maximum memory for responses in transit, which also limits a single one. It is a
+	 * part of 'kv.server.memory', so a larger value leaves less for the data. When 0, a
+	 * fifth of that memory.
 	 */
 	private DataSize maxBufferedSize = DataSize.ofBytes(0);
 

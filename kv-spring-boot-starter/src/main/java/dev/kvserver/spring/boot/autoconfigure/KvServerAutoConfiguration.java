@@ -52,7 +52,7 @@ public final class KvServerAutoConfiguration {
 		KvServerOptions options = builder.build();
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
 		// Last, so that a customizer that replaces the options of the store keeps them.
-		return PropertiesBackup.addTo(options, backup, context.getClassLoader());
+		return PropertiesOptions.checkMemory(PropertiesBackup.addTo(options, backup, context.getClassLoader()));
 	}
 
 	@Bean

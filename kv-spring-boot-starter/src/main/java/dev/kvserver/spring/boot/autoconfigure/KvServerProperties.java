@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Configuration properties of the embedded server. Descriptions contain the corresponding
@@ -52,6 +53,13 @@ public class KvServerProperties implements KvPropertyGroup {
 	 * terminates the application.
 	 */
 	private FailurePolicy.Action onFailure = FailurePolicy.Action.REOPEN;
+
+	/**
+	 * Heap that the server may use for its data, requests, responses and connections
+	 * together. All its limits are derived from it. When not set, half of the maximum
+	 * heap size.
+	 */
+	private @Nullable DataSize memory;
 
 	@NestedConfigurationProperty
 	private final ListenProperties listen = new ListenProperties();
@@ -129,6 +137,14 @@ public class KvServerProperties implements KvPropertyGroup {
 		this.onFailure = onFailure;
 	}
 
+	public @Nullable DataSize getMemory() {
+		return this.memory;
+	}
+
+	public void setMemory(@Nullable DataSize memory) {
+		this.memory = memory;
+	}
+
 	public ListenProperties getListen() {
 		return this.listen;
 	}
@@ -202,6 +218,7 @@ public class KvServerProperties implements KvPropertyGroup {
 		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
 			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
 			.set("version", this.version, KvServerOptions.Builder::version)
+			.set("memory", this.memory, (options, size) -> options.memoryBytes(size.toBytes()))
 			.set("in-process.name", this.inProcess.enabled ? this.inProcess.name : null,
 					KvServerOptions.Builder::inProcessName)
 			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,

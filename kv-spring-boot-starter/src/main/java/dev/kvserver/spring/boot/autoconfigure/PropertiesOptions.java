@@ -7,6 +7,7 @@ import java.util.List;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Encryption;
 import dev.kvserver.server.options.PortAddress.Serves;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Creates the options of the server. Each class of properties sets its own options; this
@@ -55,6 +57,18 @@ final class PropertiesOptions {
 				known.port(), known.advertisedUrls());
 		known = server.port(port.tls(tls).build()).build();
 		return server.cluster(cluster(cluster, known, bundles));
+	}
+
+	/**
+	 * Returns complete options if their memory plan fits.
+	 * @throws InvalidConfigurationPropertyValueException if it does not
+	 */
+	static KvServerOptions checkMemory(KvServerOptions options) {
+		return OptionsMapper.convert("kv.server.memory", DataSize.ofBytes(options.memoryBytes()), () -> {
+			MemoryPlan.check(options, "'kv.server.memory'", "'kv.server.grpc.max-request-size'",
+					"'kv.server.grpc.max-buffered-size'");
+			return options;
+		});
 	}
 
 	/**

@@ -69,12 +69,6 @@ public class StoreProperties {
 	private List<String> discardHistory = new ArrayList<>();
 
 	/**
-	 * Maximum size of the cache for recently used values. When not set, a quarter of the
-	 * maximum heap size.
-	 */
-	private @Nullable DataSize valueCacheSize;
-
-	/**
 	 * Size of RocksDB's block cache, outside of the heap.
 	 */
 	private DataSize blockCacheSize = DataSize.ofMegabytes(64);
@@ -166,14 +160,6 @@ public class StoreProperties {
 		this.restoreMarkCompacted = restoreMarkCompacted;
 	}
 
-	public @Nullable DataSize getValueCacheSize() {
-		return this.valueCacheSize;
-	}
-
-	public void setValueCacheSize(@Nullable DataSize valueCacheSize) {
-		this.valueCacheSize = valueCacheSize;
-	}
-
 	public DataSize getBlockCacheSize() {
 		return this.blockCacheSize;
 	}
@@ -216,8 +202,6 @@ public class StoreProperties {
 
 	StoreOptions options() {
 		OptionsMapper<StoreOptions> mapper = OptionsMapper.of("kv.server.store", StoreOptions.DEFAULTS)
-			.set("value-cache-size", this.valueCacheSize,
-					(options, size) -> options.withValueCacheBytes(size.toBytes()))
 			.set("block-cache-size", this.blockCacheSize,
 					(options, size) -> options.withBlockCacheBytes(size.toBytes()))
 			.set("discard-history", this.discardHistory, StoreOptions::withDiscardedBranches)

@@ -198,7 +198,7 @@ class PropertiesOptionsTests {
 				new Case("store.restore-mark-compacted", "true", new RestoreOptions(Path.of("f"), 8),
 						(options) -> options.store().restore(),
 						Map.of("store.data-dir", "d", "store.restore-from", "f", "store.restore-bump-revision", "8")),
-				new Case("store.value-cache-size", "5MB", 5_242_880L, (options) -> options.store().valueCacheBytes()),
+				new Case("memory", "100MB", 104_857_600L, KvServerOptions::memoryBytes),
 				new Case("store.block-cache-size", "6MB", 6_291_456L, (options) -> options.store().blockCacheBytes()),
 				new Case("store.discard-history", "5f3a9c01d2e4b687-29", List.of("5f3a9c01d2e4b687-29"),
 						(options) -> options.store().discardedBranches()),

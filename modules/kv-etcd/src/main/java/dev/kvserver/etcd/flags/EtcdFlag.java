@@ -228,6 +228,9 @@ public enum EtcdFlag {
 
 	V2_PREFIX(OWN, TEXT, KvV2Api.DEFAULT_PREFIX, "Prefix of the keys that hold the data of the v2 API."),
 
+	MEMORY_BYTES(OWN, UINT64, "0",
+			"Heap in bytes from which all limits of memory are derived; 0 for about seven eighths of the heap."),
+
 	FORCE_NEW_CLUSTER(UNSAFE, BOOLEAN, "false",
 			"Whether to remove all other members at the start. "
 					+ "With --autopilot, the name of the member that continues after the majority was lost."),

@@ -56,7 +56,7 @@ public final class RaftLog implements LogStorage {
 	private final LogPositions positions = new LogPositions();
 
 	/** Guarded by this. */
-	private final RecentEntries recent = new RecentEntries();
+	private final RecentEntries recent;
 
 	/** The entries with configurations, until they are passed to SOFAJRaft. */
 	private final TreeMap<Long, LogEntry> voters = new TreeMap<>();
@@ -76,7 +76,8 @@ public final class RaftLog implements LogStorage {
 
 	private boolean closed;
 
-	private RaftLog(SegmentLog records, Executor executor) {
+	private RaftLog(SegmentLog records, long cachedBytes, Executor executor) {
+		this.recent = new RecentEntries(cachedBytes);
 		this.records = records;
 		this.reader = records.reader(Any.parser());
 		this.executor = executor;
@@ -97,16 +98,17 @@ public final class RaftLog implements LogStorage {
 	 * Opens the log of a member. Blocks on the disk.
 	 * @param disk the disk
 	 * @param directory the directory of the log
+	 * @param cachedBytes the memory for recent entries
 	 * @param executor prepares the next file, which blocks
 	 * @return the log
 	 * @throws StorageException if it is damaged or missing; the message names file and
 	 * offset
 	 */
-	public static RaftLog open(Disk disk, Path directory, Executor executor) {
+	public static RaftLog open(Disk disk, Path directory, long cachedBytes, Executor executor) {
 		SegmentLog records = open(disk, directory, false);
 		boolean opened = false;
 		try {
-			RaftLog log = new RaftLog(records, executor);
+			RaftLog log = new RaftLog(records, cachedBytes, executor);
 			opened = true;
 			return log;
 		}
@@ -249,6 +251,11 @@ public final class RaftLog implements LogStorage {
 	@Override
 	public synchronized long getLastLogIndex() {
 		return this.positions.lastIndex();
+	}
+
+	/** Returns the last index that is stored, or that a snapshot has replaced. */
+	public synchronized long storedIndex() {
+		return Math.max(getLastLogIndex(), getFirstLogIndex() - 1);
 	}
 
 	@Override

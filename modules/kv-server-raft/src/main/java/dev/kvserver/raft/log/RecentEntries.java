@@ -18,12 +18,26 @@ final class RecentEntries {
 
 	private final @Nullable LogEntry[] entries = new LogEntry[COUNT];
 
+	private final long bytesMax;
+
+	private long bytes;
+
 	private @Nullable LogEntry last;
+
+	RecentEntries(long bytesMax) {
+		this.bytesMax = bytesMax;
+	}
 
 	void add(LogEntry entry) {
 		this.last = entry;
-		boolean small = entry.getData() == null || entry.getData().remaining() <= BYTES_MAX;
-		this.entries[slot(entry.getId().getIndex())] = small ? entry : null;
+		int slot = slot(entry.getId().getIndex());
+		this.bytes -= size(this.entries[slot]);
+		this.entries[slot] = (size(entry) <= Math.min(BYTES_MAX, this.bytesMax - this.bytes)) ? entry : null;
+		this.bytes += size(this.entries[slot]);
+	}
+
+	private static int size(@Nullable LogEntry entry) {
+		return (entry != null && entry.getData() != null) ? entry.getData().remaining() : 0;
 	}
 
 	@Nullable LogEntry get(long index) {
@@ -37,6 +51,7 @@ final class RecentEntries {
 
 	void clear() {
 		this.last = null;
+		this.bytes = 0;
 		Arrays.fill(this.entries, null);
 	}
 

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerConnection {
 
-	/** Limits the memory for requests to a member that does not read them. */
-	private static final long BYTES_MAX = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
-
 	/**
 	 * Up to so many bytes may be on their way when a thread writes to a socket itself, so
 	 * that they always fit into its buffer.
@@ -82,7 +79,7 @@ final class PeerConnection {
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
 		// A single message may exceed the limit, since it could never be sent otherwise.
-		if (lane == Lane.ENTRIES && before > 0 && before + message.length > BYTES_MAX) {
+		if (lane == Lane.ENTRIES && before > 0 && before + message.length > this.peer.bytesMax().getAsLong()) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
 			callback.failed(PeerException.unreachable("too many requests are pending"));

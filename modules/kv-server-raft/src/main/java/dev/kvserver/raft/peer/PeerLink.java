@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -406,10 +407,11 @@ final class PeerLink implements PeerConnection.Listener {
 	 * @param refusals receives the reasons for which the other member rejects this one
 	 * @param receiver returns the handlers of this member, {@code null} if there are none
 	 * @param metrics the metrics of the other member
+	 * @param bytesMax returns the memory for requests that have no response yet
 	 */
 	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
 			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<String> refusals,
-			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics) {
+			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier bytesMax) {
 
 		/** Whether the link leads to the address of this member, to find a duplicate. */
 		boolean isSelf() {

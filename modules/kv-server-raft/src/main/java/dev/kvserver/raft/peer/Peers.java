@@ -79,6 +79,12 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private final CommitNotices notices;
 
+	/** The memory for requests to all members. */
+	private final long sentBytes;
+
+	/** The number of connections that divide it, at least 1. */
+	private volatile long connected = 1;
+
 	private volatile @Nullable PeerReceiver receiver;
 
 	/** Whether all connections are closed for a test. */
@@ -121,6 +127,7 @@ public final class Peers implements Agent, AutoCloseable {
 					.toList();
 		this.credentials = new PeerCredentials(self.tls());
 		this.options = self.peers();
+		this.sentBytes = self.sentBytes();
 		this.electionNanos = this.options.electionTimeout().toNanos();
 		this.metrics = metrics;
 		this.notTaken = notTaken;
@@ -136,7 +143,7 @@ public final class Peers implements Agent, AutoCloseable {
 				(id) -> new PeerLink(new PeerLink.Settings(id, () -> this.urls.apply(id),
 						PeerMethods.headers(this.self, this.version, this.process, id), this.credentials, this.blocking,
 						this.electionNanos, this.notTaken, (reason) -> this.refusals.accept(id, reason),
-						() -> this.receiver, this.metrics.peer(id))));
+						() -> this.receiver, this.metrics.peer(id), () -> this.sentBytes / this.connected)));
 		if (this.closed) {
 			link.close();
 		}
@@ -329,7 +336,7 @@ public final class Peers implements Agent, AutoCloseable {
 		}
 		if (now - this.connectedNanos > CONNECT_NANOS) {
 			this.connectedNanos = now;
-			this.links.values().forEach(PeerLink::isReachable);
+			this.connected = Math.max(1, this.links.values().stream().filter(PeerLink::isReachable).count());
 		}
 		long loading = this.clock.nanoTime();
 		if (loading - this.loadedNanos > RELOAD_NANOS) {

@@ -54,7 +54,7 @@ class RaftLogTests {
 	}
 
 	private void open() {
-		this.log = RaftLog.open(new FileDisk(), this.directory, Runnable::run);
+		this.log = RaftLog.open(new FileDisk(), this.directory, 8 << 20, Runnable::run);
 	}
 
 	private static LogEntry entry(long index, long term, int bytes) {

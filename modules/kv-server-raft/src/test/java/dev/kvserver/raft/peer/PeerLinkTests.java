@@ -136,7 +136,7 @@ class PeerLinkTests {
 		return new PeerLink(new PeerLink.Settings(1, urls, new Metadata(), new PeerCredentials(null), blocking,
 				TimeUnit.SECONDS.toNanos(electionSeconds), (id) -> {
 				}, (reason) -> {
-				}, () -> null, new ClusterMetrics(2).peer(1)));
+				}, () -> null, new ClusterMetrics(2).peer(1), () -> 64 << 20));
 	}
 
 	private static AppendEntriesRequest heartbeat(long term) {

@@ -42,7 +42,7 @@ class PeerServiceTests {
 	private final Peers peers = new Peers(
 			new ClusterMember(SELF, "3.7.0", PeerOptions.builder(Map.of("a", List.of("http://a:2380"))).build(), null,
 					Path.of("log"), Path.of("snapshots"), new ProgressFiles(List.of(), SELF, List.of(), () -> {
-					}), new FileDisk(), LogLimits.DEFAULTS, System::nanoTime),
+					}), new FileDisk(), LogLimits.DEFAULTS, 256 << 20, System::nanoTime),
 			1, Runnable::run, (id) -> List.of(), (id) -> {
 			}, (id, reason) -> {
 			}, new ClusterMetrics(1));

@@ -14,6 +14,7 @@ import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
@@ -45,6 +46,7 @@ final class OursMain {
 		boolean member = Boolean.parseBoolean(args[4]);
 		KvServerOptions.Builder options = KvServerOptions.builder()
 			.port(port(tls).reflection(member).build())
+			.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
 			.watchProgressNotifyInterval(Duration.ofMillis(Long.parseLong(args[1])))
 			.auth(new AuthOptions(args[2], AuthOptions.DEFAULTS.tokenTtl(), BCRYPT_COST));
 		options.endpoints(HttpEndpoints.builder().pprof(true).build());

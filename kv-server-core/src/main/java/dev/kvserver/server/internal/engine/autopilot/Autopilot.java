@@ -29,9 +29,12 @@ import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.url.PeerUrls;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.tls.TlsOptions;
@@ -85,6 +88,9 @@ public final class Autopilot implements AutoCloseable {
 	/** Whether this member is going to be removed, and another one takes its calls. */
 	private volatile boolean leaving;
 
+	/** Takes the place of the budget of the engine while there is none. */
+	private final MemoryBudget responses;
+
 	/** Whether the member that would take the calls of this one has space. */
 	private volatile boolean spaceElsewhere;
 
@@ -95,6 +101,7 @@ public final class Autopilot implements AutoCloseable {
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
 		this.server = server;
 		KvServerOptions options = server.options();
+		this.responses = new MemoryBudget(MemoryPlan.of(options).bytes(MemoryShare.RESPONSES));
 		BackupFetch backup = new BackupFetch(
 				() -> requireNonNull(options.store().backup()).fetch(DataOpener.backupOwner(options)), Clock.system(),
 				DataOpener.FETCHING);
@@ -219,6 +226,12 @@ public final class Autopilot implements AutoCloseable {
 
 	public Routes routes() {
 		return this.routes;
+	}
+
+	/** Returns the budget that all responses to the clients of this replica share now. */
+	public MemoryBudget responses() {
+		Engine engine = this.server.engine();
+		return (engine != null) ? engine.memory() : this.responses;
 	}
 
 	/** Adds the metrics of the cluster. */

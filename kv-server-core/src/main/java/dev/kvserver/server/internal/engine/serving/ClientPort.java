@@ -25,6 +25,7 @@ import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.ApiRoutes;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
@@ -34,12 +35,15 @@ import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.WebPages;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.internal.transport.port.CallCounting;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.internal.transport.port.Reflection;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -95,10 +99,15 @@ public final class ClientPort implements AutoCloseable {
 		}
 		List<ServerInterceptor> interceptors = this.backend.interceptors(List.of());
 		CallMetrics calls = this.backend.calls();
-		this.apis = added.httpApis().stream().map((api) -> apiRoutes(api, interceptors)).toList();
+		MemoryPlan plan = MemoryPlan.of(options);
+		this.apis = added.httpApis()
+			.stream()
+			.map((api) -> apiRoutes(api, interceptors, plan.bytes(MemoryShare.HTTP_APIS) / added.httpApis().size()))
+			.toList();
 		this.routes = routes(services, interceptors, added.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				this.backend.memory(), KvPort.holdings(portOptions, this.backend::requiresLogin));
+				Http2Memory.ofClients(plan, this.backend.memory()), new Holdings(plan.bytes(MemoryShare.OPEN),
+						portOptions.limits().maxConnections(), this.backend::requiresLogin));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> this.backend.fail(failure));
@@ -165,10 +174,11 @@ public final class ClientPort implements AutoCloseable {
 		return new GatewayRoutes(services, counted, bodyBytesMax(2), this.backend.workers().gateway());
 	}
 
-	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors) {
-		GatewayJobs jobs = new GatewayJobs(this.backend.workers().extensions().executor(), this.backend.memory());
+	private ApiRoutes apiRoutes(KvHttpApi api, List<ServerInterceptor> interceptors, long requestBytes) {
+		GatewayJobs jobs = new GatewayJobs(this.backend.workers().extensions().executor(),
+				this.backend.workers().gateway());
 		return new ApiRoutes(api, InProcessPort.guard(this.own, interceptors, this.backend.calls()), bodyBytesMax(3),
-				jobs, ownHosts());
+				jobs, ownHosts(), requestBytes);
 	}
 
 	private Set<String> ownHosts() {
@@ -257,6 +267,10 @@ public final class ClientPort implements AutoCloseable {
 			.mapToObj((i) -> AdvertisedUrls.of(this.options.port().speaksTls(configured.get(i)) ? "https" : "http",
 					bound.get(i)))
 			.toList();
+	}
+
+	KvPort.Usage usage() {
+		return this.port.usage();
 	}
 
 	public void cutConnections() {

@@ -46,8 +46,7 @@ final class EngineBackend implements PortBackend {
 		this.added = added;
 		this.cluster = () -> (autopilot != null) ? autopilot.status() : null;
 		this.forwarder = (autopilot != null)
-				? new Forwarder(options, autopilot, engine.memory(), added.interceptors(), added.authenticator())
-				: null;
+				? new Forwarder(options, autopilot, engine::memory, added.interceptors(), added.authenticator()) : null;
 	}
 
 	@Override

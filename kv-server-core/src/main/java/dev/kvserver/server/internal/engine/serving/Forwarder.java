@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.StringValue;
@@ -59,7 +60,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final Autopilot autopilot;
 
-	private final MemoryBudget memory;
+	private final Supplier<MemoryBudget> memory;
 
 	private final RemoteAuth auth;
 
@@ -83,12 +84,12 @@ public final class Forwarder implements AutoCloseable {
 	 * Creates it for one gRPC server.
 	 * @param options the options
 	 * @param autopilot knows the members
-	 * @param memory counts large responses
+	 * @param memory returns the budget for the large responses of a call
 	 * @param added the interceptors of the application
 	 * @param authenticator its authenticator, {@code null} for none
 	 */
-	public Forwarder(KvServerOptions options, Autopilot autopilot, MemoryBudget memory, List<ServerInterceptor> added,
-			@Nullable KvAuthenticator authenticator) {
+	public Forwarder(KvServerOptions options, Autopilot autopilot, Supplier<MemoryBudget> memory,
+			List<ServerInterceptor> added, @Nullable KvAuthenticator authenticator) {
 		this.autopilot = autopilot;
 		this.memory = memory;
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
@@ -186,7 +187,7 @@ public final class Forwarder implements AutoCloseable {
 				sent.put(ResponseParts.WRAPPED, "true");
 			}
 			return sent;
-		}, routes, this.memory, this.streams::remove);
+		}, routes, this.memory.get(), this.streams::remove);
 		if (!KvPort.endsByItself(call.getMethodDescriptor())) {
 			this.streams.add(forwarded);
 			if (this.drained) {

@@ -43,6 +43,7 @@ import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.support.metrics.OperationMetrics;
 import dev.kvserver.server.internal.support.metrics.SlowRequests;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerStatus;
@@ -213,7 +214,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.setStoreHeapBytes(this.engine.heap().bytes())
 			.setStoreHeapMaxBytes(this.engine.heap().bytesMax())
 			.setHeapBytes(runtime.totalMemory() - runtime.freeMemory())
-			.setHeapMaxBytes(runtime.maxMemory())
+			.setHeapMaxBytes(MemoryPlan.heapBytes())
 			.setLeaseCount(status.leases())
 			.setWatcherCount(status.watches().watchers())
 			.build();

@@ -30,9 +30,9 @@ import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.MetricsRoute;
 import dev.kvserver.server.internal.transport.http.ProbeRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
-import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 import io.grpc.Metadata;
@@ -70,11 +70,12 @@ final class ReplicaBackend implements PortBackend {
 	ReplicaBackend(KvServerOptions options, Autopilot autopilot, KvServerExtensions added) {
 		this.options = options;
 		this.autopilot = autopilot;
-		this.memory = KvPort.memory(options.port());
-		this.workers = new Workers(this.memory);
+		this.memory = autopilot.responses();
+		this.workers = new Workers(MemoryPlan.of(options), this.memory);
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
 		this.added = added.interceptors();
-		this.forwarder = new Forwarder(options, autopilot, this.memory, added.interceptors(), added.authenticator());
+		this.forwarder = new Forwarder(options, autopilot, autopilot::responses, added.interceptors(),
+				added.authenticator());
 	}
 
 	@Override

@@ -25,9 +25,10 @@ import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
 import dev.kvserver.server.internal.support.loop.LoopThreads;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
 
 import static java.util.Objects.requireNonNull;
@@ -54,18 +55,15 @@ public final class ConsensusOpener {
 	/** Removes compacted revisions; none if the thread of the log does that. */
 	private @Nullable LoopThread remover;
 
-	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply,
-			MemoryBudget memory) {
+	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply) {
 		this.options = options;
 		this.data = data;
 		this.state = state;
 		this.apply = apply;
 		int headerBytes = RequestSizes.headerBytes(data.memberId());
-		// Connected clients can exceed the budget by a quarter, which their flow-control
-		// windows allow. The rest is for requests of disconnected clients.
 		this.limits = LogLimits.DEFAULTS
 			.withRequestBytesMax(Math.max(1, options.port().limits().maxRequestBytes() - headerBytes))
-			.withQueueBytesMax(Math.max(LogLimits.DEFAULTS.queueBytesMax(), memory.bytesMax() / 2 * 3));
+			.within(MemoryPlan.of(options));
 		this.appliedIndex = () -> state.store().view().appliedIndex();
 	}
 
@@ -116,9 +114,11 @@ public final class ConsensusOpener {
 		PeerOptions peers = requireNonNull(this.data.launch().peers(cluster))
 			.withForceNewCluster(this.state.membership().isForced());
 		DataLayout layout = requireNonNull(this.data.files()).layout();
-		return provider.open(new ClusterMember(this.data.identity(), this.options.version(), peers,
-				cluster.port().tls(), layout.consensus(), layout.path(DataFile.SNAPSHOT),
-				requireNonNull(this.data.progress()), disk, this.limits, this.options.clock()), replicated);
+		return provider.open(
+				new ClusterMember(this.data.identity(), this.options.version(), peers, cluster.port().tls(),
+						layout.consensus(), layout.path(DataFile.SNAPSHOT), requireNonNull(this.data.progress()), disk,
+						this.limits, MemoryPlan.of(this.options).bytes(MemoryShare.REPLICATION), this.options.clock()),
+				replicated);
 	}
 
 }

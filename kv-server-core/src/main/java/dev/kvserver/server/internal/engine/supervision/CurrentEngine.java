@@ -43,6 +43,7 @@ import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.FailurePolicy;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.SyncPolicy;
 import dev.kvserver.server.report.KvServerHealth;
 
@@ -203,7 +204,7 @@ public final class CurrentEngine implements AutoCloseable {
 
 	private static PeerPort openPeerPort(KvServerOptions options) {
 		try {
-			return PeerPort.open(options.cluster().port());
+			return PeerPort.open(options.cluster().port(), MemoryPlan.of(options));
 		}
 		catch (PortException ex) {
 			throw PortException.forMembers(options.name(), ex);

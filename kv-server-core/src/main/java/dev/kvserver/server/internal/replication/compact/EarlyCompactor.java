@@ -152,7 +152,7 @@ public final class EarlyCompactor implements Agent {
 				(heap ? now.obsoleteHeapBytes() : now.obsoleteBytes()) >> 10,
 				(heap ? this.limits.heapBytes() : this.limits.quotaBytes()) >> 10,
 				heap ? "the store can use on the heap" : "the quota allows",
-				heap ? "the heap (-Xmx)" : "'kv.server.store.quota'");
+				heap ? "the heap (-Xmx) or 'kv.server.memory'" : "'kv.server.store.quota'");
 	}
 
 	private void compact(long at) {

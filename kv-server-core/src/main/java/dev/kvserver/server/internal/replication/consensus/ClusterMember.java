@@ -28,8 +28,25 @@ import org.jspecify.annotations.Nullable;
  * @param progress what the member has promised to the others; not opened yet
  * @param disk reports the free space, as it does for the alarm of the server
  * @param limits the limits for proposals
+ * @param memoryBytes the memory for all entries that the consensus keeps
  * @param clock the source of time
  */
 public record ClusterMember(MemberIdentity identity, String version, PeerOptions peers, @Nullable TlsOptions tls,
-		Path directory, Path snapshots, ProgressFiles progress, Disk disk, LogLimits limits, Clock clock) {
+		Path directory, Path snapshots, ProgressFiles progress, Disk disk, LogLimits limits, long memoryBytes,
+		Clock clock) {
+
+	/** Returns the part of the memory for entries that are not stored or not applied. */
+	public long unappliedBytes() {
+		return this.memoryBytes / 2;
+	}
+
+	/** Returns the part of the memory for the cache of the log. */
+	public long cachedBytes() {
+		return this.memoryBytes / 8;
+	}
+
+	/** Returns the rest, for entries on their way to all other members together. */
+	public long sentBytes() {
+		return this.memoryBytes - unappliedBytes() - cachedBytes();
+	}
 }

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.Clock;
 import dev.kvserver.server.backup.BackupSource;
 import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
@@ -18,6 +17,9 @@ import dev.kvserver.server.internal.store.snapshot.StoredTables;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 
 /**
  * Keeps the changes of a member until they are archived.
@@ -35,8 +37,8 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
  */
 public final class BackupJournal implements CommitListener {
 
-	/** Of the entries, and of the copies of compacted changes. */
-	private static final long BYTES_MAX = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+	/** Of the entries, which are in the storage. */
+	private static final long BYTES_MAX = 32 << 20;
 
 	/** The space of an entry besides its value. */
 	private static final int ENTRY_BYTES = 116;
@@ -48,6 +50,9 @@ public final class BackupJournal implements CommitListener {
 	private final MvccStore store;
 
 	private final long bytesMax;
+
+	/** The limit for the copies of compacted changes. */
+	private final long copiesBytesMax;
 
 	private final Moments moments;
 
@@ -77,15 +82,19 @@ public final class BackupJournal implements CommitListener {
 
 	private long bytes;
 
-	private BackupJournal(Storage storage, MvccStore store, byte[] header, long quotaBytes, Clock clock) {
+	private BackupJournal(Storage storage, MvccStore store, byte[] header, KvServerOptions options) {
 		StoreView view = store.view();
 		this.storage = storage;
 		this.store = store;
 		this.view = view;
 		this.floor = JournalEntries.floor(header);
 		this.released = this.floor;
-		this.bytesMax = (quotaBytes > 0) ? Math.min(BYTES_MAX, quotaBytes / 16) : BYTES_MAX;
-		this.moments = new Moments(clock, positionOf(view));
+		MemoryPlan plan = MemoryPlan.of(options);
+		long quotaBytes = options.store().quotaBytes();
+		long storedBytes = Math.min(BYTES_MAX, plan.bytes(MemoryShare.DATA) / 4);
+		this.bytesMax = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
+		this.copiesBytesMax = plan.bytes(MemoryShare.BACKUP);
+		this.moments = new Moments(options.clock(), positionOf(view));
 		this.compacted = CompactedChanges.none(view.compactRevision());
 		try (Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
 			while (scan.next()) {
@@ -99,7 +108,7 @@ public final class BackupJournal implements CommitListener {
 	/**
 	 * Opens the journal or begins one, before the log is replayed. Blocks on the disk.
 	 */
-	public static BackupJournal open(Storage storage, MvccStore store, long quotaBytes, Clock clock) {
+	public static BackupJournal open(Storage storage, MvccStore store, KvServerOptions options) {
 		byte[] header = storage.get(Bucket.META, JournalEntries.HEADER);
 		if (header == null) {
 			header = JournalEntries.header(positionOf(store.view()));
@@ -108,7 +117,7 @@ public final class BackupJournal implements CommitListener {
 				storage.write(batch);
 			}
 		}
-		return new BackupJournal(storage, store, header, quotaBytes, clock);
+		return new BackupJournal(storage, store, header, options);
 	}
 
 	/** Deletes the journal of a member without backups, since it would miss changes. */
@@ -243,7 +252,7 @@ public final class BackupJournal implements CommitListener {
 		CompactedChanges copies = this.compacted;
 		long archived = Math.max(this.floor.revision(), this.released.revision());
 		if (view.compactRevision() > copies.last()) {
-			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, BYTES_MAX);
+			this.compacted = copies.compacting(this.storage, view.compactRevision(), archived, this.copiesBytesMax);
 		}
 		else if (archived >= copies.last() && !copies.changes().isEmpty()) {
 			this.compacted = CompactedChanges.none(copies.last());

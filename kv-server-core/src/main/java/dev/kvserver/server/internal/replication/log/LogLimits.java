@@ -1,5 +1,8 @@
 package dev.kvserver.server.internal.replication.log;
 
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+
 /**
  * Limits for requests that wait to be logged or applied.
  *
@@ -13,11 +16,9 @@ package dev.kvserver.server.internal.replication.log;
 public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax, int batchBytesMax) {
 
 	/**
-	 * The limits of etcd where it has them. A batch exists several times in memory while
-	 * it is written and applied, so it is limited by the size of the heap.
+	 * The limits of etcd where it has them, for a server with much memory.
 	 */
-	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20,
-			(int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 256));
+	public static final LogLimits DEFAULTS = new LogLimits(3 * 512 * 1024, 5_000, 64L << 20, 8 << 20);
 
 	/**
 	 * Validates the limits.
@@ -38,13 +39,10 @@ public record LogLimits(int requestBytesMax, int applyGapMax, long queueBytesMax
 		return new LogLimits(requestBytesMax, this.applyGapMax, this.queueBytesMax, this.batchBytesMax);
 	}
 
-	/**
-	 * Returns the same limits with another size of the queue.
-	 * @param queueBytesMax the memory for waiting proposals, in bytes, above 0
-	 * @return the limits
-	 */
-	public LogLimits withQueueBytesMax(long queueBytesMax) {
-		return new LogLimits(this.requestBytesMax, this.applyGapMax, queueBytesMax, this.batchBytesMax);
+	/** Returns the same limits with the queue and the batch of a plan. */
+	public LogLimits within(MemoryPlan plan) {
+		return new LogLimits(this.requestBytesMax, this.applyGapMax, plan.bytes(MemoryShare.PROPOSALS),
+				plan.batchBytes());
 	}
 
 	private static void requirePositive(String name, long value) {

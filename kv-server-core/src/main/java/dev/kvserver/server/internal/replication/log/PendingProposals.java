@@ -133,7 +133,8 @@ public final class PendingProposals implements Agent, Proposer {
 		if (proposal == null) {
 			return;
 		}
-		if (this.pendingBytes.addAndGet(proposal.memoryBytes()) > this.limits.queueBytesMax()) {
+		long others = this.pendingBytes.getAndAdd(proposal.memoryBytes());
+		if (others > 0 && others + proposal.memoryBytes() > this.limits.queueBytesMax()) {
 			this.pendingBytes.addAndGet(-proposal.memoryBytes());
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 			return;

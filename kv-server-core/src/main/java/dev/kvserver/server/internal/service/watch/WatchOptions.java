@@ -2,6 +2,10 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+
 /**
  * Limits of the watch loop.
  *
@@ -45,19 +49,23 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 		progressIntervalNanos = Math.max(progressIntervalNanos, PROGRESS_INTERVAL_NANOS_MIN);
 	}
 
-	/**
-	 * The defaults, with etcd's maximum request size of 1.5 MiB. Events may take a
-	 * sixteenth of the heap in the queue and in the history, at most 32 MiB each, and the
-	 * watchers of a stream an eighth. A response exists in several copies, so it may take
-	 * a 32nd.
-	 */
+	/** The defaults of a server in an application. */
 	public static WatchOptions defaults() {
-		long heapBytes = Runtime.getRuntime().maxMemory();
-		long eventsBytes = Math.min(32 << 20, heapBytes / 16);
+		return of(MemoryPlan.of(KvServerOptions.builder().build()));
+	}
+
+	/**
+	 * The limits within a plan, with etcd's maximum request size of 1.5 MiB. The queue
+	 * and the history each get a third of the memory for events; the events that are read
+	 * and their previous values share the rest. Watchers are refused before their stream
+	 * would be evicted. A response exists in several copies.
+	 */
+	public static WatchOptions of(MemoryPlan plan) {
+		long eventsBytes = plan.bytes(MemoryShare.EVENTS) / 3;
 		return new WatchOptions(8_192, eventsBytes, 10_000, eventsBytes, 1_000, (int) eventsBytes / 2,
 				GRPC_MESSAGE_BYTES, 64 << 10, 1536 * 1024 + GRPC_OVERHEAD_BYTES, TimeUnit.MINUTES.toNanos(10),
-				heapBytes / 8,
-				(int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX, Math.max(GRPC_MESSAGE_BYTES, heapBytes / 32)));
+				plan.bytes(MemoryShare.OPEN) / 3 * 2, (int) Math.min(ResponseWriter.MESSAGE_BYTES_MAX,
+						Math.max(GRPC_MESSAGE_BYTES, plan.bytes(MemoryShare.RESPONSES) / 5)));
 	}
 
 	/** Changes the maximum request size, on which the size of fragments depends. */

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimpleTokens implements TokenProvider {
 
-	/** More than any number of logins that is to be expected within five minutes. */
-	static final int TOKENS_MAX = 200_000;
+	/** The memory of a token, with its entries in the map and in the queue. */
+	static final int TOKEN_BYTES = 160;
 
 	private final ConcurrentHashMap<Digest, Token> tokens = new ConcurrentHashMap<>();
 
@@ -41,13 +41,10 @@ public final class SimpleTokens implements TokenProvider {
 
 	/**
 	 * Creates a provider without tokens.
-	 * @param ttlSeconds after how many seconds an unused token expires, at least 1
+	 * @param ttlTicks after how many seconds an unused token expires, at least 1
+	 * @param tokensMax the number of tokens that can be valid, above 0
 	 */
-	public SimpleTokens(int ttlSeconds) {
-		this(ttlSeconds, TOKENS_MAX);
-	}
-
-	SimpleTokens(int ttlTicks, int tokensMax) {
+	public SimpleTokens(int ttlTicks, int tokensMax) {
 		this.ttlTicks = ttlTicks;
 		this.tokensMax = tokensMax;
 	}

@@ -22,10 +22,11 @@ public record MvccOptions(long valueCacheBytes, int compactionBatchLimit, boolea
 	}
 
 	/**
-	 * The defaults: a quarter of the maximum heap for values, 1,000 revisions per turn.
+	 * The defaults: no limit for values besides {@link MvccStore#limitValues}, 1,000
+	 * revisions per turn.
 	 */
 	public static MvccOptions defaults() {
-		return new MvccOptions(Runtime.getRuntime().maxMemory() / 4, 1_000);
+		return new MvccOptions(Long.MAX_VALUE, 1_000);
 	}
 
 }

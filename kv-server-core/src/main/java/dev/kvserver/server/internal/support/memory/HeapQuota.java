@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of data that stays on the heap until clients delete it: the index of
- * all keys, data in memory, leases and watches. The limit is half of the heap, so that
- * there is always enough memory to delete something.
+ * all keys, data in memory, leases and watches. The memory to delete something is not a
+ * part of it.
  * <p>
  * Thread-safe; no method blocks.
  */
@@ -25,14 +25,8 @@ public final class HeapQuota {
 
 	private final AtomicBoolean full = new AtomicBoolean();
 
-	/**
-	 * Creates the limit for the heap of this JVM.
-	 */
-	public HeapQuota() {
-		this(Runtime.getRuntime().maxMemory() / 2);
-	}
-
-	HeapQuota(long bytesMax) {
+	/** Creates a limit of so many bytes. */
+	public HeapQuota(long bytesMax) {
 		this.bytesMax = bytesMax;
 	}
 
@@ -88,9 +82,8 @@ public final class HeapQuota {
 
 	private void log(boolean now, long used) {
 		if (now) {
-			logger.warn(
-					"Keys, leases and watches use {} MB of the heap, and the limit is {} MB. Writes that need "
-							+ "memory are rejected until keys are deleted and compacted",
+			logger.warn("Keys, leases and watches use {} MB of the heap, and the limit is {} MB. Writes that need "
+					+ "memory are rejected until keys are deleted and compacted, " + "or the server gets more memory",
 					used >> 20, this.bytesMax >> 20);
 		}
 		else {

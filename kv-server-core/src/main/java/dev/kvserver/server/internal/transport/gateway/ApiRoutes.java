@@ -67,14 +67,15 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	 * @param maxBodyBytes the maximum size of a body
 	 * @param jobs runs the tasks of streams, which may block
 	 * @param ownHosts the names under which the server offers itself, in lower case
+	 * @param requestBytes the memory for the requests that are being handled
 	 */
 	public ApiRoutes(KvHttpApi api, List<ServerServiceDefinition> services, int maxBodyBytes, GatewayJobs jobs,
-			Set<String> ownHosts) {
+			Set<String> ownHosts, long requestBytes) {
 		this.ownHosts = ownHosts;
 		this.api = api;
 		this.route = new HttpRoute("", api.path(), maxBodyBytes, this::handle);
 		this.responses = jobs.memory();
-		this.requests = new MemoryBudget(Math.max(1, this.responses.bytesMax() / 2));
+		this.requests = new MemoryBudget(requestBytes);
 		services.stream().flatMap((service) -> service.getMethods().stream()).forEach((method) -> {
 			if (method.getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
 				this.methods.put(method.getMethodDescriptor().getFullMethodName(),

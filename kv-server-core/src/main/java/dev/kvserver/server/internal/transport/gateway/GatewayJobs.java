@@ -1,9 +1,11 @@
 package dev.kvserver.server.internal.transport.gateway;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -17,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayJobs {
 
 	/** Includes streams that have ended and still wait for their last job. */
-	private static final int STREAMS_MAX = (int) Math.min(20_000, Runtime.getRuntime().maxMemory() >> 15);
+	private static final int STREAMS_MAX = 20_000;
+
+	private static final int STREAM_BYTES = 4 << 10;
+
+	/** Each has a budget for abandoned requests, and the other services share one. */
+	private static final List<String> OWN_BUDGETS = List.of("KV", "Auth");
 
 	private static final int LARGE_MAX = 1_000;
 
@@ -31,7 +38,9 @@ public final class GatewayJobs {
 
 	private final MemoryBudget memory;
 
-	private final Semaphore streams = new Semaphore(STREAMS_MAX);
+	private final Semaphore streams;
+
+	private final List<MemoryBudget> abandoned;
 
 	private final Semaphore large = new Semaphore(LARGE_MAX);
 
@@ -40,10 +49,30 @@ public final class GatewayJobs {
 	 * @param executor runs the jobs; must accept at least {@link #WAITING_MAX} of them
 	 * until it is shut down
 	 * @param memory counts the memory of large jobs
+	 * @param openBytes the memory for open calls
+	 * @param abandonedBytes the memory for requests whose clients have left
 	 */
-	public GatewayJobs(Executor executor, MemoryBudget memory) {
+	public GatewayJobs(Executor executor, MemoryBudget memory, long openBytes, long abandonedBytes) {
+		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;
 		this.memory = memory;
+		this.streams = new Semaphore((int) Math.min(STREAMS_MAX, openBytes / STREAM_BYTES));
+		this.abandoned = Stream.generate(() -> new MemoryBudget(abandonedBytes / budgets)).limit(budgets).toList();
+	}
+
+	/**
+	 * Creates an instance with another executor, which shares the memory of the first.
+	 */
+	public GatewayJobs(Executor executor, GatewayJobs first) {
+		this.executor = executor;
+		this.memory = first.memory;
+		this.streams = first.streams;
+		this.abandoned = first.abandoned;
+	}
+
+	/** Logins, which wait longest, must not affect the requests of other services. */
+	MemoryBudget abandoned(String service) {
+		return this.abandoned.get(OWN_BUDGETS.indexOf(service) + 1);
 	}
 
 	MemoryBudget memory() {

@@ -52,7 +52,7 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 		this.descriptor = descriptor;
 		this.maxBodyBytes = maxBodyBytes;
 		this.jobs = jobs;
-		this.abandoned = new MemoryBudget(Math.max(1, jobs.memory().bytesMax() / 8));
+		this.abandoned = jobs.abandoned(descriptor.getService().getName());
 		MethodDescriptor.PrototypeMarshaller<Q> marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) method
 			.getMethodDescriptor()
 			.getRequestMarshaller();
@@ -89,8 +89,6 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 
 	/**
 	 * Counts large requests that the service still has after their clients have left.
-	 * Each method has its own, so that logins, which wait longest, do not affect the
-	 * others.
 	 */
 	MemoryBudget abandoned() {
 		return this.abandoned;

@@ -6,10 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
+import com.google.common.primitives.Longs;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.TlsOptions;
@@ -32,10 +35,14 @@ public final class PeerPort implements AutoCloseable {
 	private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
 	/**
-	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms. Less
-	 * with a heap below 2 GB, since a stream can keep that much unread.
+	 * Limits the rate of entries: to 160 MB per second if a round trip takes 100 ms.
 	 */
-	private static final int WINDOW_BYTES = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 128);
+	private static final int WINDOW_BYTES_MAX = 16 << 20;
+
+	private static final int WINDOW_BYTES_MIN = 64 << 10;
+
+	/** So many streams can keep a whole window unread before one is evicted. */
+	private static final int WINDOWS = 6;
 
 	/** Members that lack processor time need long for their first TLS handshakes. */
 	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
@@ -50,15 +57,17 @@ public final class PeerPort implements AutoCloseable {
 
 	private final KvPort port;
 
-	private PeerPort(PortOptions options) {
-		this.port = KvPort.forPeers(adjust(options), this.routes);
+	private PeerPort(PortOptions options, MemoryPlan plan) {
+		this.port = KvPort.forPeers(adjust(options, plan), this.routes, plan);
 		this.port.expectMore();
 	}
 
 	/** Replaces the limits and times that are meant for clients. */
-	static PortOptions adjust(PortOptions options) {
+	static PortOptions adjust(PortOptions options, MemoryPlan plan) {
 		int bytesMax = Math.max(options.limits().maxRequestBytes(), MESSAGE_BYTES_MAX);
-		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes(WINDOW_BYTES);
+		long window = Longs.constrainToRange(plan.bytes(MemoryShare.PEER_OPEN) / WINDOWS, WINDOW_BYTES_MIN,
+				WINDOW_BYTES_MAX);
+		PortLimits limits = options.limits().withMaxRequestBytes(bytesMax).withWindowBytes((int) window);
 		return new PortOptions(options.listenAddresses(), options.http(), options.httpAccess(), options.tls(), limits,
 				options.keepalive().withInterval(PING_INTERVAL).withTimeout(HANDSHAKE_TIMEOUT), options.sockets(),
 				Collections.max(List.of(options.handshakeTimeout(), HANDSHAKE_TIMEOUT)), options.httpIdleTimeout(),
@@ -68,13 +77,14 @@ public final class PeerPort implements AutoCloseable {
 	/**
 	 * Opens the port. Blocks until it accepts connections.
 	 * @param options the addresses, which may be none, and the limits
+	 * @param plan the memory of the server
 	 * @return the port
 	 * @throws dev.kvserver.server.failure.PortException if it cannot listen; the message
 	 * names the address and the reason
 	 * @throws dev.kvserver.server.tls.TlsException if keys or certificates cannot be used
 	 */
-	public static PeerPort open(PortOptions options) {
-		PeerPort opened = new PeerPort(options);
+	public static PeerPort open(PortOptions options, MemoryPlan plan) {
+		PeerPort opened = new PeerPort(options, plan);
 		if (!options.listenAddresses().isEmpty()) {
 			opened.port.start();
 		}
@@ -134,6 +144,11 @@ public final class PeerPort implements AutoCloseable {
 	 */
 	public void replaceTls(@Nullable TlsOptions same) {
 		this.port.replaceTls(same);
+	}
+
+	/** Returns the memory that is in use. Does not block. */
+	public KvPort.Usage usage() {
+		return this.port.usage();
 	}
 
 	/** Closes the port and its connections. Has no effect if it is closed. */

@@ -6,7 +6,6 @@ import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.support.memory.Holdings;
@@ -15,6 +14,9 @@ import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Limits;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortAddress;
 import dev.kvserver.server.options.PortAddress.Serves;
 import dev.kvserver.server.options.PortOptions;
@@ -48,9 +50,6 @@ public final class KvPort implements AutoCloseable {
 
 	private static final int PEER_CONNECTIONS_MIN = 128;
 
-	/** The heap that a server needs without clients and data, with some reserve. */
-	private static final long IDLE_BYTES = 48 << 20;
-
 	private final PortUse use;
 
 	private final PortOptions options;
@@ -59,7 +58,7 @@ public final class KvPort implements AutoCloseable {
 
 	private final GrpcMethods methods;
 
-	private final MemoryBudget memory;
+	private final Http2Memory memory;
 
 	private final Holdings holdings;
 
@@ -75,7 +74,7 @@ public final class KvPort implements AutoCloseable {
 	private boolean started;
 
 	/**
-	 * Creates the port without opening it.
+	 * Creates the port without opening it, with the default memory of a server.
 	 * @param options the addresses and the limits
 	 * @param services the gRPC services; calls of others fail as unknown
 	 * @param routes the HTTP routes
@@ -83,8 +82,13 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public KvPort(PortOptions options, List<ServerServiceDefinition> services, HttpRoutes routes,
 			List<ServerInterceptor> interceptors) {
-		this(options, routes, intercept(services, interceptors), new CallMetrics(false), memory(options),
-				holdings(options, () -> false));
+		this(options, routes, intercept(services, interceptors), MemoryPlan.of(KvServerOptions.builder().build()));
+	}
+
+	private KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, MemoryPlan plan) {
+		this(options, routes, services, new CallMetrics(false),
+				Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES))),
+				new Holdings(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
 	}
 
 	/**
@@ -98,12 +102,12 @@ public final class KvPort implements AutoCloseable {
 	 * @throws IllegalArgumentException if two services have the same name
 	 */
 	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
-			MemoryBudget memory, Holdings holdings) {
+			Http2Memory memory, Holdings holdings) {
 		this(PortUse.CLIENTS, options, routes, services, calls, memory, holdings);
 	}
 
 	private KvPort(PortUse use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
-			CallMetrics calls, MemoryBudget memory, Holdings holdings) {
+			CallMetrics calls, Http2Memory memory, Holdings holdings) {
 		this.holdings = holdings;
 		this.use = use;
 		this.options = options;
@@ -118,15 +122,15 @@ public final class KvPort implements AutoCloseable {
 	 * them.
 	 * @param options the addresses and the limits
 	 * @param routes the HTTP routes
+	 * @param plan the memory of the server
 	 * @return the port, without gRPC services
 	 */
-	public static KvPort forPeers(PortOptions options, HttpRoutes routes) {
+	public static KvPort forPeers(PortOptions options, HttpRoutes routes, MemoryPlan plan) {
 		int connections = options.limits().maxConnections();
 		// Both ports together must leave files for the store.
 		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
-		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false),
-				new MemoryBudget(Runtime.getRuntime().maxMemory() / 32),
-				new Holdings(openBytesMax() / 2, connectionsMax, () -> true));
+		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
+				new Holdings(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
 	}
 
 	/**
@@ -150,32 +154,10 @@ public final class KvPort implements AutoCloseable {
 				&& method.getFullMethodName().startsWith("etcdserverpb.");
 	}
 
-	/** Creates a memory budget with the size that the options define. */
-	public static MemoryBudget memory(PortOptions options) {
-		long configured = options.limits().maxBufferedBytes();
-		return new MemoryBudget((configured > 0) ? configured : Runtime.getRuntime().maxMemory() / 4);
-	}
-
-	/**
-	 * Creates the limit for what clients keep open.
-	 * @param options the limit for connections
-	 * @param loginRequired whether authentication is enabled now
-	 * @return the limit
-	 */
-	public static Holdings holdings(PortOptions options, BooleanSupplier loginRequired) {
-		return new Holdings(openBytesMax(), options.limits().maxConnections(), loginRequired);
-	}
-
-	/** All limits must also fit into a small heap when they are reached at once. */
-	private static long openBytesMax() {
-		long heapBytes = Runtime.getRuntime().maxMemory();
-		return Math.max(heapBytes / 8, (heapBytes - IDLE_BYTES) / 4);
-	}
-
-	/** Clients receive more than they send, and members the other way round. */
-	private Http2Memory http2Memory() {
-		long responseBytes = this.memory.bytesMax();
-		return new Http2Memory(this.memory, (this.use == PortUse.PEERS) ? 2 * responseBytes : responseBytes / 4);
+	/** Returns the memory that is in use. Any thread; does not block. */
+	public Usage usage() {
+		return new Usage(this.memory.budget().bytes(),
+				this.memory.requests().bytes() + this.memory.strangerRequests().bytes(), this.holdings.bytes());
 	}
 
 	/**
@@ -254,7 +236,7 @@ public final class KvPort implements AutoCloseable {
 		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
 				set.limits().maxConcurrentStreams(), set.limits().maxResets(), set.keepalive().minTime().toNanos(),
 				set.keepalive().permitWithoutStream(), set.keepalive().interval().toNanos(),
-				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), http2Memory());
+				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), this.memory);
 	}
 
 	private @Nullable PortTls tls() {
@@ -411,6 +393,17 @@ public final class KvPort implements AutoCloseable {
 			throw new IllegalStateException("The port is not open");
 		}
 		return current;
+	}
+
+	/**
+	 * The memory that a port uses.
+	 *
+	 * @param responseBytes for responses
+	 * @param requestBytes for large requests
+	 * @param openBytes for what its clients keep open
+	 */
+	public record Usage(long responseBytes, long requestBytes, long openBytes) {
+
 	}
 
 	/**

@@ -51,9 +51,6 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private static final Status EVICTED = Status.UNAVAILABLE
 		.withDescription("kvserver: open connections, calls and watchers take too much memory");
 
-	/** A request is refused if its objects need more, without its keys and values. */
-	private static final long OBJECT_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 16, 128 << 20);
-
 	private static final Status NO_REQUEST = Status.INTERNAL
 		.withDescription("cardinality violation: received no request message from non-client-streaming RPC");
 
@@ -441,7 +438,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			return true;
 		}
 		long objectBytes = this.method.objectBytes(this.reader);
-		if (objectBytes > OBJECT_BYTES_MAX) {
+		if (objectBytes > connection().shared().objectBytesMax()) {
 			refuse(EtcdError.REQUEST_TOO_LARGE.status());
 			return true;
 		}

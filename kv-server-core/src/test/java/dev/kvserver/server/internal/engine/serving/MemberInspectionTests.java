@@ -57,14 +57,17 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.support.loop.ManualClock;
+import dev.kvserver.server.internal.support.memory.Holdings;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
 import dev.kvserver.server.options.DeclaredUser;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.RequestLogOptions;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -109,8 +112,9 @@ class MemberInspectionTests {
 		List<ServerInterceptor> interceptors = Services.interceptors(options, this.engine, List.of(),
 				(call, headers) -> headers.get(USER), null);
 		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of()),
-				KvPort.intercept(services, interceptors), new CallMetrics(false), this.engine.memory(),
-				KvPort.holdings(Loopback.PORT, () -> true));
+				KvPort.intercept(services, interceptors), new CallMetrics(false),
+				Http2Memory.ofClients(MemoryPlan.of(options), this.engine.memory()),
+				new Holdings(1 << 30, 0, () -> true));
 		this.port.start();
 		this.channel = NettyChannelBuilder.forAddress(this.port.addresses().get(0))
 			.usePlaintext()

@@ -8,7 +8,6 @@ import java.util.function.IntFunction;
 
 import com.google.protobuf.ByteString;
 
-import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
@@ -23,6 +22,7 @@ import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
 
 /**
  * Applies entries without callers and without admission, as a follower or a replay does.
@@ -41,9 +41,9 @@ final class AppliedState {
 		this.store = MvccStore.open(storage, new MvccOptions(0, 1_000), background, null);
 		this.loop = new ApplyLoop(
 				ReplicatedState.load(storage, this.store, this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"),
-						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))),
+						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))),
 				1, 2);
-		this.loop.reportTo(BackupJournal.open(storage, this.store, 0, Clock.system()));
+		this.loop.reportTo(BackupJournal.open(storage, this.store, KvServerOptions.builder().build()));
 	}
 
 	MvccStore store() {

@@ -102,9 +102,10 @@ class ReplicatedApplyTests {
 
 	private static ApplyLoop loop(Storage storage, Membership membership) {
 		long memberId = membership.memberId();
-		return new ApplyLoop(ReplicatedState.load(storage, MvccStore.open(storage, MvccOptions.defaults()),
-				new Lessor(memberId), membership, new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 1,
-				memberId);
+		return new ApplyLoop(
+				ReplicatedState.load(storage, MvccStore.open(storage, MvccOptions.defaults()), new Lessor(memberId),
+						membership, new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))),
+				1, memberId);
 	}
 
 	private static List<String> stateAfter(List<InternalRaftRequest> requests, long memberId) {

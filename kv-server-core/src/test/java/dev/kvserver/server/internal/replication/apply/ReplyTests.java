@@ -56,7 +56,7 @@ class ReplyTests {
 
 	private final ApplyLoop loop = new ApplyLoop(ReplicatedState.load(this.storage, this.store, new Lessor(2),
 			Membership.load(this.storage, 2, List.of(), "3.7.0"),
-			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 1, 2);
+			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))), 1, 2);
 
 	@Test
 	void requestIsAppliedIfItsResponseIsTooLarge() {

@@ -72,7 +72,7 @@ class AuthInterceptorTests {
 
 	private static final long APPLIED = 100;
 
-	private final AuthStore auth = new AuthStore(new SimpleTokens(300));
+	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000));
 
 	private final WriteBatch batch = new MemoryStorage().newBatch();
 
@@ -119,7 +119,7 @@ class AuthInterceptorTests {
 				new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready), this.auth,
 				new ReadBarrier(waiting::add), () -> APPLIED);
 		CompletionStage<HttpReply> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
-				new GatewayJobs(Runnable::run, new MemoryBudget(100)))
+				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/range")
 			.handler()
 			.handle(new HttpQuery("POST", "/v3/kv/range", Map.of(),
@@ -133,14 +133,14 @@ class AuthInterceptorTests {
 	/** For example, a member of the previous version has let a client disable it. */
 	@Test
 	void noCallPassesWhileDeclaredAuthIsDisabled() throws Exception {
-		assertThat(call(new AuthStore(new SimpleTokens(300), true), KVGrpc.getRangeMethod(), "k"))
+		assertThat(call(new AuthStore(new SimpleTokens(300, 1_000), true), KVGrpc.getRangeMethod(), "k"))
 			.isEqualTo("etcdserver: no leader");
 	}
 
 	@Test
 	void aWriteOfTheApplicationIsPermittedIfAuthIsEnabledBeforeItIsApplied() {
 		List<InternalRaftRequest> proposed = new ArrayList<>();
-		new Access(new AuthStore(new SimpleTokens(300))).propose((request, completion) -> proposed.add(request),
+		new Access(new AuthStore(new SimpleTokens(300, 1_000))).propose((request, completion) -> proposed.add(request),
 				Credentials.EMBEDDER, InternalRaftRequest.newBuilder(), new FutureCompletion<>(RangeResponse.class));
 		RequestHeader header = proposed.get(0).getHeader();
 		assertThat(this.auth.state().isAdmin(new AuthInfo(header.getUsername(), header.getAuthRevision()))).isTrue();

@@ -196,8 +196,8 @@ class KvRequestsTests {
 				new ReadBarrier(ReadBarrier.Reader::ready),
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
-				}, new HeapQuota()), readers, new MemoryBudget(1 << 30),
-				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))));
+				}, new HeapQuota(1 << 30)), readers, new MemoryBudget(1 << 30),
+				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))));
 	}
 
 	private static byte[] bytes(String text) {

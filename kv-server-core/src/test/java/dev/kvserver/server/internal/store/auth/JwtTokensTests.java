@@ -138,7 +138,7 @@ class JwtTokensTests {
 	void keysAreNotPartOfToString() throws Exception {
 		Path secret = Files.writeString(this.directory.resolve("secret"), "topsecret");
 		AuthOptions options = options("sign-method=HS256", "priv-key=" + secret);
-		assertThat(options + " " + TokenProvider.of(options, this.now::get)).doesNotContain("topsecret");
+		assertThat(options + " " + TokenProvider.of(options, 1 << 20, this.now::get)).doesNotContain("topsecret");
 		assertThat(Credentials.of("topsecret", null)).asString().doesNotContain("topsecret");
 	}
 
@@ -155,7 +155,7 @@ class JwtTokensTests {
 	}
 
 	private TokenProvider provider(String... parts) {
-		return TokenProvider.of(options(parts), this.now::get);
+		return TokenProvider.of(options(parts), 1 << 20, this.now::get);
 	}
 
 	private static AuthOptions options(String... parts) {

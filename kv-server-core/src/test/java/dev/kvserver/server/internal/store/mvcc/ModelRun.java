@@ -102,7 +102,7 @@ final class ModelRun {
 		lessor.publish();
 		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, this.store, lessor,
 				Membership.load(this.storage, 0, List.of(), "3.7.0"),
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0))), 0, 0);
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))), 0, 0);
 		made.publishTo(this.checks);
 		return made;
 	}

@@ -65,7 +65,7 @@ class GatewayCallTests {
 			}
 		};
 		HttpHandler put = new GatewayRoutes(List.of(slow.bindService()), List.of(), 1 << 20,
-				new GatewayJobs(Runnable::run, new MemoryBudget(80_000)))
+				new GatewayJobs(Runnable::run, new MemoryBudget(80_000), 1 << 30, 30_000))
 			.find("POST", "/v3/kv/put")
 			.handler();
 		HttpQuery query = new HttpQuery("POST", "/v3/kv/put", Map.of(), Map.of("grpc-timeout", List.of("20m")),
@@ -163,7 +163,7 @@ class GatewayCallTests {
 
 	private static HttpReply send(BindableService lease, String path, String body, Executor jobs) throws Exception {
 		GatewayRoutes routes = new GatewayRoutes(List.of(new FailingKv().bindService(), lease.bindService()), List.of(),
-				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30)));
+				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		return routes.find("POST", path)
 			.handler()
 			.handle(new HttpQuery("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))

@@ -138,7 +138,7 @@ class GatewayStreamingTests {
 		SilentLease lease = new SilentLease();
 		ExecutorService jobs = Executors.newSingleThreadExecutor();
 		GatewayRoutes routes = new GatewayRoutes(List.of(lease.bindService()), List.of(), 1 << 20,
-				new GatewayJobs(jobs, new MemoryBudget(1 << 30)));
+				new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		try (KvPort port = new KvPort(Loopback.PORT, List.of(), new HttpRoutes(List.of(), List.of(routes)),
 				List.of())) {
 			port.start();

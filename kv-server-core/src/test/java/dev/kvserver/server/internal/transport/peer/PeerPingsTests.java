@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.transport.peer;
 import java.time.Duration;
 
 import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PortOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +23,10 @@ class PeerPingsTests {
 	void aReplicaThatHasVanishedIsNoticedWithinTwoMinutes(int configuredHours) {
 		KeepaliveOptions configured = KeepaliveOptions.DEFAULTS.withInterval(Duration.ofHours(configuredHours));
 
-		KeepaliveOptions used = PeerPort.adjust(PortOptions.builder().keepalive(configured).build()).keepalive();
+		KeepaliveOptions used = PeerPort
+			.adjust(PortOptions.builder().keepalive(configured).build(),
+					MemoryPlan.of(KvServerOptions.builder().build()))
+			.keepalive();
 
 		assertThat(used.interval()).isPositive();
 		assertThat(used.interval().plus(used.timeout())).isLessThan(Duration.ofMinutes(2));

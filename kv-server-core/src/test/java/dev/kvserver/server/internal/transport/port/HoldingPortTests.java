@@ -33,7 +33,9 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.GatewayRoutes;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -93,7 +95,8 @@ class HoldingPortTests {
 		interceptors.add(0, new LargeCalls());
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
 		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway)),
-				KvPort.intercept(services, interceptors), new CallMetrics(false), this.engine.memory(), this.holdings);
+				KvPort.intercept(services, interceptors), new CallMetrics(false),
+				Http2Memory.ofClients(MemoryPlan.of(this.options), this.engine.memory()), this.holdings);
 		opened.start();
 		return opened;
 	}

@@ -35,6 +35,7 @@ import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.TestHealth;
 import dev.kvserver.server.internal.transport.http.VersionRoute;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.options.PortOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -89,12 +90,14 @@ final class OpenPort implements AutoCloseable {
 
 		PortOptions.Builder builder = PortOptions.builder().addresses(List.of(loopback()));
 		PortOptions built = options.apply(builder).build();
-		this.memory = KvPort.memory(built);
+		long configured = built.limits().maxBufferedBytes();
+		this.memory = new MemoryBudget((configured > 0) ? configured : 1 << 30);
 		this.holdings = new Holdings(keptBytesMax, built.limits().maxConnections(), () -> false);
-		this.port = new KvPort(
-				built, routes(), List.of(this.health.bindService(), this.services.definition(),
-						new WaitingKv().bindService(), new SilentWatch().bindService()),
-				new CallMetrics(false), this.memory, this.holdings);
+		this.port = new KvPort(built, routes(),
+				List.of(this.health.bindService(), this.services.definition(), new WaitingKv().bindService(),
+						new SilentWatch().bindService()),
+				new CallMetrics(false), new Http2Memory(this.memory, this.memory.bytesMax() / 4, 128 << 20),
+				this.holdings);
 		this.port.start();
 	}
 

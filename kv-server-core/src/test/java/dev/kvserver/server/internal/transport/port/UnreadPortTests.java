@@ -46,7 +46,7 @@ class UnreadPortTests {
 	private static final byte[] REQUEST = RangeRequest.newBuilder().setKey(KEY).build().toByteArray();
 
 	private final KvServer server = KvServer.open(KvServerOptions.builder()
-		.store(StoreOptions.DEFAULTS.withValueCacheBytes(1L << 30).withBlockCacheBytes(0))
+		.store(StoreOptions.DEFAULTS.withBlockCacheBytes(0))
 		.port(Loopback.port().limits(PortLimits.DEFAULTS.withMaxBufferedBytes(8 * VALUE_BYTES)).build())
 		.build());
 

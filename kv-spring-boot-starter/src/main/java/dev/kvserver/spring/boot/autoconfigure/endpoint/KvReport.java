@@ -11,6 +11,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param leases number of leases
  * @param watches streams and watchers
  * @param space used space, and a forecast
+ * @param memory the memory plan and its use
  * @param backup state of the backups, {@code null} if this replica makes none
  * @param coordination locks, roles and services of this instance, {@code null} without a
  * client
@@ -35,23 +37,24 @@ import org.jspecify.annotations.Nullable;
  * @param interceptors names of the interceptors of the client port, in their order
  */
 public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow> members, List<Alarm> alarms,
-		int leases, Watches watches, Space space, @Nullable KvBackupStatus backup,
+		int leases, Watches watches, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
 		@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
 		List<String> interceptors) {
 
 	private static final int KEY_CHARACTERS_MAX = 100;
 
 	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			List<SlowWatcher> slowest, Space space, @Nullable KvBackupStatus backup, Application application) {
+			List<SlowWatcher> slowest, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
+			Application application) {
 		return new KvReport(Status.of(status, health), Cluster.of(cluster),
 				status.members().stream().map((member) -> MemberRow.of(member, status, cluster)).toList(),
 				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
-				backup, application.coordination(), application.refusals(), application.interceptors());
+				memory, backup, application.coordination(), application.refusals(), application.interceptors());
 	}
 
 	/** Returns the report of a replica that has no data, or cannot read it. */
 	static KvReport withoutData(KvServerOptions options, KvServerHealth health, @Nullable KvClusterStatus cluster,
-			Application application) {
+			KvMemoryStatus memory, Application application) {
 		long leaderId = (cluster != null) ? cluster.leaderId() : 0;
 		Status status = new Status(health.up() && leaderId != 0, health.reason().isEmpty() ? null : health.reason(),
 				options.name(), options.version(), hex((cluster != null) ? cluster.clusterId() : 0), null,
@@ -59,7 +62,7 @@ public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow>
 		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
 		return new KvReport(status, Cluster.of(cluster),
 				members.stream().map((member) -> MemberRow.of(member, leaderId)).toList(), List.of(), 0,
-				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), null,
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), memory, null,
 				application.coordination(), application.refusals(), application.interceptors());
 	}
 

@@ -62,8 +62,8 @@ public final class KvServerEndpoint {
 				this.interceptors.get());
 		return (status != null)
 				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
-						this.server.backupStatus(), application)
-				: KvReport.withoutData(this.server.options(), health, cluster, application);
+						this.server.memory(), this.server.backupStatus(), application)
+				: KvReport.withoutData(this.server.options(), health, cluster, this.server.memory(), application);
 	}
 
 	/** Returns {@code null} on a replica without a member. */

@@ -25,6 +25,7 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.StoreOptions;
@@ -35,7 +36,8 @@ import org.springframework.util.FileSystemUtils;
 /**
  * A cluster of several servers in this JVM, to test an application while members are
  * stopped or disconnected. Requires the dependency {@code kv-server-raft}. The data is in
- * a temporary directory, and the servers use the system clock.
+ * a temporary directory, and the servers use the system clock. They divide half of the
+ * heap, but each gets at least {@link MemoryPlan#SMALL_BYTES}.
  * <p>
  * Members are numbered from 0. Not thread-safe. Methods that change or wait for members
  * block.
@@ -60,6 +62,8 @@ public final class KvTestCluster implements AutoCloseable {
 
 	private final AuthOptions auth;
 
+	private final long memberBytes;
+
 	private final Map<String, List<String>> peerUrls = new TreeMap<>();
 
 	private final List<Integer> clientPorts = new ArrayList<>();
@@ -73,7 +77,8 @@ public final class KvTestCluster implements AutoCloseable {
 	private Runnable afterReset = () -> {
 	};
 
-	private KvTestCluster(Path directory, int members, AuthOptions auth) throws IOException {
+	private KvTestCluster(Path directory, int members, AuthOptions auth, long memoryBytes) throws IOException {
+		this.memberBytes = Math.max(MemoryPlan.SMALL_BYTES, memoryBytes / Math.max(1, members));
 		this.auth = auth;
 		this.directory = directory;
 		for (int i = 0; i < members; i++) {
@@ -99,8 +104,14 @@ public final class KvTestCluster implements AutoCloseable {
 	 * @return the cluster, to be closed by the caller
 	 */
 	public static KvTestCluster start(int members, AuthOptions auth) {
+		return start(members, auth, MemoryPlan.inApplication(MemoryPlan.heapBytes()));
+	}
+
+	/** Starts a cluster whose members divide so many bytes of the heap. */
+	static KvTestCluster start(int members, AuthOptions auth, long memoryBytes) {
 		try {
-			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth);
+			KvTestCluster cluster = new KvTestCluster(Files.createTempDirectory("kv-test-cluster"), members, auth,
+					memoryBytes);
 			try {
 				for (int i = 0; i < members; i++) {
 					cluster.restart(i);
@@ -236,6 +247,7 @@ public final class KvTestCluster implements AutoCloseable {
 		KvServer server = KvServer.open(KvServerOptions.builder()
 			.name(name(member))
 			.auth(this.auth)
+			.memoryBytes(this.memberBytes)
 			.port(port(this.clientPorts.get(member)))
 			.store(StoreOptions.DEFAULTS.withDirectories(this.directory.resolve(name(member)), null))
 			.cluster(new ClusterOptions(urls, "kv-test-cluster", port(peerPort), peers))

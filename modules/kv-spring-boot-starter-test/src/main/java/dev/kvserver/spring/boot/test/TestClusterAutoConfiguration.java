@@ -6,6 +6,8 @@ import java.util.UUID;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredUser;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
@@ -19,6 +21,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
+import org.springframework.util.unit.DataSize;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for {@link KvTestCluster}, only with
@@ -43,10 +46,23 @@ public final class TestClusterAutoConfiguration {
 			.bindOrCreate("kv.server.auth", AuthProperties.class)
 			.declaration();
 		DeclaredUser application = new DeclaredUser(this.password, null, Set.of(AuthDeclaration.ROOT));
-		KvTestCluster cluster = KvTestCluster.start(members, AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
-			.withDeclaration((declared != null) ? declared.withUser(USER, application) : null));
+		KvTestCluster cluster = KvTestCluster.start(members,
+				AuthOptions.DEFAULTS.withBcryptCost(BCRYPT_COST_MIN)
+					.withDeclaration((declared != null) ? declared.withUser(USER, application) : null),
+				memoryBytes(environment));
 		cluster.afterReset(() -> states.forEach(KvLocalState::discardLocalState));
 		return cluster;
+	}
+
+	/** The members divide the memory that one server would have. */
+	private static long memoryBytes(Environment environment) {
+		KvServerOptions.Builder builder = KvServerOptions.builder();
+		Binder.get(environment)
+			.bind("kv.server.memory", DataSize.class)
+			.ifBound((size) -> builder.memoryBytes(size.toBytes()));
+		KvServerOptions options = builder.build();
+		MemoryPlan.check(options, "'kv.server.memory'", "", "");
+		return options.memoryBytes();
 	}
 
 	@Bean

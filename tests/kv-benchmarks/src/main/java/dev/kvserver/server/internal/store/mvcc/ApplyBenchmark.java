@@ -105,7 +105,7 @@ public class ApplyBenchmark {
 		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000));
 		ReplicatedState state = ReplicatedState.load(made, this.store, new Lessor(2),
 				Membership.load(made, 1, List.of(), "3.7.0"),
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, () -> 0)));
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0)));
 		this.loop = new ApplyLoop(state, 1, 1);
 		for (int i = 0; i < BenchmarkKeys.COUNT; i += BATCH) {
 			List<LogEntry> batch = new ArrayList<>();
