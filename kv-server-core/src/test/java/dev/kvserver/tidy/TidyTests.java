@@ -64,6 +64,24 @@ class TidyTests {
 			.doesNotHaveDuplicates();
 	}
 
+	/** A limit that takes its own share of the heap would be missing in the plan. */
+	@Test
+	void onlyTheMemoryPlanDerivesLimitsFromTheHeap() throws IOException {
+		assertThat(classesOfTheProductWith("\\bmaxMemory\\b")).containsOnly("MemoryPlan", "JvmMetrics");
+		assertThat(classesOfTheProductWith("(?<!inApplication\\(|inOwnProcess\\()MemoryPlan(\\.|::)heapBytes"))
+			.as("they only report it")
+			.containsOnly("MemberInspection", "MemoryUse");
+	}
+
+	private static List<String> classesOfTheProductWith(String regex) throws IOException {
+		Pattern pattern = Pattern.compile(regex);
+		return SourceFile.ofRepository()
+			.stream()
+			.filter((file) -> file.path().contains("/src/main/java/") && pattern.matcher(file.text()).find())
+			.map((file) -> file.path().replaceAll(".*/|\\.java", ""))
+			.toList();
+	}
+
 	@Test
 	void methodLongerThanItsLimitIsFound() throws IOException {
 		int body = JavaRules.LINES_PER_METHOD_MAX - 1;

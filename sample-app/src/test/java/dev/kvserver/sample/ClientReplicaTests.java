@@ -18,6 +18,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
@@ -117,6 +118,7 @@ class ClientReplicaTests {
 			.containsAllEntriesOf(Map.of("role", role, "leader", leader, "failuresTolerated", 0));
 		KvReport report = replica.getBean(KvServerEndpoint.class).kv();
 		assertThat(report.status().up()).isTrue();
+		assertThat(report.memory().shares()).extracting(KvMemoryStatus.Share::name).contains("responses", "peer-open");
 		assertThat(report.cluster()).isEqualTo(new KvReport.Cluster(role, 0, true, List.of()));
 		assertThat(report.members()).singleElement().satisfies((member) -> {
 			assertThat(member.name()).isEqualTo("a");

@@ -11,8 +11,10 @@ import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Values of flags that have a special meaning in etcd. */
 class ServerOptionsTests {
@@ -53,6 +55,18 @@ class ServerOptionsTests {
 		assertThat(options().compaction()).isEqualTo(implied).isNotEqualTo(never);
 		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
 		assertThat(options().compaction()).isEqualTo(never);
+	}
+
+	@Test
+	void memoryIsMostOfTheHeapAndHasToFit() throws FlagException {
+		assertThat(options().memoryBytes()).isGreaterThan(MemoryPlan.heapBytes() / 4 * 3);
+		this.values.set(EtcdFlag.MEMORY_BYTES, "100000000");
+		assertThat(options().memoryBytes()).isEqualTo(100_000_000);
+		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "20000000");
+		assertThatExceptionOfType(FlagException.class).isThrownBy(this::options)
+			.withMessageContainingAll("Set --memory-bytes to at least", "or lower --max-request-bytes");
+		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "3000000");
+		assertThat(options().memoryBytes()).isEqualTo(100_000_000);
 	}
 
 	private KvServerOptions options() throws FlagException {

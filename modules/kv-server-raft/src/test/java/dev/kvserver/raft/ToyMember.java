@@ -46,6 +46,8 @@ final class ToyMember implements AutoCloseable {
 
 	static final int HEARTBEAT_MILLIS = 25;
 
+	static final int MEMORY_BYTES = 16 << 20;
+
 	/** An address without a server. */
 	private static final String NOWHERE = "http://127.0.0.1:1";
 
@@ -156,7 +158,7 @@ final class ToyMember implements AutoCloseable {
 		this.state = opened;
 		Consensus next = this.provider.open(new ClusterMember(this.identity, "3.7.0", options, null, files, snapshots,
 				new ProgressFiles(List.of(this.directory.resolve("progress")), this.identity, List.of(), () -> {
-				}), this.disk.disk(), LogLimits.DEFAULTS, 256 << 20, this.cluster::nanoTime), opened);
+				}), this.disk.disk(), LogLimits.DEFAULTS, MEMORY_BYTES, this.cluster::nanoTime), opened);
 		this.consensus = next;
 		next.start();
 	}

@@ -11,6 +11,8 @@ import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KeepaliveOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -89,6 +91,18 @@ class KvServerAutoConfigurationTests {
 				.rootCause()
 				.isInstanceOfSatisfying(InvalidConfigurationPropertyValueException.class,
 						(ex) -> assertThat(ex.getName()).isEqualTo("kv.server.grpc.max-txn-ops")));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "memory=100TB, Set 'kv.server.memory' to at most", "memory=1MB, Set 'kv.server.memory' to at least",
+			"grpc.max-buffered-size=90MB, or lower 'kv.server.grpc.max-buffered-size'",
+			"grpc.max-request-size=20MB, or lower 'kv.server.grpc.max-request-size'" })
+	void memoryThatDoesNotFitFailsTheStart(String property, String remedy) {
+		this.contextRunner.withPropertyValues("kv.server.memory=100MB", "kv.server." + property)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.isInstanceOf(InvalidConfigurationPropertyValueException.class)
+				.hasMessageContaining(remedy));
 	}
 
 	@Test

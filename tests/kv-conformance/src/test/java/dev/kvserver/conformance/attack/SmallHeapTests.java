@@ -86,7 +86,7 @@ class SmallHeapTests {
 
 	@Test
 	void keysAreRefusedBeforeTheyFillTheHeap() {
-		try (OursProcess own = server("64m")) {
+		try (OursProcess own = server("104m")) {
 			own.start();
 			long keys = fillUp(own);
 			own.kill();
@@ -219,7 +219,7 @@ class SmallHeapTests {
 	void responsesNeverFillTheHeap() {
 		try (Connection connection = new Connection(this.server.port())) {
 			long keys = fill(connection, 40_000, ByteString.copyFrom(new byte[1_000]));
-			RangeRequest most = all().setLimit(20_000).build();
+			RangeRequest most = all().setLimit(12_000).build();
 			List<CompletableFuture<Outcome>> reads = IntStream.range(0, 4)
 				.mapToObj((i) -> connection.start(Call.of(KVGrpc.getRangeMethod(), most)))
 				.toList();
@@ -270,7 +270,7 @@ class SmallHeapTests {
 				watch.create(WatchCreateRequest.newBuilder().setKey(own).build());
 			}
 			assertThat(watch.await((response) -> response.getCreated(), 94, Duration.ofSeconds(60))).isNotNull();
-			assertThat(watch.take((response) -> response.getCanceled())).hasSize(87)
+			assertThat(watch.take((response) -> response.getCanceled())).hasSize(90)
 				.allMatch((response) -> response.getCancelReason()
 					.equals("kvserver: the watches of this stream would take too much memory"));
 			PutRequest put = put("watched", ByteString.EMPTY).getRequestPut();
@@ -310,7 +310,7 @@ class SmallHeapTests {
 
 	private static void assertTooLarge(Outcome outcome) {
 		assertThat(outcome.code()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-		assertThat(outcome.text()).contains("more than the 32.0 MB");
+		assertThat(outcome.text()).contains("more than the 20.3 MB");
 	}
 
 	private static long delete(Connection connection, String prefix) {

@@ -64,9 +64,9 @@ class V2MemoryTests {
 		// What a refresh does, without a response that would have to wait for memory.
 		flood("ignore_value", () -> send("POST /v3/kv/put", "{\"key\":\"b2xkL2QvMg==\",\"ignore_value\":true}"));
 		// This takes the whole budget, so nothing has leaked.
-		put(8, 23);
+		put(8, 15);
 		try (InputStream body = open("/d")) {
-			assertThat(body.transferTo(OutputStream.nullOutputStream())).isGreaterThan(23 * 6L * (1 << 20));
+			assertThat(body.transferTo(OutputStream.nullOutputStream())).isGreaterThan(15 * 6L * (1 << 20));
 		}
 		try (Socket stalled = send("GET /d", "")) {
 			assertThat(stalled.getInputStream().read()).isEqualTo('H');
@@ -74,7 +74,7 @@ class V2MemoryTests {
 			byte[] cut = stalled.getInputStream().readAllBytes();
 			assertThat(new String(cut, cut.length - 7, 7, UTF_8)).as("no last chunk").isNotEqualTo("\r\n0\r\n\r\n");
 		}
-		put(23, 30);
+		put(15, 20);
 		assertThat(status("GET /d", "")).isEqualTo("500");
 	}
 

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
@@ -57,6 +58,23 @@ class KvEndpointAutoConfigurationTests {
 					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
 			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
 				.containsExactly("read-only", "audit"));
+	}
+
+	@Test
+	void reportHasTheMemoryPlanAndItsUse() {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv", "kv.server.memory=100MB")
+			.run((context) -> {
+				context.getBean(KvServer.class)
+					.store()
+					.put("key", ByteString.copyFrom(new byte[1 << 20]), Duration.ofMinutes(1));
+				KvMemoryStatus memory = context.getBean(KvServerEndpoint.class).kv().memory();
+				assertThat(memory.total()).isEqualTo(100 << 20);
+				assertThat(memory.shares()).extracting(KvMemoryStatus.Share::name)
+					.startsWith("data", "responses")
+					.doesNotContain("replication");
+				assertThat(memory.shares().get(0).used()).isBetween(1L << 20, 3L << 20);
+				assertThat(memory.shares().get(1).limit()).isEqualTo(20 << 20);
+			});
 	}
 
 	@Test

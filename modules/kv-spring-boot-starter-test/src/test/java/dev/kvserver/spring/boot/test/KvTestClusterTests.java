@@ -5,16 +5,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvHold;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.options.AuthOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.support.GenericApplicationContext;
 
+import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -60,6 +63,29 @@ class KvTestClusterTests {
 					}
 					assertThat(leadership.isHeld()).as("election %d of %s", i, candidate).isTrue();
 				}
+			}
+		}
+	}
+
+	@Test
+	void membersDivideTheMemoryAndStillTakeTheLargestRequests() {
+		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 150 << 20);
+				GrpcKvStore store = GrpcKvStore.builder(cluster.endpoints()).build()) {
+			assertThat(cluster.server(0).memory().total()).isEqualTo(50 << 20);
+			ByteString value = ByteString.copyFrom(new byte[1_570_000]);
+			PutRequest put = PutRequest.newBuilder()
+				.setKey(ByteString.copyFromUtf8("key"))
+				.setValue(value)
+				.setPrevKv(true)
+				.build();
+			for (int i = 0; i < 6; i++) {
+				// A busy machine can change the leader.
+				await("a previous value").ignoreExceptions()
+					.until(() -> store.put(put).join().getPrevKv().getValue().equals(value));
+			}
+			for (int member = 0; member < 3; member++) {
+				KvStore own = cluster.server(member).store();
+				await("the value").ignoreExceptions().until(() -> value.equals(own.get("key", TIMEOUT)));
 			}
 		}
 	}
