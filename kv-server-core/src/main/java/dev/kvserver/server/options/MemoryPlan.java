@@ -16,7 +16,7 @@ import com.google.common.primitives.Longs;
 public final class MemoryPlan {
 
 	/** Enough for a member of a cluster with little data, and etcd's size of requests. */
-	public static final long SMALL_BYTES = 48 << 20;
+	public static final long SMALL_BYTES = 52 << 20;
 
 	private static final long MEGABYTE = 1 << 20;
 
@@ -140,7 +140,7 @@ public final class MemoryPlan {
 			case PEER_REQUESTS -> this.peers ? percent(1.5, request, 64) : 0;
 			case PEER_OPEN ->
 				this.peers ? percent(this.forwarding ? 6 : 2, 4 * MEGABYTE, this.forwarding ? 512 : 96) : 0;
-			case REPLICATION -> this.peers ? percent(6, 2 * request, 256) : 0;
+			case REPLICATION -> this.peers ? percent(6, 4 * request, 256) : 0;
 			case RESERVE -> (bytes(MemoryShare.RESPONSES) + bytes(MemoryShare.REQUESTS)
 					+ bytes(MemoryShare.PEER_RESPONSES) + bytes(MemoryShare.PEER_REQUESTS)) / 4;
 		};

@@ -67,6 +67,13 @@ class MemoryPlanTests {
 	}
 
 	@Test
+	void forwardedWritesLeaveMemoryForTheirEntries() {
+		Http2Memory peers = Http2Memory.ofPeers(plan(member(true), MemoryPlan.SMALL_BYTES));
+		peers.requests().take(peers.requests().bytesMax());
+		assertThat(peers.messages().tryTake(peers.messages().bytesMax())).isTrue();
+	}
+
+	@Test
 	void memoryAboveTheHeapIsRefused() {
 		followAdvice(KvServerOptions.builder().memoryBytes(MemoryPlan.heapBytes()), "increase the heap (-Xmx)");
 		followAdvice(KvServerOptions.builder().memoryBytes(Long.MAX_VALUE), "increase the heap (-Xmx)");

@@ -8,12 +8,10 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import com.google.common.primitives.Longs;
 import dev.kvserver.raft.peer.PeerNodeOptions;
 import dev.kvserver.raft.peer.PeerRaftOptions;
 import dev.kvserver.raft.peer.PeerService;
 import dev.kvserver.raft.peer.Peers;
-import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.options.PeerOptions;
 
 /** The options of SOFAJRaft. Many of its defaults do not suit a database. */
@@ -41,8 +39,6 @@ final class JRaftOptions {
 	 */
 	private static final int READ_LAG = 10_000;
 
-	private static final int MESSAGE_BYTES_MIN = 32 << 10;
-
 	private static final int RESPONSE_THREADS = 6;
 
 	private JRaftOptions() {
@@ -59,8 +55,7 @@ final class JRaftOptions {
 		}
 	}
 
-	static PeerNodeOptions of(ClusterMember member, Peers peers, StateMachine state, List<PeerId> voters) {
-		PeerOptions options = member.peers();
+	static PeerNodeOptions of(PeerOptions options, Peers peers, StateMachine state, List<PeerId> voters) {
 		int electionMillis = (int) options.electionTimeout().toMillis();
 		PeerNodeOptions node = new PeerNodeOptions(peers);
 		node.setElectionTimeoutMs(electionMillis);
@@ -82,11 +77,11 @@ final class JRaftOptions {
 		node.setSharedStepDownTimer(true);
 		node.setSharedSnapshotTimer(true);
 		node.setSharedTimerPool(true);
-		node.setRaftOptions(raft(options, peers, electionMillis, member.sentBytes()));
+		node.setRaftOptions(raft(options, peers, electionMillis));
 		return node;
 	}
 
-	private static RaftOptions raft(PeerOptions options, Peers peers, int electionMillis, long sentBytes) {
+	private static RaftOptions raft(PeerOptions options, Peers peers, int electionMillis) {
 		RaftOptions raft = new PeerRaftOptions(peers);
 		raft.setSync(true);
 		// The log has checksums of its own, which cost a tenth of SOFAJRaft's.
@@ -103,10 +98,6 @@ final class JRaftOptions {
 		raft.setMaxEntriesSize(MESSAGE_ENTRIES);
 		// EntryMemory has this limit.
 		raft.setMaxLogsInMemoryBytes(-1);
-		// The messages to a member that catches up should fit into its part of the
-		// memory.
-		raft.setMaxBodySize((int) Longs.constrainToRange(sentBytes / 3 / MESSAGES_UNDER_WAY, MESSAGE_BYTES_MIN,
-				raft.getMaxBodySize()));
 		raft.setMaxReplicatorInflightMsgs(MESSAGES_UNDER_WAY);
 		return raft;
 	}

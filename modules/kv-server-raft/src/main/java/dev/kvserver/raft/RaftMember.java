@@ -147,7 +147,7 @@ final class RaftMember implements Consensus {
 		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
 				this.peers, this.progress, member.limits().batchBytesMax(), memory, blocking);
 		this.node = new JRaftNode(member.identity(),
-				JRaftOptions.of(member, this.peers, machine,
+				JRaftOptions.of(this.options, this.peers, machine,
 						this.options.existing() ? List.of() : MemberFiles.voters(state)),
 				files, memory, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();

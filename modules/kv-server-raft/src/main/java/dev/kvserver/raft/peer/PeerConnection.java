@@ -78,8 +78,8 @@ final class PeerConnection {
 		long id = this.lastId.incrementAndGet();
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
-		// A single message may exceed the limit, since it could never be sent otherwise.
-		if (lane == Lane.ENTRIES && before > 0 && before + message.length > this.peer.bytesMax().getAsLong()) {
+		// The last message may exceed the limit, or a large one could never be sent.
+		if (lane == Lane.ENTRIES && before > this.peer.bytesMax().getAsLong()) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
 			callback.failed(PeerException.unreachable("too many requests are pending"));

@@ -23,10 +23,14 @@ public final class PeerRaftOptions extends RaftOptions {
 		return super.getMaxElectionDelayMs() + this.peers.roundTripMillis();
 	}
 
-	/** One more for each millisecond, so that entries do not wait for responses. */
+	/**
+	 * One more for each millisecond, so that entries do not wait for responses, but no
+	 * more than fit into the memory. SOFAJRaft exceeds this number by one.
+	 */
 	@Override
 	public int getMaxReplicatorInflightMsgs() {
-		return super.getMaxReplicatorInflightMsgs() + Math.min(this.peers.roundTripMillis(), MORE_MESSAGES_MAX);
+		int wanted = super.getMaxReplicatorInflightMsgs() + Math.min(this.peers.roundTripMillis(), MORE_MESSAGES_MAX);
+		return (int) Math.max(1, Math.min(wanted, this.peers.messagesThatFit() - 1));
 	}
 
 }

@@ -87,6 +87,9 @@ final class PeerRpcClient implements RpcClient {
 			if (lane == Lane.CONTROL) {
 				all.heartbeat(link, append);
 			}
+			else {
+				all.sendingEntries(append.getData().size());
+			}
 		}
 		link.call(lane, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
 				new JRaftCallback(all, link, request, requests.callback(request, callback)));

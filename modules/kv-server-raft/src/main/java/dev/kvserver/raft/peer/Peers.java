@@ -85,6 +85,12 @@ public final class Peers implements Agent, AutoCloseable {
 	/** The number of connections that divide it, at least 1. */
 	private volatile long connected = 1;
 
+	/** SOFAJRaft always sends a second message before the first one has a response. */
+	private final long sentBytesMin;
+
+	/** Follows larger messages with entries at once, and smaller ones slowly. */
+	private volatile int messageBytes;
+
 	private volatile @Nullable PeerReceiver receiver;
 
 	/** Whether all connections are closed for a test. */
@@ -128,6 +134,7 @@ public final class Peers implements Agent, AutoCloseable {
 		this.credentials = new PeerCredentials(self.tls());
 		this.options = self.peers();
 		this.sentBytes = self.sentBytes();
+		this.sentBytesMin = 2L * self.limits().requestBytesMax();
 		this.electionNanos = this.options.electionTimeout().toNanos();
 		this.metrics = metrics;
 		this.notTaken = notTaken;
@@ -143,7 +150,8 @@ public final class Peers implements Agent, AutoCloseable {
 				(id) -> new PeerLink(new PeerLink.Settings(id, () -> this.urls.apply(id),
 						PeerMethods.headers(this.self, this.version, this.process, id), this.credentials, this.blocking,
 						this.electionNanos, this.notTaken, (reason) -> this.refusals.accept(id, reason),
-						() -> this.receiver, this.metrics.peer(id), () -> this.sentBytes / this.connected)));
+						() -> this.receiver, this.metrics.peer(id),
+						() -> Math.max(this.sentBytesMin, this.sentBytes / this.connected))));
 		if (this.closed) {
 			link.close();
 		}
@@ -175,6 +183,17 @@ public final class Peers implements Agent, AutoCloseable {
 	 */
 	public void committed(List<LogEntry> entries) {
 		this.notices.committed(entries);
+	}
+
+	/** Called before entries of this size are sent to a member. */
+	void sendingEntries(int bytes) {
+		int before = this.messageBytes;
+		this.messageBytes = Math.max(bytes, before - before / 16);
+	}
+
+	/** How many messages of the recent size fit into the memory for one member. */
+	long messagesThatFit() {
+		return this.sentBytes / this.connected / Math.max(1, this.messageBytes);
 	}
 
 	CommitNotices notices() {

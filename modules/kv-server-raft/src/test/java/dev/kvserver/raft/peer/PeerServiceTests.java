@@ -70,6 +70,18 @@ class PeerServiceTests {
 	}
 
 	@Test
+	void fewerLargeMessagesAreSentAtOnce() {
+		PeerRaftOptions options = new PeerRaftOptions(this.peers);
+		options.setMaxReplicatorInflightMsgs(16);
+		this.peers.sendingEntries(12 << 20);
+		assertThat(options.getMaxReplicatorInflightMsgs() + 1).as("in 96 MB").isEqualTo(8);
+		for (int i = 0; i < 20; i++) {
+			this.peers.sendingEntries(100);
+		}
+		assertThat(options.getMaxReplicatorInflightMsgs()).isEqualTo(16);
+	}
+
+	@Test
 	void memberOfAnEarlierVersionIsNotAskedToCallBack() {
 		open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
 

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.stream.Stream;
+
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
@@ -10,36 +12,59 @@ import dev.kvserver.server.options.MemoryShare;
  *
  * @param budget counts responses
  * @param requests counts large requests until they are processed
+ * @param messages counts the large messages of streams while they are received; can be
+ * the same as the former
  * @param strangerRequests the same for callers without a login, who must not delay users
  * @param objectBytesMax a request is refused if its objects need more, without its keys
  * and values
  */
-public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget strangerRequests,
-		long objectBytesMax) {
+public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget messages,
+		MemoryBudget strangerRequests, long objectBytesMax) {
 
 	private static final long OBJECT_BYTES_MAX = 128 << 20;
 
 	/**
-	 * Creates the shared memory.
+	 * Creates memory with one budget for requests and messages.
 	 * @param budget counts responses
 	 * @param requestBytes the limit for requests; those of strangers get a quarter of it
 	 * in addition
 	 * @param objectBytesMax the limit for the objects of one request
+	 * @return the memory
 	 */
-	public Http2Memory(MemoryBudget budget, long requestBytes, long objectBytesMax) {
-		this(budget, new MemoryBudget(Math.max(1, requestBytes)), new MemoryBudget(Math.max(1, requestBytes / 4)),
-				Math.min(objectBytesMax, OBJECT_BYTES_MAX));
+	public static Http2Memory of(MemoryBudget budget, long requestBytes, long objectBytesMax) {
+		MemoryBudget requests = limit(requestBytes);
+		return new Http2Memory(budget, requests, requests, limit(requestBytes / 4), objectBytesMax);
 	}
 
 	/** Creates the memory of the client port, whose services also count responses. */
 	public static Http2Memory ofClients(MemoryPlan plan, MemoryBudget responses) {
-		return new Http2Memory(responses, plan.bytes(MemoryShare.REQUESTS), plan.bytes(MemoryShare.PROPOSALS));
+		return of(responses, plan.bytes(MemoryShare.REQUESTS), objectLimit(plan));
 	}
 
-	/** Creates the memory of the peer port, which accepts the same requests. */
+	/**
+	 * Creates the memory of the peer port. A forwarded write waits for the message with
+	 * its entry, so it must not hold the memory for that.
+	 */
 	public static Http2Memory ofPeers(MemoryPlan plan) {
-		return new Http2Memory(new MemoryBudget(Math.max(1, plan.bytes(MemoryShare.PEER_RESPONSES))),
-				plan.bytes(MemoryShare.PEER_REQUESTS), plan.bytes(MemoryShare.PROPOSALS));
+		long bytes = plan.bytes(MemoryShare.PEER_REQUESTS);
+		return new Http2Memory(limit(plan.bytes(MemoryShare.PEER_RESPONSES)), limit(bytes / 2), limit(bytes / 2),
+				limit(bytes / 4), objectLimit(plan));
+	}
+
+	/** Returns what all large requests and messages use, in bytes. */
+	public long requestBytes() {
+		return Stream.of(this.requests, this.messages, this.strangerRequests)
+			.distinct()
+			.mapToLong(MemoryBudget::bytes)
+			.sum();
+	}
+
+	private static long objectLimit(MemoryPlan plan) {
+		return Math.min(plan.bytes(MemoryShare.PROPOSALS), OBJECT_BYTES_MAX);
+	}
+
+	private static MemoryBudget limit(long bytes) {
+		return new MemoryBudget(Math.max(1, bytes));
 	}
 
 }

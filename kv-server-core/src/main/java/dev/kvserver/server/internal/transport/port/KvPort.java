@@ -156,8 +156,7 @@ public final class KvPort implements AutoCloseable {
 
 	/** Returns the memory that is in use. Any thread; does not block. */
 	public Usage usage() {
-		return new Usage(this.memory.budget().bytes(),
-				this.memory.requests().bytes() + this.memory.strangerRequests().bytes(), this.holdings.bytes());
+		return new Usage(this.memory.budget().bytes(), this.memory.requestBytes(), this.holdings.bytes());
 	}
 
 	/**

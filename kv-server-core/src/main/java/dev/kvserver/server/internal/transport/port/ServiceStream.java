@@ -214,8 +214,8 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	private void reserve(long bytes) {
 		releaseNext();
 		Http2Memory shared = connection().shared();
-		this.nextMemory = new RequestMemory(holding().isStranger() ? shared.strangerRequests() : shared.requests(),
-				bytes);
+		MemoryBudget ofUsers = this.method.endsByItself() ? shared.requests() : shared.messages();
+		this.nextMemory = new RequestMemory(holding().isStranger() ? shared.strangerRequests() : ofUsers, bytes);
 		this.waitsForMemory = !this.nextMemory.reserve(() -> submit(this, 0));
 		if (!this.waitsForMemory && !this.reader.hasNext()) {
 			watchRequest();

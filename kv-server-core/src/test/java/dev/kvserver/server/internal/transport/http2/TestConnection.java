@@ -37,7 +37,7 @@ final class TestConnection {
 		this.channel.freezeTime();
 		long second = TimeUnit.SECONDS.toNanos(1);
 		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, 0, true, 0, second, second,
-				new Http2Memory(this.memory, this.memory.bytesMax(), MEMORY_BYTES));
+				Http2Memory.of(this.memory, this.memory.bytesMax(), MEMORY_BYTES));
 		this.connection = new Http2Connection(new Http2Worker(this.channel.eventLoop(), this.memory), limits,
 				(connection, id, head, timeout) -> {
 					TestStream stream = made.make(connection, id);

@@ -96,7 +96,7 @@ final class OpenPort implements AutoCloseable {
 		this.port = new KvPort(built, routes(),
 				List.of(this.health.bindService(), this.services.definition(), new WaitingKv().bindService(),
 						new SilentWatch().bindService()),
-				new CallMetrics(false), new Http2Memory(this.memory, this.memory.bytesMax() / 4, 128 << 20),
+				new CallMetrics(false), Http2Memory.of(this.memory, this.memory.bytesMax() / 4, 128 << 20),
 				this.holdings);
 		this.port.start();
 	}

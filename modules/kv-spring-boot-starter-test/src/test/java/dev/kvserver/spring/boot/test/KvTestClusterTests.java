@@ -69,9 +69,9 @@ class KvTestClusterTests {
 
 	@Test
 	void membersDivideTheMemoryAndStillTakeTheLargestRequests() {
-		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 150 << 20);
+		try (KvTestCluster cluster = KvTestCluster.start(3, AuthOptions.DEFAULTS, 159 << 20);
 				GrpcKvStore store = GrpcKvStore.builder(cluster.endpoints()).build()) {
-			assertThat(cluster.server(0).memory().total()).isEqualTo(50 << 20);
+			assertThat(cluster.server(0).memory().total()).isEqualTo(53 << 20);
 			ByteString value = ByteString.copyFrom(new byte[1_570_000]);
 			PutRequest put = PutRequest.newBuilder()
 				.setKey(ByteString.copyFromUtf8("key"))
