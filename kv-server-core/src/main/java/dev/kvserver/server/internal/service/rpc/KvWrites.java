@@ -12,7 +12,6 @@ import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.Credentials;
@@ -20,6 +19,8 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 
 import static java.util.Objects.requireNonNull;
 
@@ -74,7 +75,7 @@ final class KvWrites {
 		this.checks = new RequestChecks(options.maxTxnOps());
 		this.large = new LargeResponses(memory, readers);
 		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
-		this.window = new WriteWindow(quota, LogLimits.DEFAULTS.queueBytesMax());
+		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
 		this.valueBytesMax = options.port().limits().maxRequestBytes();
 		this.copiedBytesMax = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
 	}

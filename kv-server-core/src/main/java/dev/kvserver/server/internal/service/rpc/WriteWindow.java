@@ -14,7 +14,6 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
@@ -139,7 +138,7 @@ final class WriteWindow {
 		}
 
 		long memoryBytes() {
-			return OBJECT_BYTES + Holding.arrayBytes(this.request.getSerializedSize());
+			return OBJECT_BYTES + this.request.getSerializedSize();
 		}
 
 		void start() {

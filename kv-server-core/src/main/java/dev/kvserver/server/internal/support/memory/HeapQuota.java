@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of data that stays on the heap until clients delete it: the index of
- * all keys, data in memory, leases and watches. The memory to delete something is not a
- * part of it.
+ * all keys, data in memory, leases, users and watches. It includes the memory for
+ * deleting all keys at once.
  * <p>
  * Thread-safe; no method blocks.
  */
