@@ -202,7 +202,7 @@ final class RaftMember implements Consensus {
 	}
 
 	private int updateCommittedIndex() {
-		this.committedIndex = committedIndex();
+		this.committedIndex = committedForApplying();
 		return 0;
 	}
 
@@ -409,6 +409,11 @@ final class RaftMember implements Consensus {
 
 	@Override
 	public long committedIndex() {
+		return Math.max(committedForApplying(), this.peers.announcedIndex());
+	}
+
+	/** SOFAJRaft only reports the index that its apply thread has taken up. */
+	private long committedForApplying() {
 		// Until there is a leader, only the progress has the index from before a restart.
 		long known = Math.max(this.state.appliedIndex(), this.progress.progress().committedIndex());
 		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), known);

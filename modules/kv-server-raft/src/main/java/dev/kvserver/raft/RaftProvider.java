@@ -31,9 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class RaftProvider implements ConsensusProvider {
 
 	static {
-		// Each thread would keep buffers of up to 4 MB. The name is relocated, so this
-		// only
-		// affects the copy of SOFAJRaft in this module.
+		// Each thread would keep buffers of up to 4 MB. The name is relocated,
+		// so this only affects the copy of SOFAJRaft in this module.
 		System.setProperty("jraft.max_collector_size_per_thread", "0");
 		ProtobufWarnings.suppress();
 	}

@@ -75,6 +75,21 @@ class StallTests {
 		awaitWrite(leader);
 	}
 
+	/** Otherwise the autopilot of a follower would conclude that it has lost writes. */
+	@Test
+	void leaderThatAppliesSlowlyReportsWhatItsFollowersHaveApplied() {
+		ToyMember leader = this.cluster.leader();
+		ToyMember follower = this.cluster.follower();
+		leader.state().applyAfter(this.resumed);
+		awaitWrite(follower);
+		awaitWrite(follower);
+		long committed = follower.consensus().committedIndex();
+		long reported = leader.consensus().committedIndex();
+		if (follower.consensus().leadership().leaderId() == leader.id()) {
+			assertThat(reported).isGreaterThanOrEqualTo(committed);
+		}
+	}
+
 	@Test
 	void leaderWhoseApplyThreadHangsGivesWayAndKnowsIt() {
 		ToyMember leader = this.cluster.leader();

@@ -83,6 +83,7 @@ final class PeerRpcClient implements RpcClient {
 		}
 		Lane lane = lane(request);
 		if (prepared instanceof AppendEntriesRequest append) {
+			all.announcing(append.getCommittedIndex());
 			link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex() + append.getEntriesCount()));
 			if (lane == Lane.CONTROL) {
 				all.heartbeat(link, append);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -13,6 +14,14 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -22,13 +31,6 @@ import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.options.PeerOptions;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to all other members. Thread-safe except for the methods of the agent.
@@ -78,6 +80,8 @@ public final class Peers implements Agent, AutoCloseable {
 	private final Map<Long, List<String>> announced = new ConcurrentHashMap<>();
 
 	private final CommitNotices notices;
+
+	private final AtomicLong announcedIndex = new AtomicLong();
 
 	/** The memory for requests to all members. */
 	private final long sentBytes;
@@ -194,6 +198,15 @@ public final class Peers implements Agent, AutoCloseable {
 	/** How many messages of the recent size fit into the memory for one member. */
 	long messagesThatFit() {
 		return this.sentBytes / this.connected / Math.max(1, this.messageBytes);
+	}
+
+	void announcing(long committedIndex) {
+		this.announcedIndex.accumulateAndGet(committedIndex, Math::max);
+	}
+
+	/** The highest committed index that this member has sent to another one. */
+	public long announcedIndex() {
+		return this.announcedIndex.get();
 	}
 
 	CommitNotices notices() {
