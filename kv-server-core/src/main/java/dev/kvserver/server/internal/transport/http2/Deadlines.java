@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deadlines {
 
+	/**
+	 * The timer visits all streams, so it waits at least this long for each of them.
+	 * Otherwise every request with a short timeout would cause that work.
+	 */
+	private static final long STREAM_NANOS = 2_000;
+
 	private final EventExecutor executor;
 
 	private final Http2Streams streams;
@@ -33,9 +39,13 @@ final class Deadlines {
 	}
 
 	private void set(long nanos) {
-		close();
-		this.timerNanos = nanos;
-		this.timer = this.executor.schedule(this::pass, nanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+		long now = System.nanoTime();
+		long delay = Math.max(nanos - now, STREAM_NANOS * this.streams.count());
+		if (this.timer == null || delay < this.timerNanos - now) {
+			close();
+			this.timerNanos = now + delay;
+			this.timer = this.executor.schedule(this::pass, delay, TimeUnit.NANOSECONDS);
+		}
 	}
 
 	private void pass() {

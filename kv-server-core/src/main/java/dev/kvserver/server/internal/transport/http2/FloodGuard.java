@@ -14,25 +14,36 @@ final class FloodGuard {
 
 	private static final int USELESS_MAX = 10_000;
 
+	/** Changing the windows of so many streams takes less than a tenth of a second. */
+	private static final int CHANGED_WINDOWS_MAX = 2_000_000;
+
 	private final Http2Connection connection;
 
 	private final int resetsMax;
+
+	private final boolean ofMembers;
 
 	private int resets;
 
 	private long beginNanos;
 
+	private long changedWindows;
+
+	private long firstChangeNanos;
+
 	/** Consecutive frames without effect. */
 	private int useless;
 
-	FloodGuard(Http2Connection connection, int resetsMax) {
+	FloodGuard(Http2Connection connection, Http2Limits limits) {
 		this.connection = connection;
-		this.resetsMax = resetsMax;
+		this.resetsMax = limits.resetsMax();
+		this.ofMembers = limits.ofMembers();
 	}
 
 	/** Counts a stream that the client has reset, or has forced the server to reset. */
 	void reset() {
-		if (this.resetsMax == 0) {
+		// A replica resets the calls that any of its clients has left.
+		if (this.resetsMax == 0 || (this.ofMembers && this.connection.holding().isLoggedIn())) {
 			return;
 		}
 		long now = System.nanoTime();
@@ -59,6 +70,22 @@ final class FloodGuard {
 	 */
 	void evicted() {
 		this.useless = Math.max(-USELESS_MAX * 100, this.useless - 2);
+	}
+
+	/**
+	 * Counts the streams whose windows a setting changes.
+	 * @throws ConnectionError if there were too many
+	 */
+	void changeWindows(int streams) {
+		long now = System.nanoTime();
+		if (this.changedWindows == 0 || now - this.firstChangeNanos > WINDOW_NANOS) {
+			this.firstChangeNanos = now;
+			this.changedWindows = 0;
+		}
+		this.changedWindows += streams;
+		if (this.changedWindows > CHANGED_WINDOWS_MAX) {
+			throw new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too many changes of the initial window");
+		}
 	}
 
 	void useful() {

@@ -242,10 +242,15 @@ final class FrameReader {
 			this.connection.settingsAcknowledged();
 			return;
 		}
+		int window = this.connection.output().streamWindow();
 		for (int i = at; i < at + length; i += 6) {
-			this.connection.setting(((in[i] & 0xff) << 8) | (in[i + 1] & 0xff),
-					Frames.readInt(in, i + 2) & 0xffffffffL);
+			int name = ((in[i] & 0xff) << 8) | (in[i + 1] & 0xff);
+			int value = Frames.readInt(in, i + 2);
+			this.connection.setting(name, Integer.toUnsignedLong(value));
+			window = (name == Frames.INITIAL_WINDOW_SIZE) ? value : window;
 		}
+		// Only the last value has an effect, and each change visits all streams.
+		this.connection.streams().setWindow(window);
 		this.settingsSeen = true;
 		this.connection.output().frame(Frames.SETTINGS, Frames.ACK, 0, 0);
 		this.connection.guard().useless();

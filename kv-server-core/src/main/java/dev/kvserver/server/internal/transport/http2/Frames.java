@@ -42,6 +42,9 @@ final class Frames {
 	/** The initial flow-control window of connections and streams. */
 	static final int FIRST_WINDOW = 65_535;
 
+	/** The setting for the initial window of streams. */
+	static final int INITIAL_WINDOW_SIZE = 4;
+
 	private Frames() {
 	}
 

@@ -118,7 +118,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		this.memory = new HeldMemory(limits.memory().budget());
 		this.window = new ReceiveWindow(this, limits.windowBytes());
 		this.pings = new PingPolicy(limits);
-		this.guard = new FloodGuard(this, limits.resetsMax());
+		this.guard = new FloodGuard(this, limits);
 		this.watchdog = new Watchdog(this, limits);
 	}
 
@@ -382,10 +382,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		switch (name) {
 			case 1 -> output().fields().setTableBytesMax(value);
 			case 2 -> require(value <= 1, Http2Error.PROTOCOL_ERROR);
-			case 4 -> {
-				require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
-				this.streams.setWindow((int) value);
-			}
+			case Frames.INITIAL_WINDOW_SIZE -> require(value <= Integer.MAX_VALUE, Http2Error.FLOW_CONTROL_ERROR);
 			case 5 -> require(value >= Frames.PAYLOAD_BYTES_MAX && value < 1 << 24, Http2Error.PROTOCOL_ERROR);
 			default -> {
 				// Does not concern servers.

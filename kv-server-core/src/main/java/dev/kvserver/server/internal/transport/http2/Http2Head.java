@@ -114,7 +114,7 @@ public final class Http2Head {
 				&& (this.method.equals("CONNECT") || (!this.scheme.isEmpty() && !this.path.isEmpty()));
 	}
 
-	int heapBytes() {
+	public int heapBytes() {
 		return this.heapBytes;
 	}
 

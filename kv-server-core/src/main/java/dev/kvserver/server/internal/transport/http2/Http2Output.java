@@ -210,6 +210,7 @@ final class Http2Output {
 			return;
 		}
 		stream.queued = true;
+		stream.previousQueued = this.last;
 		if (this.last == null) {
 			this.first = stream;
 		}
@@ -217,6 +218,24 @@ final class Http2Output {
 			this.last.nextQueued = stream;
 		}
 		this.last = stream;
+	}
+
+	private void unqueue(Http2Stream stream) {
+		if (stream.previousQueued != null) {
+			stream.previousQueued.nextQueued = stream.nextQueued;
+		}
+		else {
+			this.first = stream.nextQueued;
+		}
+		if (stream.nextQueued != null) {
+			stream.nextQueued.previousQueued = stream.previousQueued;
+		}
+		else {
+			this.last = stream.previousQueued;
+		}
+		stream.previousQueued = null;
+		stream.nextQueued = null;
+		stream.queued = false;
 	}
 
 	/** Sends as much as there is room for, one frame per stream in turn. */
@@ -227,13 +246,9 @@ final class Http2Output {
 		this.pumping = true;
 		while (this.first != null && this.window > 0 && isWritable()) {
 			Http2Stream stream = this.first;
-			this.first = stream.nextQueued;
-			if (this.first == null) {
-				this.last = null;
-			}
-			stream.nextQueued = null;
-			stream.queued = false;
-			if (stream.firstPayload != null) {
+			unqueue(stream);
+			// A setting can have taken its window.
+			if (stream.firstPayload != null && stream.sendWindow > 0) {
 				sendNext(stream);
 			}
 		}
@@ -296,6 +311,9 @@ final class Http2Output {
 
 	/** Discards the data of a stream that was not sent. */
 	void discard(Http2Stream stream) {
+		if (stream.queued) {
+			unqueue(stream);
+		}
 		if (stream.firstPayload != null) {
 			stream.firstPayload = null;
 			stream.lastPayload = null;
@@ -387,8 +405,9 @@ final class Http2Output {
 	/** Discards all further output. */
 	void close() {
 		this.closed = true;
-		this.first = null;
-		this.last = null;
+		while (this.first != null) {
+			unqueue(this.first);
+		}
 		if (this.chunk != null) {
 			this.worker.returnChunk(this.chunk);
 			this.chunk = null;

@@ -82,6 +82,8 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 
 	@Nullable Http2Stream nextQueued;
 
+	@Nullable Http2Stream previousQueued;
+
 	/** Creates a stream, which is not open before {@link #onOpen()}. */
 	@SuppressWarnings("this-escape") // not evicted before it is open
 	protected Http2Stream(Http2Connection connection, int id) {

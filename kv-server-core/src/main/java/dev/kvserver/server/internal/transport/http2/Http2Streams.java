@@ -327,7 +327,10 @@ final class Http2Streams {
 	}
 
 	void setWindow(int bytes) {
-		this.connection.output().setStreamWindow(bytes, this.open.all());
+		if (bytes != this.connection.output().streamWindow()) {
+			this.connection.guard().changeWindows(this.open.size());
+			this.connection.output().setStreamWindow(bytes, this.open.all());
+		}
 	}
 
 	/* The end of streams. */

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ final class StreamMap {
 	private @Nullable Http2Stream[] places = {};
 
 	private int size;
+
+	private final int seed = ThreadLocalRandom.current().nextInt();
 
 	int heapBytes() {
 		return Long.BYTES * this.places.length;
@@ -82,8 +86,8 @@ final class StreamMap {
 		}
 		this.places[gap] = null;
 		this.size--;
-		if (this.size == 0 && this.places.length > 16 * CAPACITY_MIN) {
-			this.places = new Http2Stream[0];
+		if (this.places.length > 16 * Math.max(CAPACITY_MIN, this.size)) {
+			resize(this.places.length / 4);
 		}
 		return true;
 	}
@@ -110,9 +114,14 @@ final class StreamMap {
 		}
 	}
 
-	/** Clients use increasing odd ids. */
-	private static int place(int id, int mask) {
-		return (id >>> 1) & mask;
+	/**
+	 * Scatters the ids in a way that the client cannot know. If they were next to each
+	 * other, a single frame could make a search or a removal visit all streams.
+	 */
+	private int place(int id, int mask) {
+		int mixed = (id ^ this.seed) * 0x9e3779b1;
+		mixed = (mixed ^ (mixed >>> 16)) * 0x9e3779b1;
+		return mixed >>> Integer.numberOfLeadingZeros(mask);
 	}
 
 }

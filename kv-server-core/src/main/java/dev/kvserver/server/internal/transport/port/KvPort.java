@@ -233,9 +233,10 @@ public final class KvPort implements AutoCloseable {
 	private Http2Limits limits() {
 		PortOptions set = this.options;
 		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
-				set.limits().maxConcurrentStreams(), set.limits().maxResets(), set.keepalive().minTime().toNanos(),
-				set.keepalive().permitWithoutStream(), set.keepalive().interval().toNanos(),
-				set.keepalive().timeout().toNanos(), set.handshakeTimeout().toNanos(), this.memory);
+				set.limits().maxConcurrentStreams(), set.limits().maxResets(), this.use == PortUse.PEERS,
+				set.keepalive().minTime().toNanos(), set.keepalive().permitWithoutStream(),
+				set.keepalive().interval().toNanos(), set.keepalive().timeout().toNanos(),
+				set.handshakeTimeout().toNanos(), this.memory);
 	}
 
 	private @Nullable PortTls tls() {

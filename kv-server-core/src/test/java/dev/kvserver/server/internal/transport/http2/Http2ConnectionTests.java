@@ -1,11 +1,14 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-import dev.kvserver.server.internal.transport.http.HttpConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.kvserver.server.internal.transport.http.HttpConnection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -142,6 +145,70 @@ class Http2ConnectionTests {
 		client.sentBytes();
 		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 1 }));
 		assertThat(client.sentBytes()).isEqualTo(2 * Frames.HEAD_BYTES + 1);
+	}
+
+	/** Applying each value would exceed the limit for changes of windows. */
+	@Test
+	void onlyTheLastWindowOfASettingsFrameIsApplied() {
+		TestConnection client = withOpenStreams(3_000);
+		ByteBuffer settings = ByteBuffer.allocate(2_730 * 6);
+		for (int window = 1; settings.hasRemaining(); window++) {
+			settings.putShort((short) Frames.INITIAL_WINDOW_SIZE).putInt(window);
+		}
+
+		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, settings.array()));
+		client.pass(1);
+
+		assertThat(client.streams).allMatch((stream) -> stream.sendWindow == 2_730 && !stream.isCancelled);
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "10, false", "3000, true" })
+	void theWindowsOfManyStreamsCannotBeChangedAgainAndAgain(int streams, boolean closed) {
+		TestConnection client = withOpenStreams(streams);
+
+		for (int i = 0; i < 2_730 && !client.connection.isOver(); i++) {
+			client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, (byte) i }));
+			client.pass(1);
+		}
+
+		assertThat(client.connection.isOver()).isEqualTo(closed);
+	}
+
+	@Test
+	void deadlinesAmongManyStreamsAreCheckedTogether() {
+		TestConnection client = withOpenStreams(3_000);
+
+		for (TestStream stream : client.streams.subList(0, 3)) {
+			stream.setDeadline(System.nanoTime());
+			client.pass(1);
+		}
+		assertThat(client.streams).noneMatch((stream) -> stream.isCancelled);
+
+		client.pass(10);
+		assertThat(client.streams).filteredOn((stream) -> stream.isCancelled).hasSize(3);
+	}
+
+	@Test
+	void aStreamThatEndsNoLongerWaitsForTheWindowOfItsConnection() {
+		TestConnection client = new TestConnection(LargeStream::new).open();
+		client.send(TestConnection.requests(4));
+
+		client.send(TestConnection.frame(Frames.RST_STREAM, 0, 5, new byte[4]));
+		assertThat(client.streams).extracting((stream) -> stream.queued).containsExactly(false, true, false, true);
+
+		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, new byte[] { 1, 0, 0, 0 }));
+		assertThat(client.streams).extracting((stream) -> stream.sendWindow)
+			.containsExactly(0, 0, Frames.FIRST_WINDOW, 0);
+	}
+
+	private static TestConnection withOpenStreams(int count) {
+		TestConnection client = new TestConnection(TestStream::new, 64 << 20).open();
+		for (int i = 0; i < count; i++) {
+			client.send(TestConnection.request(2 * i + 1, false));
+			client.pass(1);
+		}
+		return client;
 	}
 
 	/**

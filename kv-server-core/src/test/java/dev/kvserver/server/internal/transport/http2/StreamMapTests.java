@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
@@ -39,6 +40,19 @@ class StreamMapTests {
 			assertThat(map.get(id)).as("seed %d", seed).isSameAs(model.get(id));
 		}
 		assertThat(map.all()).containsExactlyInAnyOrderElementsOf(model.values());
+	}
+
+	/** Otherwise a client could choose ids for which each search visits all streams. */
+	@Test
+	void thePlacesOfIdsDifferBetweenConnections() {
+		Http2Connection connection = new TestConnection().connection;
+		List<StreamMap> maps = List.of(new StreamMap(), new StreamMap());
+		for (int id = 1; id < 200; id += 2) {
+			Http2Stream stream = new TestStream(connection, id);
+			maps.forEach((map) -> map.add(stream));
+		}
+
+		assertThat(maps.get(0).all()).isNotEqualTo(maps.get(1).all());
 	}
 
 }

@@ -21,7 +21,7 @@ final class TestConnection {
 
 	final MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
 
-	final Holdings holdings = new Holdings(4 << 20, 0, () -> false);
+	final Holdings holdings;
 
 	final List<TestStream> streams = new ArrayList<>();
 
@@ -34,9 +34,14 @@ final class TestConnection {
 	}
 
 	TestConnection(Streams made) {
+		this(made, 4 << 20);
+	}
+
+	TestConnection(Streams made, long keptBytesMax) {
+		this.holdings = new Holdings(keptBytesMax, 0, () -> false);
 		this.channel.freezeTime();
 		long second = TimeUnit.SECONDS.toNanos(1);
-		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, 0, true, 0, second, second,
+		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, false, 0, true, 0, second, second,
 				Http2Memory.of(this.memory, this.memory.bytesMax(), MEMORY_BYTES));
 		this.connection = new Http2Connection(new Http2Worker(this.channel.eventLoop(), this.memory), limits,
 				(connection, id, head, timeout) -> {
