@@ -44,6 +44,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -542,6 +543,9 @@ class ForwardingTests {
 		Channel requiring = with(this.root, key("hasleader"), "true");
 		await().untilAsserted(
 				() -> assertThatThrownBy(() -> put(requiring, "key")).hasMessageContaining(EtcdError.NO_LEADER.text()));
+		assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(requiring, WatchGrpc.getWatchMethod(),
+				CallOptions.DEFAULT, WatchRequest.getDefaultInstance()))
+			.hasMessageContaining(EtcdError.NO_LEADER.text());
 	}
 
 	/** Returns "OK", or the text of the error. */

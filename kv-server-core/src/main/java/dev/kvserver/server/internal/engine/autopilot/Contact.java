@@ -52,6 +52,8 @@ final class Contact implements AutoCloseable {
 
 	private final String url;
 
+	private final CancelledCalls cancelled = new CancelledCalls();
+
 	private final @Nullable TlsOptions tls;
 
 	private final BiFunction<String, InetSocketAddress, ReplicaLink> links;
@@ -192,6 +194,10 @@ final class Contact implements AutoCloseable {
 	/** Notes that a call has failed, so that others go elsewhere until it responds. */
 	void avoid() {
 		this.serving = false;
+	}
+
+	CancelledCalls cancelled() {
+		return this.cancelled;
 	}
 
 	@Override

@@ -111,6 +111,11 @@ public final class Routes {
 			return this.link;
 		}
 
+		/** The forwarded calls whose end the member may not have seen yet. */
+		public CancelledCalls cancelled() {
+			return this.contact.cancelled();
+		}
+
 		/**
 		 * Notes that a call has failed, so that others go elsewhere until it responds.
 		 */

@@ -1,9 +1,6 @@
 package dev.kvserver.server.internal.engine.serving;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -11,6 +8,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
  * The member's part in the flow control of a {@link ForwardedCall} with one response. The
@@ -75,6 +77,11 @@ final class AnnouncedResponses implements ServerInterceptor {
 		@Override
 		public Holding holding() {
 			return this.port.holding();
+		}
+
+		@Override
+		public CallMemory memory() {
+			return this.port.memory();
 		}
 
 	}

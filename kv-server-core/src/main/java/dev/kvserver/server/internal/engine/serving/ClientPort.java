@@ -130,7 +130,7 @@ public final class ClientPort implements AutoCloseable {
 	public void complete(KvServerExtensions added) {
 		List<ServerServiceDefinition> services = added.services();
 		ExtensionThreads threads = this.backend.workers().extensions();
-		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), threads);
+		ExtensionRoutes handlers = new ExtensionRoutes(added.httpHandlers(), this.backend.workers());
 		List<ServerInterceptor> interceptors = List.of(threads.entry());
 		describe(services);
 		this.routes.complete(handlers.routes(), handlers.trees());
@@ -191,7 +191,7 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	private WebPages pages(KvWebUi ui) {
-		HttpTree files = new ExtensionRoutes(List.of(ui.files()), this.backend.workers().extensions()).trees().get(0);
+		HttpTree files = new ExtensionRoutes(List.of(ui.files()), this.backend.workers()).trees().get(0);
 		return new WebPages(files, new PageApiRoutes(files.prefix() + "api/", () -> {
 			List<ServerServiceDefinition> services = Stream.concat(this.own.stream(), Stream.of(this.backend.inspect()))
 				.map((service) -> only(ui.methods(), service))

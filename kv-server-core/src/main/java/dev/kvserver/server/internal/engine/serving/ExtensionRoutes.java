@@ -10,14 +10,21 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 import com.google.common.util.concurrent.MoreExecutors;
+
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+import dev.kvserver.server.internal.transport.http.Exchange;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
+import dev.kvserver.server.internal.transport.http.PendingReply;
 
 /** Routes to the application's own handlers, which are never called on an event loop. */
 final class ExtensionRoutes {
@@ -29,10 +36,14 @@ final class ExtensionRoutes {
 
 	private final ExtensionThreads threads;
 
-	ExtensionRoutes(List<KvHttpHandler> handlers, ExtensionThreads threads) {
+	/** Counts the requests that handlers have after their clients have left. */
+	private final MemoryBudget retained;
+
+	ExtensionRoutes(List<KvHttpHandler> handlers, Workers workers) {
 		handlers.forEach(ExtensionRoutes::check);
 		this.handlers = handlers;
-		this.threads = threads;
+		this.threads = workers.extensions();
+		this.retained = workers.gateway().retained();
 	}
 
 	/** Returns the routes of handlers for a single path. */
@@ -75,11 +86,27 @@ final class ExtensionRoutes {
 	}
 
 	private CompletionStage<HttpReply> handle(KvHttpHandler handler, HttpQuery query) {
-		if (this.threads.isOverloaded()) {
+		RequestMemory memory = new RequestMemory(this.retained, Holding.arrayBytes(Exchange.sizeBytes(query)));
+		if (this.threads.isOverloaded()
+				|| (memory.requestBytes() > RequestMemory.SMALL_BYTES && this.retained.isOverdrawn())) {
 			return CompletableFuture.completedFuture(HttpReply.error(503, "Service Unavailable"));
 		}
+		PendingReply pending = new PendingReply(memory::take, true);
+		call(handler, query, memory).whenComplete((reply, failure) -> {
+			if (failure != null) {
+				pending.completeExceptionally(failure);
+			}
+			else {
+				pending.complete(reply);
+			}
+		});
+		return pending;
+	}
+
+	private CompletionStage<HttpReply> call(KvHttpHandler handler, HttpQuery query, RequestMemory memory) {
 		Executor executor = this.threads.executor();
 		return CompletableFuture.supplyAsync(() -> handler.handle(query), executor)
+			.whenComplete((reply, failure) -> memory.release())
 			.thenCompose((reply) -> reply)
 			.thenApply(
 					(reply) -> (reply.stream() != null)

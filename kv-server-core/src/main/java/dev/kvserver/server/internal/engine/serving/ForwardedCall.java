@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,6 +25,8 @@ import dev.kvserver.server.internal.engine.autopilot.Routes;
 import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.Statuses;
@@ -104,6 +107,14 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	/** Reserved for a single response, until the port takes it over. */
 	private @Nullable ResponseMemory reserved;
 
+	/** References this call while it waits for a member. */
+	private @Nullable CompletableFuture<Route> routing;
+
+	private MemoryBudget.@Nullable Waiter admission;
+
+	/** That of the last call to a member. */
+	private @Nullable Route route;
+
 	private boolean ended;
 
 	/** Called in the context of the call. */
@@ -147,27 +158,34 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
 	private void connect() {
-		this.routes.await(Routes.ANY, this.deadlineNanos).whenComplete((route, failure) -> run(() -> {
+		this.routing = this.routes.await(Routes.ANY, this.deadlineNanos);
+		this.routing.whenComplete((route, failure) -> run(() -> {
 			if (failure != null) {
-				Throwable cause = Throwables.getRootCause(failure);
-				// Go's client ends a watch for good at "no leader", which etcd only sends
-				// to
-				// streams that require one. After a timeout, it opens the stream again.
-				boolean again = !this.oneRequest && cause instanceof EtcdException known
-						&& known.error() == EtcdError.NO_LEADER;
-				close(again ? EtcdError.TIMEOUT.status() : Statuses.of(cause).getStatus());
+				close(withoutMember(Throwables.getRootCause(failure)));
 			}
 			else {
-				open(route);
+				this.admission = route.cancelled().admit(() -> run(() -> open(route)));
 			}
 		}));
 	}
 
+	/**
+	 * Go's client ends a watch for good at "no leader", which etcd only sends to streams
+	 * that require one. After a timeout, it opens the stream again.
+	 */
+	private Status withoutMember(Throwable cause) {
+		boolean noLeader = cause instanceof EtcdException known && known.error() == EtcdError.NO_LEADER;
+		boolean wantsLeader = "true".equals(this.headers.get().get(LeaderInterceptor.HAS_LEADER));
+		return (noLeader && !this.oneRequest && !wantsLeader) ? EtcdError.TIMEOUT.status()
+				: Statuses.of(cause).getStatus();
+	}
+
 	private void open(Route route) {
 		ClientCall<Q, A> opened = route.link().channel().newCall(this.call.getMethodDescriptor(), CallOptions.DEFAULT);
-		this.upstream = opened;
-		this.awaitsResponse = false;
 		opened.start(new Responses(route, opened), this.headers.get());
+		this.upstream = opened;
+		this.route = route;
+		this.awaitsResponse = false;
 		if (this.request != null) {
 			opened.sendMessage(this.request);
 		}
@@ -265,9 +283,21 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		// Over HTTP/1, the holding is that of the connection, and outlives the call.
 		keep(0);
 		this.onEnd.accept(this);
-		if (this.upstream != null) {
+
+		if (this.routing != null) {
+			this.routing.cancel(false);
+		}
+		if (this.admission != null) {
+			this.admission.cancel();
+		}
+		CallMemory counted = (this.holder != null) ? this.holder.memory() : null;
+		if (this.upstream != null && this.route != null) {
 			this.upstream.cancel("the call of the client has ended", null);
 			this.upstream = null;
+			this.route.cancelled().add(this.route.link(), (counted != null) ? counted.retain(this.requestBytes) : null);
+		}
+		if (counted != null) {
+			counted.onProcessed();
 		}
 		if (this.waiter != null) {
 			this.waiter.cancel();
@@ -370,7 +400,11 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		@Override
 		public void onClose(Status status, Metadata trailers) {
 			run(() -> {
-				ForwardedCall.this.upstream = null;
+				// These come from the context of the call, before the member knows of
+				// them.
+				if (status.getCode() != Status.Code.CANCELLED && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+					ForwardedCall.this.upstream = null;
+				}
 				boolean refused = !status.isOk() && Routes.wasRefused(status.asException());
 				if (refused) {
 					this.route.avoid();
@@ -384,6 +418,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 							: status);
 				}
 			});
+
 		}
 
 	}

@@ -9,6 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
@@ -29,19 +37,13 @@ import dev.kvserver.server.internal.transport.http.HealthRoute;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.MetricsRoute;
 import dev.kvserver.server.internal.transport.http.ProbeRoutes;
+import dev.kvserver.server.internal.transport.http.ProfileRoutes;
 import dev.kvserver.server.internal.transport.http.VersionRoute.Versions;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MetricsLevel;
 import dev.kvserver.server.report.KvClusterStatus.Role;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A replica that has no engine behind the client port, for now or for good. It forwards
@@ -122,6 +124,9 @@ final class ReplicaBackend implements PortBackend {
 			ServerMetrics.register(registry, this.calls, checks, scrapes);
 			this.autopilot.register(registry);
 			routes.add(MetricsRoute.of(registry, scrapes, wanted.openMetrics(), this.workers.scrapes()));
+		}
+		if (wanted.pprof()) {
+			routes.addAll(ProfileRoutes.of(this.workers.readers()));
 		}
 		return routes;
 	}

@@ -78,14 +78,13 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 		if (this.gate.isOpen()) {
 			return withToken(call, headers, next);
 		}
-		Delayed<Q> delayed = new Delayed<>();
-		Runnable begin = beginning(delayed, call, () -> withToken(call, headers, next));
-		Reader waiting = Reader.of(begin, (failure) -> close(call, failure));
+		Delayed<Q> delayed = new Delayed<>(call, () -> withToken(call, headers, next));
+		Reader waiting = Reader.of(delayed::start, delayed::fail);
 		if (STATUS.contains(method) && !this.auth.isMissing()) {
 			this.gate.awaitWithoutTimeout(waiting);
 			AFTER_STATUS_DELAY.execute(() -> {
 				if (this.gate.remove(waiting)) {
-					begin.run();
+					delayed.start();
 				}
 			});
 		}
@@ -105,27 +104,19 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {
 			return next.startCall(call, headers);
 		}
-		Delayed<Q> delayed = new Delayed<>();
-		Runnable begin = beginning(delayed, call, () -> next.startCall(call, headers));
+		Delayed<Q> delayed = new Delayed<>(call, () -> next.startCall(call, headers));
 		// After a failure, the next interceptor decides about the token.
-		this.barrier.await(Reader.of(begin, (failure) -> begin.run()));
+		this.barrier.await(Reader.of(delayed::start, (failure) -> delayed.start()));
 		return delayed;
 	}
 
-	private static <Q> Runnable beginning(Delayed<Q> delayed, ServerCall<Q, ?> call,
-			Supplier<ServerCall.Listener<Q>> start) {
-		return Context.current().wrap(() -> {
-			try {
-				delayed.begin(start.get());
-			}
-			catch (Throwable ex) {
-				close(call, ex);
-			}
-		});
-	}
+	/** What is needed to start a call. */
+	private record Start<Q>(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
 
-	private static void close(ServerCall<?, ?> call, Throwable failure) {
-		call.close(Statuses.of(failure).getStatus(), new Metadata());
+		void fail(Throwable failure) {
+			this.call.close(Statuses.of(failure).getStatus(), new Metadata());
+		}
+
 	}
 
 	/** Keeps the events of a call until it starts. */
@@ -135,7 +126,35 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 
 		private ServerCall.@Nullable Listener<Q> listener;
 
-		synchronized void begin(ServerCall.Listener<Q> begun) {
+		/** Dropped when the call ends, since its memory is then no longer counted. */
+		private volatile @Nullable Start<Q> start;
+
+		Delayed(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> listener) {
+			this.start = new Start<>(call, Context.current(), listener);
+		}
+
+		void start() {
+			Start<Q> open = this.start;
+			if (open != null) {
+				open.context().run(() -> {
+					try {
+						begin(open.listener().get());
+					}
+					catch (Throwable ex) {
+						open.fail(ex);
+					}
+				});
+			}
+		}
+
+		void fail(Throwable failure) {
+			Start<Q> open = this.start;
+			if (open != null) {
+				open.fail(failure);
+			}
+		}
+
+		private synchronized void begin(ServerCall.Listener<Q> begun) {
 			// In a call of the gateway, an event can cause the next one on this thread.
 			while (!this.events.isEmpty()) {
 				this.events.remove().accept(begun);
@@ -164,11 +183,13 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 
 		@Override
 		public void onCancel() {
+			this.start = null;
 			deliver(ServerCall.Listener::onCancel);
 		}
 
 		@Override
 		public void onComplete() {
+			this.start = null;
 			deliver(ServerCall.Listener::onComplete);
 		}
 

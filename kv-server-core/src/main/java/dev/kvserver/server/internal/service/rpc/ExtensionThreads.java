@@ -1,17 +1,19 @@
 package dev.kvserver.server.internal.service.rpc;
 
+import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import com.google.common.util.concurrent.MoreExecutors;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.internal.support.loop.CallbackThreads;
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.support.metrics.FailureLog;
+import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -23,6 +25,13 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.support.loop.CallbackThreads;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+
 /**
  * Keeps the application's interceptors and services off the threads of the server. The
  * events of a call come from an event loop, and its responses from the thread that
@@ -31,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * event loop -- Events --&gt; interceptors of the application --&gt; service
  * event loop &lt;------------ interceptors of the application &lt;-- Responses -- kv-apply
  * </pre>
+ *
+ * A task can wait or block for any time, so its message is counted until it is done
+ * ({@link CallMemory}).
  */
 public final class ExtensionThreads implements AutoCloseable {
 
@@ -79,12 +91,10 @@ public final class ExtensionThreads implements AutoCloseable {
 
 	private <Q, A> ServerCall.Listener<Q> enter(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
 		Events<Q> events = new Events<>(call, this.threads);
-		if (isOverloaded()) {
-			call.close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+		if (isOverloaded() || events.lacksMemory()) {
+			return Statuses.refuse(call, EtcdError.TOO_MANY_REQUESTS.status());
 		}
-		else {
-			events.execute(() -> events.listener = next.startCall(call, headers));
-		}
+		events.start(() -> next.startCall(call, headers));
 		return events;
 	}
 
@@ -116,6 +126,17 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		private final Executor serial;
 
+		/** The executor only references this queue, so that the tasks can be dropped. */
+		private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+		/** Whether the call has neither started nor ended. */
+		private final AtomicBoolean pending = new AtomicBoolean(true);
+
+		private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
+
+		/** The memory of the requests of a stream whose tasks are not done. */
+		private final AtomicLong streamBytes = new AtomicLong();
+
 		private final Context context = Context.current().withValue(EVENTS, this);
 
 		/** The thread that runs a task at the moment. */
@@ -132,8 +153,39 @@ public final class ExtensionThreads implements AutoCloseable {
 			this.serial = MoreExecutors.newSequentialExecutor(threads);
 		}
 
+		/**
+		 * Metadata and the bodies of the gateway arrive without waiting for memory. One
+		 * ordinary request can exceed a small budget, so that alone is no reason to
+		 * refuse a call.
+		 */
+		boolean lacksMemory() {
+			CallMemory memory = (this.holder != null) ? this.holder.memory() : null;
+			return memory != null && memory.callBytes() > CallMemory.SMALL_BYTES
+					&& memory.requests().bytes() - memory.requests().bytesMax() > memory.responses().bytesMax() / 2;
+		}
+
+		void start(Supplier<ServerCall.Listener<Q>> start) {
+			execute(() -> {
+				if (this.pending.getAndSet(false)) {
+					this.listener = start.get();
+				}
+			});
+		}
+
+		/** Runs a task after the previous ones, even if one of them has failed. */
+		void enqueue(Runnable task) {
+			Queue<Runnable> queue = this.tasks;
+			queue.add(task);
+			this.serial.execute(() -> {
+				Runnable next = queue.poll();
+				if (next != null) {
+					next.run();
+				}
+			});
+		}
+
 		void execute(Runnable task) {
-			this.serial.execute(this.context.wrap(() -> {
+			enqueue(this.context.wrap(() -> {
 				this.thread = Thread.currentThread();
 				try {
 					if (!this.failed) {
@@ -179,6 +231,17 @@ public final class ExtensionThreads implements AutoCloseable {
 		@Override
 		public void onMessage(Q message) {
 			deliver((next) -> next.onMessage(message));
+			ResponseHolder port = this.holder;
+			long bytes = (port != null) ? port.memory().messageBytes() : 0;
+			if (port != null && bytes > 0) {
+				keep(port, bytes);
+				enqueue(() -> keep(port, -bytes));
+			}
+		}
+
+		private void keep(ResponseHolder port, long bytes) {
+			this.streamBytes.addAndGet(bytes);
+			port.holding().keep(bytes);
 		}
 
 		@Override
@@ -193,12 +256,25 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		@Override
 		public void onCancel() {
-			execute(() -> end(ServerCall.Listener::onCancel));
+			onEnd(ServerCall.Listener::onCancel);
 		}
 
 		@Override
 		public void onComplete() {
-			execute(() -> end(ServerCall.Listener::onComplete));
+			onEnd(ServerCall.Listener::onComplete);
+		}
+
+		/** Interceptors and the service can keep the request until their last event. */
+		private void onEnd(Consumer<ServerCall.Listener<Q>> event) {
+			if (this.pending.getAndSet(false)) {
+				this.tasks.clear();
+				return;
+			}
+			RequestMemory retained = (this.holder != null) ? this.holder.memory().retain(this.streamBytes.get()) : null;
+			execute(() -> end(event));
+			if (retained != null) {
+				enqueue(retained::release);
+			}
 		}
 
 	}
@@ -214,6 +290,11 @@ public final class ExtensionThreads implements AutoCloseable {
 		@Override
 		public Holding holding() {
 			return this.holder.holding();
+		}
+
+		@Override
+		public CallMemory memory() {
+			return this.holder.memory();
 		}
 
 		@Override
@@ -268,13 +349,48 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		@Override
 		public void sendMessage(A message) {
+			RequestMemory memory = count(message);
 			this.messages.incrementAndGet();
-			perform(() -> {
-				super.sendMessage(message);
-				if (this.messages.getAndDecrement() == MESSAGES_MAX) {
-					this.events.onReady();
+			try {
+				perform(() -> {
+					super.sendMessage(message);
+					if (this.messages.getAndDecrement() == MESSAGES_MAX) {
+						this.events.onReady();
+					}
+				});
+			}
+			finally {
+				if (memory != null) {
+					this.events.enqueue(memory::release);
 				}
-			});
+			}
+		}
+
+		/** A single response has reserved its memory, but only until the call ends. */
+		private @Nullable RequestMemory count(A message) {
+			ResponseHolder port = this.events.holder;
+			long bytes = size(message);
+			if (port == null || bytes <= RequestMemory.SMALL_BYTES) {
+				return null;
+			}
+			RequestMemory memory = new RequestMemory(port.memory().responses(), Holding.arrayBytes(bytes));
+			if (getMethodDescriptor().getType().serverSendsOneMessage()) {
+				this.events.context.addListener((ended) -> memory.take(), Runnable::run);
+			}
+			else {
+				memory.take();
+			}
+			return memory;
+		}
+
+		private static long size(Object message) {
+			if (message instanceof EncodedMessages many) {
+				return many.bytes().length;
+			}
+			if (message instanceof ByteArrayInputStream encoded) {
+				return encoded.available();
+			}
+			return (message instanceof MessageLite known) ? known.getSerializedSize() : 0;
 		}
 
 		@Override

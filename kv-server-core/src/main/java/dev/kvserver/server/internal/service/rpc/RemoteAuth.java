@@ -4,14 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 import com.google.common.base.Throwables;
 import com.google.common.cache.CacheBuilder;
-import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.internal.store.auth.Credentials;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -19,6 +17,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.memory.Holding;
 
 /**
  * Takes the place of the {@link AuthInterceptor} on a replica that forwards calls, and
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteAuth {
 
 	private static final int CALLERS_MAX = 1_000;
+
+	/** Anyone can make up tokens, and the calls that check them cannot be evicted. */
+	private static final int UNANSWERED_MAX = 256;
 
 	private static final int REMEMBERED_SECONDS = 2;
 
@@ -42,6 +48,8 @@ public final class RemoteAuth {
 		.expireAfterWrite(REMEMBERED_SECONDS, TimeUnit.SECONDS)
 		.<ReportedCaller, CompletableFuture<String>>build()
 		.asMap();
+
+	private final AtomicInteger unanswered = new AtomicInteger();
 
 	private volatile boolean enabled;
 
@@ -67,11 +75,17 @@ public final class RemoteAuth {
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
 		CompletableFuture<String> known = this.users.get(caller);
-		return (known != null) ? known
-				: this.users.computeIfAbsent(caller, (absent) -> this.member.apply(caller).whenComplete(this::note));
+		return (known != null) ? known : this.users.computeIfAbsent(caller, this::ask);
+	}
+
+	private CompletableFuture<String> ask(ReportedCaller caller) {
+		CompletableFuture<String> user = this.member.apply(caller);
+		this.unanswered.incrementAndGet();
+		return user.whenComplete(this::note);
 	}
 
 	private void note(@Nullable String user, @Nullable Throwable failure) {
+		this.unanswered.decrementAndGet();
 		if (user != null) {
 			this.enabled = !user.isEmpty();
 		}
@@ -83,7 +97,8 @@ public final class RemoteAuth {
 
 	/**
 	 * Returns the interceptor that precedes those of the application, and provides the
-	 * {@link Caller}. They have to run on {@link ExtensionThreads}, since it blocks.
+	 * {@link Caller}. They have to run on {@link ExtensionThreads}, since it blocks. It
+	 * also notes a login before a large request asks for memory.
 	 */
 	public ServerInterceptor first() {
 		return this::introduce;
@@ -91,6 +106,7 @@ public final class RemoteAuth {
 
 	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
+		noteLogin(ReportedCaller.of(this.reader.shown(call, headers)));
 		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this::user)), call,
 				headers, next);
 	}
@@ -109,7 +125,7 @@ public final class RemoteAuth {
 	 * Returns what to tell the member about the caller of the current call. Blocks if the
 	 * authenticator does.
 	 */
-	@SuppressWarnings("FutureReturnValueIgnored") // without a user, it stays a stranger
+
 	public ReportedCaller report(ServerCall<?, ?> call, Metadata headers) {
 		Credentials credentials = this.reader.read(call, headers);
 		Caller current = Caller.CURRENT.get();
@@ -117,15 +133,25 @@ public final class RemoteAuth {
 			current.setChecked(credentials);
 		}
 		ReportedCaller caller = ReportedCaller.of(credentials);
-		ResponseHolder holder = ResponseHolder.CURRENT.get();
-		if (holder != null && !holder.holding().isLoggedIn() && !caller.equals(ReportedCaller.ANONYMOUS)) {
-			identify(caller).thenAccept((user) -> {
-				if (!user.isEmpty()) {
-					holder.holding().logIn();
-				}
-			});
-		}
+		noteLogin(caller);
 		return caller;
+	}
+
+	/** Calls of users may keep more memory than those of strangers. */
+	@SuppressWarnings("FutureReturnValueIgnored") // without a user, it stays a stranger
+	private void noteLogin(ReportedCaller caller) {
+		ResponseHolder holder = ResponseHolder.CURRENT.get();
+		if (holder == null || holder.holding().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
+				|| (this.unanswered.get() >= UNANSWERED_MAX && !this.users.containsKey(caller))) {
+			return;
+		}
+		// The response can come after the end of the call, and must not reference it.
+		Holding holding = holder.holding();
+		identify(caller).thenAccept((user) -> {
+			if (!user.isEmpty()) {
+				holding.logIn();
+			}
+		});
 	}
 
 }

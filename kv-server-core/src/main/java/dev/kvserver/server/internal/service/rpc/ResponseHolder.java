@@ -22,6 +22,9 @@ public interface ResponseHolder {
 	/** Counts what is kept for the call until it ends. Any thread. */
 	Holding holding();
 
+	/** Counts messages that other threads have. Any thread. */
+	CallMemory memory();
+
 	/**
 	 * Whether the call streams its responses, and nearly all of them were sent. Any
 	 * thread.

@@ -166,7 +166,7 @@ public final class Holding {
 		return this.loggedIn;
 	}
 
-	/** Whether a login is required, and the caller has none. */
+	/** Whether a login is required, and the caller has none. Any thread. */
 	public boolean isStranger() {
 		return !this.loggedIn && this.loop.isLoginRequired();
 	}

@@ -81,6 +81,11 @@ public final class RequestMemory {
 		this.budget.release(late ? bytes : 0);
 	}
 
+	/** Takes the memory at once, even beyond the budget, unless it was released. */
+	public void take() {
+		resize(this.requestBytes);
+	}
+
 	/** Replaces the reserved size by the real one. */
 	public void resize(long bytes) {
 		long more;

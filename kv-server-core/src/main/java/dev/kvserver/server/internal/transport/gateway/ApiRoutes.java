@@ -16,6 +16,7 @@ import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.transport.http.Exchange;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.PendingReply;
@@ -102,7 +103,8 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	private CompletionStage<HttpReply> handle(HttpQuery query) {
 		ApiCalls calls = new ApiCalls(this.methods, query, this.responses, this.threads);
 		long bytesMax = this.requests.bytesMax();
-		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * size(query), bytesMax / REQUESTS_MAX, bytesMax);
+		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(query), bytesMax / REQUESTS_MAX,
+				bytesMax);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
 		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run(), true);
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {
@@ -129,16 +131,6 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 			});
 		}
 		return reply;
-	}
-
-	private static long size(HttpQuery query) {
-		long headers = query.headers()
-			.entrySet()
-			.stream()
-			.mapToLong(
-					(header) -> header.getKey().length() + header.getValue().stream().mapToLong(String::length).sum())
-			.sum();
-		return headers + query.target().length() + query.body().size();
 	}
 
 	@Override

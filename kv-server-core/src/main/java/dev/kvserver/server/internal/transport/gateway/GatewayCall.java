@@ -26,14 +26,17 @@ import org.slf4j.LoggerFactory;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+
 import dev.kvserver.server.internal.service.rpc.ResponseParts;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import dev.kvserver.server.internal.transport.http.Exchange;
 import dev.kvserver.server.internal.transport.http.PendingReply;
 
 import static java.util.Objects.requireNonNull;
@@ -89,6 +92,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	private int wanted;
 
 	private boolean halfClosed;
+
+	/** The size of a request that is not from the body. */
+	private int givenBytes;
 
 	/** For a large request that the service has received. */
 	private volatile @Nullable RequestMemory received;
@@ -236,6 +242,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** Starts a call whose body is empty, with a request from elsewhere. */
 	final CompletionStage<HttpReply> respond(Message request) {
 		this.one = request;
+		this.givenBytes = request.getSerializedSize();
 		return respond();
 	}
 
@@ -299,6 +306,10 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			if (request == null) {
 				break;
 			}
+			if (this.requests.lastBytes() > RequestMemory.SMALL_BYTES && jobs().retained().isOverdrawn()) {
+				cancel(overloaded());
+				return;
+			}
 			this.wanted--;
 			target.onMessage(this.method.request(request));
 		}
@@ -356,7 +367,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	private void countAbandoned() {
 		RequestMemory memory = this.received;
 		if (memory != null) {
-			memory.resize(memory.requestBytes());
+			memory.take();
 			memory.releaseLater();
 		}
 	}
@@ -371,10 +382,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	@Override
 	public final void close(Status status, Metadata trailers) {
-		RequestMemory request = this.received;
-		if (request != null) {
-			request.release();
-		}
+		releaseRequest();
 		this.ended.complete(null);
 		try {
 			if (!this.cancelled.get()) {
@@ -385,6 +393,13 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 		finally {
 			releaseResponse();
+		}
+	}
+
+	private void releaseRequest() {
+		RequestMemory request = this.received;
+		if (request != null) {
+			request.release();
 		}
 	}
 
@@ -437,7 +452,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	/** Counts the memory of the call for its service. */
-	private final class Holder implements ResponseHolder {
+	private final class Holder implements ResponseHolder, CallMemory {
 
 		private final Holding holding;
 
@@ -457,6 +472,39 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		@Override
 		public Holding holding() {
 			return this.holding;
+		}
+
+		@Override
+		public CallMemory memory() {
+			return this;
+		}
+
+		@Override
+		public long callBytes() {
+			GatewayRequests body = GatewayCall.this.requests;
+			return Exchange.sizeBytes(GatewayCall.this.query) + GatewayCall.this.givenBytes
+					+ (body.isStream() ? 0 : body.lastBytes());
+		}
+
+		@Override
+		public long messageBytes() {
+			GatewayRequests body = GatewayCall.this.requests;
+			return body.isStream() ? body.lastBytes() : 0;
+		}
+
+		@Override
+		public MemoryBudget requests() {
+			return jobs().retained();
+		}
+
+		@Override
+		public MemoryBudget responses() {
+			return jobs().memory();
+		}
+
+		@Override
+		public void onProcessed() {
+			releaseRequest();
 		}
 
 	}

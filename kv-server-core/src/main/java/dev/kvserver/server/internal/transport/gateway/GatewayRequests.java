@@ -46,6 +46,8 @@ final class GatewayRequests {
 
 	private boolean closed;
 
+	private volatile long lastBytes;
+
 	/**
 	 * Creates a reader.
 	 * @param body the body
@@ -127,6 +129,20 @@ final class GatewayRequests {
 		return this.keptBytes.get();
 	}
 
+	/** The memory of the request that was parsed last. Any thread. */
+	long lastBytes() {
+		return this.lastBytes;
+	}
+
+	private @Nullable ByteString poll() {
+		long objectBytes = (long) VALUE_BYTES * this.splitter.objectValues();
+		ByteString object = this.splitter.poll();
+		if (object != null) {
+			this.lastBytes = objectBytes + object.size();
+		}
+		return object;
+	}
+
 	/** Releases the memory. Any thread. */
 	void release() {
 		keep(0);
@@ -156,7 +172,7 @@ final class GatewayRequests {
 			throw EtcdError.REQUEST_TOO_LARGE.status().asRuntimeException();
 		}
 		keep((long) VALUE_BYTES * this.splitter.objectValues());
-		ByteString object = this.splitter.poll();
+		ByteString object = poll();
 		this.splitter.clear();
 		if (object == null && this.splitter.hasFailed()) {
 			throw JsonRequest.NO_OBJECT.asRuntimeException();
@@ -170,7 +186,7 @@ final class GatewayRequests {
 	 * @return the request, or {@code null} if none is complete
 	 */
 	@Nullable Message next() {
-		ByteString object = this.splitter.poll();
+		ByteString object = poll();
 		if (object == null) {
 			return null;
 		}

@@ -136,6 +136,15 @@ public final class Exchange {
 		return bytes;
 	}
 
+	/** Returns the size of a request's target, headers and collected body. */
+	public static long sizeBytes(HttpQuery query) {
+		long bytes = (long) query.target().length() + query.body().size();
+		for (Map.Entry<String, List<String>> header : query.headers().entrySet()) {
+			bytes += header.getKey().length() + header.getValue().stream().mapToLong(String::length).sum();
+		}
+		return bytes;
+	}
+
 	/** Ends a malformed request. */
 	void refuse(HeadCheck.Refusal refusal) {
 		close();

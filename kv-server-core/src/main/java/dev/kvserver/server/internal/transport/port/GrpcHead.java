@@ -203,6 +203,10 @@ final class GrpcHead {
 		return this.versionIsText;
 	}
 
+	int heapBytes() {
+		return this.head.heapBytes();
+	}
+
 	boolean isLoggedIn() {
 		return this.loggedIn;
 	}

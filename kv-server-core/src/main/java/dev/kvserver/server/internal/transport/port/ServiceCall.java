@@ -4,15 +4,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.protobuf.MessageLite;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.transport.http2.Handoff;
 import io.grpc.Attributes;
 import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.transport.http2.Handoff;
 
 /**
  * A call as its service and the interceptors see it. As gRPC requires, any thread may use
@@ -175,6 +177,11 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	@Override
 	public final Holding holding() {
 		return this.stream.holding();
+	}
+
+	@Override
+	public final CallMemory memory() {
+		return this.stream;
 	}
 
 	@Override

@@ -6,7 +6,18 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import com.google.common.primitives.Ints;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.service.rpc.CallMemory;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.Holding;
@@ -16,14 +27,6 @@ import dev.kvserver.server.internal.support.metrics.FailureLog;
 import dev.kvserver.server.internal.transport.http2.Handoff;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
-import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.Status;
-import io.grpc.StatusException;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP/2 stream of a gRPC call. Delivers the events of the call to its interceptors
@@ -37,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param <Q> the request
  * @param <S> the response
  */
-final class ServiceStream<Q, S> extends GrpcStream {
+final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(ServiceStream.class));
 
@@ -116,6 +119,12 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private End end = End.NONE;
 
+	/* Read by other threads after an event was passed to them. */
+
+	private int callBytes;
+
+	private int messageBytes;
+
 	/** The status that the client has received instead of the service's. */
 	private @Nullable Status refusal;
 
@@ -124,6 +133,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		super(connection, id, head);
 		this.method = method;
 		this.timeout = timeout;
+		this.callBytes = head.heapBytes();
 		this.call = method.descriptor().getType().serverSendsOneMessage()
 				? new SingleResponseCall<>(this, method, owner) : new StreamingResponseCall<>(this, method, owner);
 		Context base = Context.ROOT.withValue(ResponseHolder.CURRENT, this.call);
@@ -213,9 +223,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	private void reserve(long bytes) {
 		releaseNext();
-		Http2Memory shared = connection().shared();
-		MemoryBudget ofUsers = this.method.endsByItself() ? shared.requests() : shared.messages();
-		this.nextMemory = new RequestMemory(holding().isStranger() ? shared.strangerRequests() : ofUsers, bytes);
+		this.nextMemory = new RequestMemory(requests(), bytes);
 		this.waitsForMemory = !this.nextMemory.reserve(() -> submit(this, 0));
 		if (!this.waitsForMemory && !this.reader.hasNext()) {
 			watchRequest();
@@ -430,7 +438,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		if (this.requested == 0) {
 			return false;
 		}
-		if (this.method.endsByItself() && !hasMemory()) {
+		if (mayWait() && !hasMemory()) {
 			return false;
 		}
 		if (!this.reader.next()) {
@@ -442,7 +450,21 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			refuse(EtcdError.REQUEST_TOO_LARGE.status());
 			return true;
 		}
-		countRequest(objectBytes);
+		RequestMemory reserved = countRequest(objectBytes);
+		try {
+			parseAndDeliver(target);
+		}
+		finally {
+			if (reserved != null) {
+				// After the eviction that the message may have caused. Otherwise one task
+				// of the event loop could decompress any number of messages.
+				holding().afterSubmitted(reserved::release);
+			}
+		}
+		return true;
+	}
+
+	private void parseAndDeliver(ServerCall.Listener<Q> target) {
 		Q message = parse();
 		if (message != null) {
 			this.requested--;
@@ -450,7 +472,14 @@ final class ServiceStream<Q, S> extends GrpcStream {
 			this.counted.received(message);
 			target.onMessage(message);
 		}
-		return true;
+	}
+
+	/**
+	 * The messages of Raft are plain bytes, and the requests that have memory wait for
+	 * them.
+	 */
+	private boolean mayWait() {
+		return this.method.shape() != null || head().isCompressed();
 	}
 
 	/** A large request waits until others are processed. */
@@ -464,20 +493,31 @@ final class ServiceStream<Q, S> extends GrpcStream {
 
 	/**
 	 * Calls that can wait for other clients must not hold memory that those wait for, and
-	 * count as kept instead. Services that take streams of requests count what they keep
-	 * themselves.
+	 * count as kept instead. Whoever keeps the requests of a stream counts them.
+	 * @return the memory that is only reserved for the delivery, {@code null} for none
 	 */
-	private void countRequest(long objectBytes) {
-		RequestMemory memory = this.nextMemory;
-		if (memory != null && this.method.endsByItself()) {
-			memory.resize(Holding.arrayBytes(this.reader.length()) + objectBytes);
-			this.requestMemory = memory;
-			this.nextMemory = null;
+	private @Nullable RequestMemory countRequest(long objectBytes) {
+		long bytes = Holding.arrayBytes(this.reader.length()) + objectBytes;
+		boolean single = this.method.descriptor().getType().clientSendsOneMessage();
+		if (single) {
+			this.callBytes = Ints.saturatedCast(this.callBytes + bytes);
 		}
-		else if (this.method.descriptor().getType().clientSendsOneMessage()) {
+		else {
+			this.messageBytes = Ints.saturatedCast(bytes);
+		}
+		RequestMemory memory = this.nextMemory;
+		this.nextMemory = null;
+		if (memory != null) {
+			memory.resize(bytes);
+			if (this.method.endsByItself()) {
+				this.requestMemory = memory;
+				return null;
+			}
+		}
+		if (single) {
 			holding().keep(this.method.keptBytes(this.reader.length(), objectBytes));
 		}
-		releaseNext();
+		return memory;
 	}
 
 	private @Nullable Q parse() {
@@ -520,7 +560,7 @@ final class ServiceStream<Q, S> extends GrpcStream {
 	@Override
 	protected void onFailure(Throwable failure) {
 		FAILURES.report("A call failed unexpectedly", failure);
-		onResponded();
+		onProcessed();
 		endWith((failure instanceof OutOfMemoryError) ? OUT_OF_MEMORY : Statuses.UNEXPECTED);
 	}
 
@@ -547,8 +587,25 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		return isOwnThread();
 	}
 
-	/** Counts the memory that is used for all clients. Thread-safe. */
-	MemoryBudget memory() {
+	@Override
+	public long callBytes() {
+		return this.callBytes;
+	}
+
+	@Override
+	public long messageBytes() {
+		return this.messageBytes;
+	}
+
+	@Override
+	public MemoryBudget requests() {
+		Http2Memory shared = connection().shared();
+		MemoryBudget ofUsers = this.method.endsByItself() ? shared.requests() : shared.messages();
+		return holding().isStranger() ? shared.strangerRequests() : ofUsers;
+	}
+
+	@Override
+	public MemoryBudget responses() {
 		return connection().budget();
 	}
 
@@ -557,8 +614,8 @@ final class ServiceStream<Q, S> extends GrpcStream {
 		return connection().isBehind();
 	}
 
-	/** Called when the service no longer needs the request. Thread-safe. */
-	void onResponded() {
+	@Override
+	public void onProcessed() {
 		RequestMemory memory = this.requestMemory;
 		if (memory != null) {
 			this.responded = true;

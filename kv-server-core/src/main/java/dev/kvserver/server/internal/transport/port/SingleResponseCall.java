@@ -41,7 +41,7 @@ final class SingleResponseCall<Q, S> extends ServiceCall<Q, S> {
 
 	@Override
 	public void close(Status status, Metadata trailers) {
-		stream().onResponded();
+		stream().onProcessed();
 		String encoding = encoding();
 		Metadata first = this.headers;
 		Object response = this.message;

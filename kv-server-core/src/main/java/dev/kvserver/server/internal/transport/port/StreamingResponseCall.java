@@ -76,7 +76,7 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	 * otherwise until there is memory.
 	 */
 	private boolean hasMemory(int unsentBytes) {
-		MemoryBudget budget = stream().memory();
+		MemoryBudget budget = stream().responses();
 		if (budget.bytes() < budget.bytesMax() / 4) {
 			return true;
 		}

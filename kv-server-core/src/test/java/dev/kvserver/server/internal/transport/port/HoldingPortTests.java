@@ -262,14 +262,14 @@ class HoldingPortTests {
 		return client.frame(RawHttp2.SETTINGS, RawHttp2.ACK, 0);
 	}
 
-	private static byte[] create(ByteString key) {
+	static byte[] create(ByteString key) {
 		return WatchRequest.newBuilder()
 			.setCreateRequest(WatchCreateRequest.newBuilder().setKey(key))
 			.build()
 			.toByteArray();
 	}
 
-	private static byte[] compressed(byte[] message) throws IOException {
+	static byte[] compressed(byte[] message) throws IOException {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 		try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
 			gzip.write(message);

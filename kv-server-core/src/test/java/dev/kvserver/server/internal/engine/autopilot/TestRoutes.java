@@ -1,0 +1,16 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.time.Duration;
+
+/** Routes for the tests of other packages. */
+public final class TestRoutes {
+
+	private TestRoutes() {
+	}
+
+	/** Returns routes without members, for which no call waits. */
+	public static Routes withoutMembers() {
+		return new Routes(Duration.ofSeconds(-1));
+	}
+
+}
