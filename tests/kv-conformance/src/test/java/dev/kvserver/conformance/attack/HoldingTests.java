@@ -11,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -19,13 +21,22 @@ import javax.net.ssl.SSLException;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.conformance.attack.HeldState.Ports;
 import dev.kvserver.conformance.attack.HeldState.Stall;
 import dev.kvserver.conformance.attack.HeldState.Variant;
 import dev.kvserver.conformance.grpc.Call;
 import dev.kvserver.conformance.grpc.Connection;
 import dev.kvserver.conformance.process.OursProcess;
-import dev.kvserver.proto.etcdserverpb.AuthDisableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthEnableRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthUserAddRequest;
@@ -38,16 +49,6 @@ import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.testing.Waiting;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,7 +63,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <p>
  * {@code -Dkv.hold.seconds} sets the duration of the random part, and
  * {@code -Dkv.hold.only} a regular expression for the names of its states.
- * {@code -Dkv.seed} repeats the choices of a run, but not its timing.
+ * {@code -Dkv.seed} repeats the choices of a run, but not its timing. They include a
+ * {@link ServerSetup} for each kind of holders.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
@@ -101,37 +103,22 @@ class HoldingTests {
 	private final long seed = Long.getLong("kv.seed",
 			(Long.getLong("kv.hold.seconds", 0) > 60) ? System.nanoTime() : 1);
 
-	private final OursProcess server = new OursProcess(true, Duration.ofMinutes(10), "simple").withHeap("128m")
-		.withTls()
-		.withPeerPort();
-
-	private final List<HeldState> states = new ArrayList<>(HeldConnections.all());
-
-	private long heapBytes;
-
-	/** The token of root while authentication is enabled, otherwise empty. */
-	private String token = "";
-
-	@BeforeAll
-	void start() {
-		this.server.start();
-		try (Connection connection = new Connection(this.server.port())) {
-			HeldCalls.prepare(connection);
-			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
-			auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
-			ResponseHeader ids = auth
-				.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
-				.getHeader();
-			this.states.addAll(HeldCalls.all());
-			this.states.addAll(HeldCalls.ofPeers(ids));
-		}
-		this.states.removeIf((state) -> !state.name().matches(ONLY));
-		this.heapBytes = Vitals.of(this.server.port()).heapBytes();
-	}
+	/** Started when they are first needed. */
+	private final Map<Holders, Attacked> servers = new EnumMap<>(Holders.class);
 
 	@AfterAll
 	void close() {
-		this.server.close();
+		this.servers.values().forEach((server) -> server.process.close());
+	}
+
+	private Attacked server(Holders holders) {
+		Attacked server = this.servers.get(holders);
+		if (server == null) {
+			server = new Attacked(ServerSetup.choose(this.seed - 1 + List.of(Holders.values()).indexOf(holders)));
+			this.servers.put(holders, server);
+			server.start(holders != Holders.ANYONE);
+		}
+		return server;
 	}
 
 	@ParameterizedTest
@@ -159,13 +146,13 @@ class HoldingTests {
 			.toByteArray());
 		Frames calls = new Frames();
 		List.of(1, 3).forEach((stream) -> calls.headers(stream, head, true).add(Frames.DATA, 0, stream, watch));
-		beside(Holders.ANYONE, (bystander, held) -> {
+		beside(Holders.ANYONE, (server, bystander, held) -> {
 			try (Closer closer = Closer.create()) {
 				List<SocketChannel> sockets = new ArrayList<>();
 				while (sockets.size() < Math.min(1_500, CONNECTIONS_MAX)) {
-					sockets.add(closer.register(connectHttp2()));
+					sockets.add(closer.register(connectHttp2(server)));
 				}
-				sendAtOnce(sockets, calls.toBytes());
+				sendAtOnce(server, sockets, calls.toBytes());
 				List<SocketChannel> silent = new ArrayList<>(sockets);
 				await("responses on most sockets").until(() -> {
 					silent.removeIf(HoldingTests::hasResponse);
@@ -176,24 +163,24 @@ class HoldingTests {
 		});
 	}
 
-	private SocketChannel connectHttp2() throws IOException {
+	private static SocketChannel connectHttp2(Attacked server) throws IOException {
 		SocketChannel socket = SocketChannel
-			.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), this.server.port()));
+			.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.process.port()));
 		socket.write(ByteBuffer.wrap(Frames.preface().add(Frames.SETTINGS, Frames.ACK, 0).toBytes()));
 		socket.read(ByteBuffer.allocate(1 << 10));
 		socket.configureBlocking(false);
 		return socket;
 	}
 
-	private void sendAtOnce(List<SocketChannel> sockets, byte[] bytes) throws IOException {
-		this.server.suspend();
+	private static void sendAtOnce(Attacked server, List<SocketChannel> sockets, byte[] bytes) throws IOException {
+		server.process.suspend();
 		try {
 			for (SocketChannel socket : sockets) {
 				socket.write(ByteBuffer.wrap(bytes));
 			}
 		}
 		finally {
-			this.server.resume();
+			server.process.resume();
 		}
 	}
 
@@ -215,10 +202,12 @@ class HoldingTests {
 
 	/** On a slow machine, only a longer run has the time for all streams. */
 	private void holdOnce(Holders holders, HeldState state, Variant variant) throws Exception {
-		beside(holders, (bystander, held) -> {
-			held.add(new HoldingClient(state, variant, this.server.port()));
+		beside(holders, (server, bystander, held) -> {
+			held.add(new HoldingClient(state, variant, server.process.port()));
+			// A forwarder takes much longer for a stream.
 			held.getLast()
-				.awaitHeld(Collections.min(List.of(TIME.multipliedBy(3), Duration.ofMinutes(1))), bystander::check);
+				.awaitHeld(Collections.min(List.of(server.setup.forwards() ? TIME.dividedBy(2) : TIME.multipliedBy(3),
+						Duration.ofMinutes(1))), bystander::check);
 			checkNewUser(holders, false);
 		});
 	}
@@ -228,21 +217,22 @@ class HoldingTests {
 	void nothingThatIsHeldAffectsOthers(Holders holders) throws Exception {
 		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
 		SplittableRandom random = new SplittableRandom(this.seed + holders.name().hashCode());
-		beside(holders, (bystander, held) -> {
+		beside(holders, (server, bystander, held) -> {
 			long end = System.nanoTime() + TIME.toNanos();
 			List<HeldState> left = new ArrayList<>();
 			do {
 				if (left.isEmpty()) {
-					left.addAll(this.states);
+					left.addAll(server.states);
 				}
 				HeldState state = left.remove(random.nextInt(left.size()));
-				Variant variant = variant(state, random, (holders == Holders.USERS) ? this.token : "");
+				Variant variant = variant(state, random, (holders == Holders.USERS) ? server.token : "");
 				while (held.size() == STATES_MAX || held.stream().mapToInt(HoldingClient::connections).sum()
 						+ variant.connections() > CONNECTIONS_MAX) {
 					held.remove().close();
 				}
-				boolean peer = state.ports() == Ports.PEER || (state.ports() == Ports.BOTH && random.nextBoolean());
-				held.add(new HoldingClient(state, variant, peer ? this.server.peerPort() : this.server.port()));
+				boolean peer = state.ports() == Ports.PEER
+						|| (state.ports() == Ports.BOTH && random.nextBoolean() && server.process.peerPort() != 0);
+				held.add(new HoldingClient(state, variant, peer ? server.process.peerPort() : server.process.port()));
 				hold(held.getLast(), bystander);
 				checkNewUser(holders, random.nextBoolean());
 			}
@@ -274,13 +264,14 @@ class HoldingTests {
 	/** The server can only prefer a new client to the holders if these have no login. */
 	private void checkNewUser(Holders holders, boolean tls) throws SSLException {
 		if (holders == Holders.STRANGERS) {
-			checkNewClient(tls);
+			checkNewClient(server(holders), tls);
 		}
 	}
 
-	private void checkNewClient(boolean tls) throws SSLException {
-		Connection connection = (tls ? Connection.overTls(this.server.port()) : new Connection(this.server.port()))
-			.with(this.token);
+	private static void checkNewClient(Attacked server, boolean tls) throws SSLException {
+		Connection connection = (tls ? Connection.overTls(server.process.port())
+				: new Connection(server.process.port()))
+			.with(server.token);
 		try (WatchingBystander client = new WatchingBystander(connection)) {
 			PutRequest put = SmallHeapTests.put("new", ByteString.copyFrom(new byte[1 << 20])).getRequestPut();
 			assertThat(connection.run(Call.of(KVGrpc.getPutMethod(), put)).text()).isEmpty();
@@ -295,47 +286,78 @@ class HoldingTests {
 	 * Runs an attack beside a client. Afterwards, the server must have its memory back.
 	 */
 	private void beside(Holders holders, Holding attack) throws Exception {
+		Attacked server = server(holders);
 		Deque<HoldingClient> held = new ArrayDeque<>();
 		try {
-			setAuthentication(holders != Holders.ANYONE);
+
 			try (WatchingBystander bystander = new WatchingBystander(
-					new Connection(this.server.port()).with(this.token))) {
-				attack.run(bystander, held);
+					new Connection(server.process.port()).with(server.token))) {
+				attack.run(server, bystander, held);
 				held.forEach(HoldingClient::close);
 				await("the memory of the holders").ignoreException(UncheckedIOException.class)
 					.pollInterval(Duration.ofSeconds(1))
 					.untilAsserted(() -> {
 						bystander.check();
-						assertThat(Vitals.of(this.server.port()).heapBytes())
-							.isLessThan(this.heapBytes + MORE_HEAP_BYTES_MAX);
+						assertThat(Vitals.of(server.process.port()).heapBytes())
+							.isLessThan(server.heapBytes + MORE_HEAP_BYTES_MAX);
 					});
 			}
-			checkNewClient(false);
-			assertThat(this.server.output()).noneMatch(Vitals::isFailure);
+			checkNewClient(server, false);
+			assertThat(server.process.output()).noneMatch(Vitals::isFailure);
 		}
 		catch (AssertionError | RuntimeException ex) {
-			throw new AssertionError("With -Dkv.seed=" + this.seed + " and " + held + ": " + ex.getMessage()
-					+ "\nend of the server's output:\n" + String.join("\n", this.server.output()), ex);
+			throw new AssertionError(server.setup + " with -Dkv.seed=" + this.seed + " and " + held + ": "
+					+ ex.getMessage() + "\nend of the server's output:\n" + String.join("\n", server.process.output()),
+					ex);
 		}
 		finally {
 			held.forEach(HoldingClient::close);
 		}
 	}
 
-	private void setAuthentication(boolean enabled) {
-		try (Connection connection = new Connection(this.server.port())) {
-			AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.with(this.token).channelWithToken());
-			if (enabled && this.token.isEmpty()) {
-				auth.authEnable(AuthEnableRequest.getDefaultInstance());
-				this.token = auth
-					.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
-					.getToken();
-			}
-			else if (!enabled && !this.token.isEmpty()) {
-				auth.authDisable(AuthDisableRequest.getDefaultInstance());
-				this.token = "";
-			}
+	/** The server of one kind of holders. */
+	private static final class Attacked {
+
+		private final ServerSetup setup;
+
+		private final OursProcess process;
+
+		private final List<HeldState> states = new ArrayList<>(HeldConnections.all());
+
+		private long heapBytes;
+
+		/** The token of root if authentication is enabled, otherwise empty. */
+		private String token = "";
+
+		Attacked(ServerSetup setup) {
+			this.setup = setup;
+			OursProcess created = setup.create().withTls();
+			this.process = setup.isDurable() ? created.withPeerPort() : created;
 		}
+
+		void start(boolean authentication) {
+			this.process.start();
+			try (Connection connection = new Connection(this.process.port())) {
+				HeldCalls.prepare(connection);
+				AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(connection.channel());
+				auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build());
+				ResponseHeader ids = auth
+					.userGrantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build())
+					.getHeader();
+				this.states.addAll(HeldCalls.all());
+				this.states.addAll(HeldCalls.ofPeers(ids));
+				if (authentication) {
+					auth.authEnable(AuthEnableRequest.getDefaultInstance());
+					this.token = auth
+						.authenticate(AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build())
+						.getToken();
+				}
+			}
+			this.states.removeIf((state) -> !state.name().matches(ONLY)
+					|| (state.ports() == Ports.PEER && this.process.peerPort() == 0));
+			this.heapBytes = Vitals.of(this.process.port()).heapBytes();
+		}
+
 	}
 
 	/** Who holds the states. */
@@ -356,7 +378,7 @@ class HoldingTests {
 	private interface Holding {
 
 		/** Adds the clients that it starts to those that the caller closes. */
-		void run(WatchingBystander bystander, Deque<HoldingClient> held) throws IOException;
+		void run(Attacked server, WatchingBystander bystander, Deque<HoldingClient> held) throws IOException;
 
 	}
 

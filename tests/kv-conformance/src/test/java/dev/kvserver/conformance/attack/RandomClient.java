@@ -75,7 +75,10 @@ final class RandomClient implements AutoCloseable {
 	/** Requests without a response, and unexpected failures of the server. */
 	private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-	RandomClient(int port, long seed) {
+	private final ServerSetup setup;
+
+	RandomClient(ServerSetup setup, int port, long seed) {
+		this.setup = setup;
 		this.random = new SplittableRandom(seed);
 		this.messages = new StrangeMessages(seed);
 		this.connection = new Connection(port);
@@ -112,6 +115,10 @@ final class RandomClient implements AutoCloseable {
 	 */
 	private MethodDescriptor method() {
 		MethodDescriptor method = this.messages.method();
+		if (this.setup.forwards() && method.getName().equals("MemberAdd")) {
+			// As in etcd, a second voter that never starts takes the majority.
+			return method();
+		}
 		return (method.getName().equals("Defragment") && this.random.nextInt(20) > 0) ? method() : method;
 	}
 

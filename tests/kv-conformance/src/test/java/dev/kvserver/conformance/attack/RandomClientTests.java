@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  *
  * <p>
  * {@code -Dkv.attack.seconds} sets the duration. {@code -Dkv.seed} repeats the choices of
- * a run, but not its timing.
+ * a run, but not its timing. They include the {@link ServerSetup}.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("stress")
@@ -41,10 +41,13 @@ class RandomClientTests {
 
 	private final long seed = Long.getLong("kv.seed", System.nanoTime());
 
+	private final ServerSetup setup = ServerSetup.choose(this.seed);
+
 	@Test
 	void nothingIsLostWhateverIsSent() throws Exception {
-		LOGGER.info("Seed {} (-Dkv.seed={})", this.seed, this.seed);
-		try (OursProcess server = new OursProcess(true, Duration.ofMinutes(10), "simple").withHeap("128m")) {
+
+		LOGGER.info("{} with -Dkv.seed={}", this.setup, this.seed);
+		try (OursProcess server = this.setup.create()) {
 			server.start();
 			try (Bystander bystander = new Bystander(server.port())) {
 				bystander.p99(100);
@@ -57,13 +60,15 @@ class RandomClientTests {
 				assertThat(after.heapBytes()).isLessThan(before.heapBytes() + MORE_HEAP_BYTES_MAX);
 				assertThat(server.output()).noneMatch(Vitals::isFailure);
 				int hash = bystander.verifyAll();
-				server.kill();
-				server.start();
-				bystander.reconnect(server.port());
-				assertThat(bystander.verifyAll()).isEqualTo(hash);
+				if (this.setup.isDurable()) {
+					server.kill();
+					server.start();
+					bystander.reconnect(server.port());
+					assertThat(bystander.verifyAll()).isEqualTo(hash);
+				}
 			}
 			catch (AssertionError | StatusRuntimeException | CompletionException ex) {
-				throw new AssertionError("With -Dkv.seed=" + this.seed + ": " + ex.getMessage()
+				throw new AssertionError(this.setup + " with -Dkv.seed=" + this.seed + ": " + ex.getMessage()
 						+ "\nend of the server's output:\n" + String.join("\n", server.output()), ex);
 			}
 		}
@@ -83,8 +88,8 @@ class RandomClientTests {
 		return clients.stream().mapToLong(CompletableFuture::join).sum();
 	}
 
-	private static long attack(int port, long seed, long end) {
-		try (RandomClient client = new RandomClient(port, seed)) {
+	private long attack(int port, long seed, long end) {
+		try (RandomClient client = new RandomClient(this.setup, port, seed)) {
 			return client.attackUntil(end);
 		}
 		catch (InterruptedException ex) {

@@ -8,25 +8,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.AutopilotOptions;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.options.HttpEndpoints;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.ClusterSecret;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.kvserver.testing.Waiting;
 
 /**
  * This server as a process. Arguments: the data directory, or {@code memory}; the
  * interval of progress notifications in milliseconds; the type of token; whether
- * connections can also have TLS; and whether it is the only member of a cluster, which
- * also offers reflection.
+ * connections can also have TLS; whether it is the only member of a cluster, which also
+ * offers reflection; whether it has interceptors; and its address as a replica, or
+ * nothing.
  */
 final class OursMain {
 
@@ -53,11 +69,18 @@ final class OursMain {
 		if (!args[0].equals("memory")) {
 			options.dataDirectory(Path.of(args[0]));
 		}
-		if (member) {
+		if (!args[6].isEmpty()) {
+			options.name(args[6]).cluster(replica(args[6]));
+		}
+		else if (member) {
 			options.name("only").cluster(cluster(port(tls).build()));
 		}
 		KvServer server = KvServer.open(options.build());
-		server.listen();
+		server.listen(new KvServerExtensions(List.of(), List.of(),
+				Boolean.parseBoolean(args[5]) ? interceptors() : List.of()));
+		if (!args[6].isEmpty()) {
+			Waiting.await("a leader").until(() -> server.health().reason().isEmpty());
+		}
 		LOGGER.info("Ready on port {}, for members on {}", server.port(), member ? server.peerAddresses() : List.of());
 		Thread.currentThread().join();
 	}
@@ -77,6 +100,49 @@ final class OursMain {
 					.electionTimeout(Duration.ofSeconds(10))
 					.snapshotEntries(SNAPSHOT_ENTRIES)
 					.build());
+	}
+
+	/**
+	 * The first address of the network is the only member, and the second one forwards to
+	 * it.
+	 */
+	private static ClusterOptions replica(String address) {
+		TlsOptions secret = ClusterSecret.of("3q2+7wX9kLmN0pQrStUvYzAbCdEfGhIj5lMnOpQ8sTu=")
+			.options(false)
+			.withTlsForAllUrls();
+		String network = address.substring(0, address.length() - 1);
+		return new ClusterOptions(urls(address), "replicas",
+				PortOptions.builder().addresses(List.of(new InetSocketAddress(address, 2380))).tls(secret).build(),
+				PeerOptions.builder(Map.of(network + 1, urls(network + 1)))
+					.electionTimeout(Duration.ofSeconds(10))
+					.autopilot(new AutopilotOptions(Map.of(network + 2, urls(network + 2)), null))
+					.build());
+	}
+
+	private static List<String> urls(String address) {
+		return List.of("http://" + address + ":2380");
+	}
+
+	/** The lines of the audit log would displace failures from the end of the output. */
+	private static List<ServerInterceptor> interceptors() {
+		((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger("dev.kvserver.audit").setLevel(Level.OFF);
+		return List.of(KvInterceptors.audit(), OursMain::delay);
+	}
+
+	/** Blocks with requests that are larger than any valid put. */
+	private static <Q, A> ServerCall.Listener<Q> delay(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+
+			@Override
+			public void onMessage(Q message) {
+				if (((Message) message).getSerializedSize() > PortLimits.DEFAULTS.maxRequestBytes()) {
+					Waiting.pause(Duration.ofSeconds(2));
+				}
+				super.onMessage(message);
+			}
+
+		};
 	}
 
 }

@@ -4,8 +4,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 /** This server, without Spring, in its own JVM. */
 public final class OursProcess extends RestartableProcess {
@@ -29,6 +33,16 @@ public final class OursProcess extends RestartableProcess {
 	private boolean member;
 
 	private int peerPort;
+
+	private boolean interceptors;
+
+	/**
+	 * The address of its peer port if it is a replica with autopilot, otherwise empty.
+	 */
+	private String replica = "";
+
+	/** The member to which it forwards calls. */
+	private @Nullable OursProcess upstream;
 
 	/**
 	 * Creates a server without starting it.
@@ -82,6 +96,29 @@ public final class OursProcess extends RestartableProcess {
 	}
 
 	/**
+	 * Adds the audit log, and an interceptor that may block.
+	 * @return this
+	 */
+	public OursProcess withInterceptors() {
+		this.interceptors = true;
+		return this;
+	}
+
+	/**
+	 * Makes a durable server a replica that forwards calls to a member in another
+	 * process, which has the same heap and runs until this one is closed.
+	 * @return this
+	 */
+	public OursProcess forwarding() {
+		ThreadLocalRandom random = ThreadLocalRandom.current();
+		String network = "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255) + ".";
+		this.upstream = new OursProcess(true, this.progressNotifyInterval, this.authToken);
+		this.upstream.replica = network + 1;
+		this.replica = network + 2;
+		return this;
+	}
+
+	/**
 	 * Returns the port for other members.
 	 * @return the port on 127.0.0.1, or 0 if there is none
 	 */
@@ -96,6 +133,10 @@ public final class OursProcess extends RestartableProcess {
 
 	@Override
 	public void start() {
+		if (this.upstream != null && this.upstream.port() == 0) {
+			this.upstream.withHeap(this.heap).start();
+		}
+
 		Path data = directory().resolve("data");
 		List<String> command = new ArrayList<>();
 		if (this.filesMax > 0) {
@@ -106,10 +147,24 @@ public final class OursProcess extends RestartableProcess {
 		command.addAll(MemberClasses.OPTIONS);
 		command.addAll(List.of(OursMain.class.getName(), this.durable ? data.toString() : "memory",
 				Long.toString(this.progressNotifyInterval.toMillis()), this.authToken, Boolean.toString(this.tls),
-				Boolean.toString(this.member)));
+				Boolean.toString(this.member), Boolean.toString(this.interceptors), this.replica));
 		Matcher ready = run(command, READY, START_TIMEOUT);
 		servesOn(Integer.parseInt(ready.group(1)));
-		this.peerPort = this.member ? Integer.parseInt(ready.group(2)) : 0;
+		this.peerPort = (this.member && this.replica.isEmpty()) ? Integer.parseInt(ready.group(2)) : 0;
+	}
+
+	@Override
+	public List<String> output() {
+		return (this.upstream == null) ? super.output()
+				: Stream.concat(this.upstream.output().stream(), super.output().stream()).toList();
+	}
+
+	@Override
+	public void close() {
+		super.close();
+		if (this.upstream != null) {
+			this.upstream.close();
+		}
 	}
 
 }

@@ -60,12 +60,12 @@ abstract class RestartableProcess implements ServerUnderTest {
 	}
 
 	@Override
-	public final List<String> output() {
+	public List<String> output() {
 		return (this.process != null) ? this.process.output() : List.of();
 	}
 
 	@Override
-	public final void close() {
+	public void close() {
 		kill();
 		this.directory.delete();
 	}
