@@ -1,4 +1,4 @@
-"""Up to ten million keys of 1 KB on one member, with a heap of 4 GB. Prints lines of JSON for plot.py."""
+"""Up to ten million keys of 1 KB on one member, with a heap of 8 GB. Prints lines of JSON for plot.py."""
 import json
 import os
 import shutil
@@ -133,7 +133,7 @@ def run(given):
     needed = 5_000 * given.keys[-1]
     if shutil.disk_usage(TARGET).free < needed:
         sys.exit(f'{TARGET} needs {needed // 10 ** 9} GB of free space')
-    os.environ.setdefault('JAVA_OPTS', f'-Xmx6g {SHORT_PAUSES}')
+    os.environ.setdefault('JAVA_OPTS', f'-Xmx8g {SHORT_PAUSES}')
     for name, program in servers(given):
         sizes = [keys for keys in given.keys if program != ETCD or keys <= ETCD_KEYS_MAX]
         with ThreadPoolExecutor(8) as pool, closing(Cluster(name, program, 1)) as cluster:

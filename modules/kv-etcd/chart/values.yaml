@@ -75,7 +75,7 @@ storage:
   size: 10Gi
   className: ""
 
-# The heap is at most half of the memory limit. 1Gi is enough for about 700,000 keys, see docs/tuning.md.
+# The heap is at most half of the memory limit. 1Gi is enough for about 500,000 keys, see docs/tuning.md.
 resources:
   requests:
     cpu: 500m

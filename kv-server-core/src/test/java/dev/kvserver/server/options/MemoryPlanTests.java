@@ -3,6 +3,7 @@ package dev.kvserver.server.options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,14 +11,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.report.KvMemoryStatus;
-import org.junit.jupiter.api.Test;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -27,8 +32,8 @@ class MemoryPlanTests {
 
 	private static final List<String> URLS = List.of("http://127.0.0.1:2380");
 
-	/** The heap for a key of 64 bytes with two older revisions. */
-	private static final int KEY_BYTES = 200;
+	/** A key of 64 bytes with two older revisions. */
+	private static final long KEY_BYTES = 264;
 
 	@Test
 	void sharesFitIntoTheMemoryAndNeverShrinkWhenItGrows() {
@@ -118,6 +123,17 @@ class MemoryPlanTests {
 				.format(Locale.ROOT, "%,d", plan.bytes(MemoryShare.DATA) / KEY_BYTES / 10_000 * 10_000))));
 		}
 		assertThat(guide()).contains(rows);
+	}
+
+	@Test
+	void aKeyCountsAsTheGuideAssumes(@TempDir Path directory) {
+		try (KvServer server = KvServer.open(KvServerOptions.builder().dataDirectory(directory).build())) {
+			long before = requireNonNull(server.memory().shares().get(0).used());
+			for (int i = 0; i < 3; i++) {
+				server.store().put("k".repeat(64), ByteString.EMPTY, Duration.ofMinutes(1));
+			}
+			assertThat(server.memory().shares().get(0).used()).isEqualTo(before + KEY_BYTES);
+		}
 	}
 
 	private static String guide() throws IOException {

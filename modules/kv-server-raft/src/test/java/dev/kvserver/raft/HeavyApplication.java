@@ -3,6 +3,7 @@ package dev.kvserver.raft;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.lang.ref.Reference;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,6 +13,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
@@ -19,8 +23,6 @@ import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.report.KvMemoryStatus;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An application that holds a third of its heap, beside the only member of a cluster. It
@@ -36,7 +38,9 @@ final class HeavyApplication {
 
 	public static void main(String[] args) {
 		byte[][] held = new byte[(int) (MemoryPlan.heapBytes() / 3 / 4_096)][4_096];
-		PortOptions port = PortOptions.builder().addresses(List.of(new InetSocketAddress("127.0.0.1", 0))).build();
+		PortOptions port = PortOptions.builder()
+			.addresses(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
+			.build();
 		List<String> urls = List.of("http://127.0.0.1:1");
 		PeerOptions peers = PeerOptions.builder(Map.of("default", urls))
 			.electionTimeout(Duration.ofSeconds(20))

@@ -2,6 +2,7 @@ package dev.kvserver.raft;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,20 @@ import java.util.List;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -24,19 +39,6 @@ import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.server.options.MemoryPlan;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.BlockingClientCall;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -166,7 +168,7 @@ class MemoryPressureTests {
 				DeleteRangeRequest.newBuilder().setKey(text("y".repeat(3_000))).build());
 		for (int port : List.of(application.port, application.peerPort)) {
 			for (int i = 0; i < 100; i++) {
-				Socket socket = this.closer.register(new Socket("127.0.0.1", port));
+				Socket socket = this.closer.register(new Socket(InetAddress.getLoopbackAddress(), port));
 				text("POST /v3/kv/put HTTP/1.1\r\nLarge: " + "x".repeat(30_000)).writeTo(socket.getOutputStream());
 			}
 		}

@@ -400,8 +400,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		@Override
 		public void onClose(Status status, Metadata trailers) {
 			run(() -> {
-				// These come from the context of the call, before the member knows of
-				// them.
+				// These come from the context of the call, so the member still has it.
 				if (status.getCode() != Status.Code.CANCELLED && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
 					ForwardedCall.this.upstream = null;
 				}

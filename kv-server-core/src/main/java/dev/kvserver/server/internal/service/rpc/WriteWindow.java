@@ -35,6 +35,9 @@ final class WriteWindow {
 	/** The approximate memory of a request and its call, without keys and values. */
 	private static final long OBJECT_BYTES = 1_024;
 
+	/** Only deletions can wait in this further room, since they free space. */
+	private static final long DELETIONS_BYTES = 256 << 10;
+
 	private final SpaceQuota quota;
 
 	private final long waitingBytesMax;
@@ -72,7 +75,7 @@ final class WriteWindow {
 		if (this.waiting.isEmpty() && reserve(storedBytesMax)) {
 			write.start();
 		}
-		else if (this.waitingBytes.get() >= this.waitingBytesMax) {
+		else if (this.waitingBytes.get() >= this.waitingBytesMax + ((storedBytesMax == 0) ? DELETIONS_BYTES : 0)) {
 			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
 		}
 		else {

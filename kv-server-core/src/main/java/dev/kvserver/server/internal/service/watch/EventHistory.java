@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest revisions without a gap, so that watchers that are slightly behind do not
- * read the store. Limited by events and by bytes, but always contains the newest
- * revision.
+ * read the store. Limited by events and by bytes. The newest revision can have more
+ * events, but not more bytes.
  *
  * <pre>
  *   7 8 9 10   append(11) -> 8 9 10 11     (with a limit of 4 events)
@@ -57,7 +57,7 @@ final class EventHistory {
 	}
 
 	private void dropOldest() {
-		while (this.first < this.last && (this.events > this.eventsMax || this.bytes > this.bytesMax)) {
+		while (this.bytes > this.bytesMax || (this.first < this.last && this.events > this.eventsMax)) {
 			drop(this.first);
 			this.first++;
 		}

@@ -306,7 +306,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			if (request == null) {
 				break;
 			}
-			if (this.requests.lastBytes() > RequestMemory.SMALL_BYTES && jobs().retained().isOverdrawn()) {
+			if (this.requests.lastBytes() > RequestMemory.SMALL_BYTES && jobs().memory().isOverdrawn()) {
 				cancel(overloaded());
 				return;
 			}
@@ -494,7 +494,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 		@Override
 		public MemoryBudget requests() {
-			return jobs().retained();
+			return jobs().memory();
 		}
 
 		@Override

@@ -42,8 +42,6 @@ public final class GatewayJobs {
 
 	private final List<MemoryBudget> abandoned;
 
-	private final MemoryBudget retained;
-
 	private final Semaphore large = new Semaphore(LARGE_MAX);
 
 	/**
@@ -58,7 +56,6 @@ public final class GatewayJobs {
 		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;
 		this.memory = memory;
-		this.retained = new MemoryBudget(Math.max(1, memory.bytesMax() / 4));
 		this.streams = new Semaphore((int) Math.min(STREAMS_MAX, openBytes / STREAM_BYTES));
 		this.abandoned = Stream.generate(() -> new MemoryBudget(abandonedBytes / budgets)).limit(budgets).toList();
 	}
@@ -69,7 +66,6 @@ public final class GatewayJobs {
 	public GatewayJobs(Executor executor, GatewayJobs first) {
 		this.executor = executor;
 		this.memory = first.memory;
-		this.retained = first.retained;
 		this.streams = first.streams;
 		this.abandoned = first.abandoned;
 	}
@@ -77,18 +73,14 @@ public final class GatewayJobs {
 	/** Logins, which wait longest, must not affect the requests of other services. */
 	MemoryBudget abandoned(String service) {
 		return this.abandoned.get(OWN_BUDGETS.indexOf(service) + 1);
-
-	}
-
-	MemoryBudget memory() {
-		return this.memory;
 	}
 
 	/**
-	 * Counts HTTP requests that have ended, and that code of the application still has.
+	 * The budget for responses. It also counts large jobs, and requests that code of the
+	 * application still has after their clients have left.
 	 */
-	public MemoryBudget retained() {
-		return this.retained;
+	public MemoryBudget memory() {
+		return this.memory;
 	}
 
 	/**

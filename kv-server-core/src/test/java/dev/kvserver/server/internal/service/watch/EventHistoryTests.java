@@ -28,8 +28,8 @@ class EventHistoryTests {
 	}
 
 	@Test
-	void newestRevisionIsKeptRegardlessOfItsSize() {
-		EventHistory history = new EventHistory(4, 1_000);
+	void newestRevisionIsKeptUnlessItExceedsTheMemory() {
+		EventHistory history = new EventHistory(4, 100_000);
 		history.append(revision(2, 1));
 		history.append(revision(3, 100));
 		assertThat(history.contains(2)).isFalse();
@@ -37,6 +37,10 @@ class EventHistoryTests {
 		assertThat(history.eventCount()).isEqualTo(100);
 		history.append(revision(4, 1));
 		assertThat(history.eventCount()).isOne();
+		history.append(revision(5, 1_000));
+		assertThat(history.contains(5)).isFalse();
+		history.append(revision(6, 1));
+		assertThat(revisions(history, 6)).containsExactly(6L);
 	}
 
 	@Test
