@@ -145,6 +145,7 @@ final class Upkeep implements AutoCloseable {
 				.setKey(this.layout.stored("/"))
 				.setRangeEnd(this.layout.stored(Layout.END))
 				.addFilters(WatchCreateRequest.FilterType.NOPUT)
+				.setFragment(true)
 				.build(), new Timers());
 		}
 	}

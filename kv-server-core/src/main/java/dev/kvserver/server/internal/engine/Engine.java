@@ -136,7 +136,7 @@ public final class Engine implements AutoCloseable {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, resources);
-			engine.replication.start(engine::published, engine.space);
+			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space);
 			if (engine.backup != null) {
 				engine.backup.start(engine);
 			}

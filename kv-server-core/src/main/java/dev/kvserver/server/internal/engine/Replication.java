@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.engine;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
@@ -133,16 +134,17 @@ final class Replication {
 	 * Starts to apply new entries. This member can become the leader from now on. A
 	 * single server has its declared users when this returns.
 	 * @param events receives the changes of keys
+	 * @param sentRevision returns up to which revision they were sent to watchers
 	 * @param space counts the writes of other members
 	 */
-	void start(EventSink events, SpaceLimits space) {
+	void start(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
 		// The replay repeats logins, but tokens do not survive a restart.
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(space.quota()::stored);
-		LoopThread spaceThread = this.options.compaction().early() ? compactEarly(events, space) : null;
+		LoopThread spaceThread = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
 		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
 		if (this.declaredThread != null) {
 			this.declared.onWork(this.declaredThread::wakeUp);
@@ -171,7 +173,7 @@ final class Replication {
 	}
 
 	/** Returns the thread, which is woken up by the write that makes it necessary. */
-	private LoopThread compactEarly(EventSink events, SpaceLimits space) {
+	private LoopThread compactEarly(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
@@ -179,6 +181,7 @@ final class Replication {
 				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
 		LoopThread thread = this.resources.make("kv-space", new TurnAgent(compactor,
 				new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
+		compactor.waitFor(sentRevision);
 		this.apply.hurryWhile(compactor::isUrgent);
 		this.apply.publishTo((view, batches) -> {
 			events.published(view, batches);

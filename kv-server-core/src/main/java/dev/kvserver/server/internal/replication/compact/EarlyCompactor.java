@@ -46,6 +46,9 @@ public final class EarlyCompactor implements Agent {
 
 	private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+	/** How long a compaction waits for the watchers of a large deletion. */
+	private static final long WATCHERS_NANOS = TimeUnit.SECONDS.toNanos(15);
+
 	private final Supplier<HistorySize> size;
 
 	private final Limits limits;
@@ -55,6 +58,10 @@ public final class EarlyCompactor implements Agent {
 	private final BooleanSupplier leading;
 
 	private final Clock clock;
+
+	private LongSupplier sentRevision = () -> Long.MAX_VALUE;
+
+	private long markedNanos;
 
 	private long nextWarningNanos;
 
@@ -82,6 +89,15 @@ public final class EarlyCompactor implements Agent {
 		this.clock = clock;
 		this.nextWarningNanos = clock.nanoTime();
 		this.notBeforeNanos = this.nextWarningNanos;
+	}
+
+	/**
+	 * Sets the revision up to which this member has sent events. One deletion can cause a
+	 * compaction at its own revision, which would cancel its watchers. Called before the
+	 * thread starts.
+	 */
+	public void waitFor(LongSupplier sentRevision) {
+		this.sentRevision = sentRevision;
 	}
 
 	/** Whether a revision has to be marked or compacted. Any thread; does not block. */
@@ -130,6 +146,11 @@ public final class EarlyCompactor implements Agent {
 			return 0;
 		}
 		long at = this.mark;
+		if (at > Math.max(now.compactRevision(), this.sentRevision.getAsLong())
+				&& this.clock.nanoTime() - this.markedNanos < WATCHERS_NANOS) {
+			return 0;
+		}
+		this.markedNanos = this.clock.nanoTime();
 		this.mark = now.revision();
 		if (at > now.compactRevision()) {
 			warn(now);

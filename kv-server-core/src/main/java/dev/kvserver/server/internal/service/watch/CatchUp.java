@@ -246,7 +246,7 @@ final class CatchUp {
 			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
 			rest = rest.subList(count, rest.size());
 			if (count == 0 && !rest.isEmpty()) {
-				stream.setLarge(new LargeRevision(watcher, this.loop.position(), this.loop, this.writer, view));
+				this.loop.sendInSteps(watcher, this.loop.position(), view);
 			}
 		}
 		proceed(watcher);

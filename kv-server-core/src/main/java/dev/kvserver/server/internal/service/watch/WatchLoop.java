@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.service.watch;
 
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -83,6 +85,11 @@ public final class WatchLoop implements Agent, EventSink {
 	private long position;
 
 	private int behind;
+
+	/** The streams that were in a {@link LargeRevision} when they were last seen. */
+	private final Set<WatchStream> inLarge = new HashSet<>();
+
+	private volatile long sentRevision = Long.MAX_VALUE;
 
 	private long gapRevisions;
 
@@ -226,11 +233,36 @@ public final class WatchLoop implements Agent, EventSink {
 		work += this.requests.handle();
 		work += this.catchUp.run(target);
 		work += tick();
+		publishSentRevision();
 		this.outbox.sendAll();
 		if (work > 0) {
 			publishStats();
 		}
 		return work;
+	}
+
+	private void publishSentRevision() {
+		// Without watchers, writes do not wake this loop.
+		long sent = this.group.isEmpty() ? Long.MAX_VALUE : this.position;
+		for (Iterator<WatchStream> each = this.inLarge.iterator(); each.hasNext();) {
+			WatchStream stream = each.next();
+			LargeRevision large = stream.large();
+			if (large == null || stream.isEnded()) {
+				each.remove();
+			}
+			else {
+				sent = Math.min(sent, large.watcher().cursor() - 1);
+			}
+		}
+		this.sentRevision = sent;
+	}
+
+	/**
+	 * The revision up to which a compaction disturbs neither a synced watcher nor a
+	 * response that is being sent. Any thread.
+	 */
+	public long sentRevision() {
+		return this.sentRevision;
 	}
 
 	private int tick() {
@@ -423,8 +455,14 @@ public final class WatchLoop implements Agent, EventSink {
 	/** Lets a synced watcher get a new revision in steps. */
 	void beginLarge(Watcher watcher, long revision, StoreView view) {
 		fallBehind(watcher, revision);
-		watcher.stream().setLarge(new LargeRevision(watcher, revision, this, this.writer, view));
+		sendInSteps(watcher, revision, view);
 		this.catchUp.enqueue(watcher.stream());
+	}
+
+	/** The same for the revision at the cursor of a watcher that is behind. */
+	void sendInSteps(Watcher watcher, long headerRevision, StoreView view) {
+		watcher.stream().setLarge(new LargeRevision(watcher, headerRevision, this, this.writer, view));
+		this.inLarge.add(watcher.stream());
 	}
 
 	/** Marks a watcher as synced. */

@@ -47,6 +47,17 @@ class EarlyCompactorTests implements Proposer {
 	}
 
 	@Test
+	void watchersDelayACompactionForALimitedTime() {
+		EarlyCompactor compactor = compactor(LIMIT, LIMIT);
+		compactor.waitFor(() -> 999);
+		write(compactor, 2_000);
+		assertThat(this.proposed).isEmpty();
+		this.clock.advance(Duration.ofSeconds(15));
+		write(compactor, 1);
+		assertThat(this.proposed).containsExactly(1_000L);
+	}
+
+	@Test
 	void followerThatIsShortOfHeapCompactsLaterThanALeaderWould() {
 		this.leading = false;
 		EarlyCompactor compactor = compactor(Long.MAX_VALUE, LIMIT);
