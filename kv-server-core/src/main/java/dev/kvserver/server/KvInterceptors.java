@@ -11,6 +11,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
+import dev.kvserver.server.internal.service.rpc.Caller;
 import dev.kvserver.server.internal.service.rpc.FailedLogins;
 import dev.kvserver.server.internal.service.rpc.RateLimit;
 
@@ -35,6 +36,19 @@ public final class KvInterceptors {
 	 */
 	public static KvServerInterceptor audit() {
 		return new CallAudit();
+	}
+
+	/**
+	 * Adds the name of the current call's caller to its line in the audit log. For an
+	 * interceptor that authenticates callers who are not users of the server. Has no
+	 * effect outside of a call of the server's own services.
+	 * @param name the name of the principal
+	 */
+	public static void auditPrincipal(String name) {
+		Caller caller = Caller.CURRENT.get();
+		if (caller != null) {
+			caller.setPrincipal(name);
+		}
 	}
 
 	/**

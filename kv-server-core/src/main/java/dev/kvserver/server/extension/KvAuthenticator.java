@@ -25,7 +25,9 @@ public interface KvAuthenticator {
 	 * @param headers the metadata of the call; for the JSON gateway, the headers that it
 	 * passes on
 	 * @return the name of the user; {@code null} to use the token or certificate as etcd
-	 * does. If there is no such user, the caller has no permissions
+	 * does. Throw an exception for wrong credentials, so that they count as a guess even
+	 * if the call also has a valid token. If there is no such user, the caller has no
+	 * permissions
 	 */
 	@Nullable String user(ServerCall<?, ?> call, Metadata headers);
 

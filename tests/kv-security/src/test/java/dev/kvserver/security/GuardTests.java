@@ -9,8 +9,11 @@ import java.util.Map;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -46,13 +49,16 @@ class GuardTests {
 	private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
 
 	@Test
-	void aGuardSeesTheUserOfSpringSecurity() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void aGuardAndTheAuditLogSeeTheUserOfSpringSecurity(CapturedOutput output) {
 		try (ConfigurableApplicationContext context = Applications.start(Guarded.class, Applications.EXPOSE,
-				"kv.server.interceptors.order=guard")) {
+				"kv.server.interceptors.order=guard", "kv.server.interceptors.audit=true",
+				"logging.level.dev.kvserver.audit=info")) {
 			for (WayIn way : WayIn.values()) {
 				assertThat(attempts(context, way, "alice", "teams/bob/x")).containsOnly(DENIED);
 				assertThat(attempts(context, way, "alice", "teams/alice/x")).containsOnly("OK");
-				assertThat(attempts(context, way, "bob", "other")).containsOnly("OK");
+				assertThat(attempts(context, way, "bob", way.name())).containsOnly("OK");
+				assertThat(output).containsPattern("principal=\"bob\" .*Unlock delete=\"" + way.name());
 				assertThat(way.call(context, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance(),
 						as("alice")))
 					.isEqualTo(DENIED);

@@ -220,8 +220,10 @@ public final class CallAudit implements KvServerInterceptor {
 		private void log(String status, boolean refused) {
 			Message known = this.request;
 			Object address = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-			String start = "user=" + Objects.requireNonNullElseGet(this.user, this::user) + " client="
-					+ ((address != null) ? address : "-") + " method=" + this.effects.method()
+			String principal = this.effects.principal();
+			String start = "user=" + Objects.requireNonNullElseGet(this.user, this::user)
+					+ (principal.isEmpty() ? "" : " principal=" + RequestText.quote(ByteString.copyFromUtf8(principal)))
+					+ " client=" + ((address != null) ? address : "-") + " method=" + this.effects.method()
 					+ ((known != null) ? RequestText.withoutKeys(known) : "");
 			Iterator<String> written = Stream.concat(texts(" put=", this.puts), texts(" delete=", this.deletes))
 				.iterator();

@@ -50,6 +50,10 @@ final class CallEffects {
 		return this.call.getMethodDescriptor().getFullMethodName();
 	}
 
+	String principal() {
+		return (this.caller != null) ? this.caller.principal() : "";
+	}
+
 	/** See {@link KvEffect#user()}. */
 	String user() {
 		return requireNonNull(this.caller, "an interceptor has dropped the context").user(this.call, this.headers);

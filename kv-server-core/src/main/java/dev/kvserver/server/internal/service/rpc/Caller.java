@@ -21,8 +21,20 @@ public final class Caller {
 	/** The credentials whose permissions are checked, once the call has come so far. */
 	private volatile @Nullable Credentials checked;
 
+	private volatile String principal = "";
+
 	Caller(Users users) {
 		this.users = users;
+	}
+
+	/** The name under which the application has authenticated the caller, or nothing. */
+	public String principal() {
+		return this.principal;
+	}
+
+	/** Sets the {@link #principal()}. */
+	public void setPrincipal(String principal) {
+		this.principal = principal;
 	}
 
 	void setChecked(Credentials credentials) {

@@ -1,6 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.interceptor;
 
 import java.util.List;
+import java.util.Objects;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -11,6 +12,7 @@ import io.grpc.ServerInterceptor;
 import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
 import org.springframework.grpc.server.security.GrpcSecurity;
 import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextHolder;
 
@@ -46,11 +48,23 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Extends the rules of Spring Security's interceptor; empty for any other one.
+	 * Extends the rules of Spring Security's interceptor, and tells the audit log its
+	 * principal; empty for any other one.
 	 */
 	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
-		return (interceptor instanceof AuthenticationProcessInterceptor) ? List.of(new KvMethodRules(interceptor))
-				: List.of();
+		return (interceptor instanceof AuthenticationProcessInterceptor)
+				? List.of(SecurityGuards::notePrincipal, new KvMethodRules(interceptor)) : List.of();
+	}
+
+	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
+		Authentication principal = (context != null) ? context.getAuthentication() : null;
+		if (principal != null) {
+			// A JSON Web Token need not have a subject.
+			KvInterceptors.auditPrincipal(Objects.toString(principal.getName(), ""));
+		}
+		return next.startCall(call, headers);
 	}
 
 	/**
