@@ -43,7 +43,7 @@ final class ExtensionRoutes {
 		handlers.forEach(ExtensionRoutes::check);
 		this.handlers = handlers;
 		this.threads = workers.extensions();
-		this.retained = workers.gateway().memory();
+		this.retained = workers.gateway().retained();
 	}
 
 	/** Returns the routes of handlers for a single path. */

@@ -306,7 +306,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 			if (request == null) {
 				break;
 			}
-			if (this.requests.lastBytes() > RequestMemory.SMALL_BYTES && jobs().memory().isOverdrawn()) {
+			if (this.requests.lastBytes() > RequestMemory.SMALL_BYTES && jobs().retained().isOverdrawn()) {
 				cancel(overloaded());
 				return;
 			}
@@ -494,7 +494,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 		@Override
 		public MemoryBudget requests() {
-			return jobs().memory();
+			return jobs().retained();
 		}
 
 		@Override

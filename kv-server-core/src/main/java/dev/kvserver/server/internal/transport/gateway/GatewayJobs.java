@@ -42,6 +42,8 @@ public final class GatewayJobs {
 
 	private final List<MemoryBudget> abandoned;
 
+	private final MemoryBudget retained;
+
 	private final Semaphore large = new Semaphore(LARGE_MAX);
 
 	/**
@@ -56,6 +58,7 @@ public final class GatewayJobs {
 		int budgets = OWN_BUDGETS.size() + 1;
 		this.executor = executor;
 		this.memory = memory;
+		this.retained = new MemoryBudget(Math.max(1, memory.bytesMax() / 4));
 		this.streams = new Semaphore((int) Math.min(STREAMS_MAX, openBytes / STREAM_BYTES));
 		this.abandoned = Stream.generate(() -> new MemoryBudget(abandonedBytes / budgets)).limit(budgets).toList();
 	}
@@ -66,6 +69,7 @@ public final class GatewayJobs {
 	public GatewayJobs(Executor executor, GatewayJobs first) {
 		this.executor = executor;
 		this.memory = first.memory;
+		this.retained = first.retained;
 		this.streams = first.streams;
 		this.abandoned = first.abandoned;
 	}
@@ -75,12 +79,15 @@ public final class GatewayJobs {
 		return this.abandoned.get(OWN_BUDGETS.indexOf(service) + 1);
 	}
 
-	/**
-	 * The budget for responses. It also counts large jobs, and requests that code of the
-	 * application still has after their clients have left.
-	 */
-	public MemoryBudget memory() {
+	MemoryBudget memory() {
 		return this.memory;
+	}
+
+	/**
+	 * Counts HTTP requests that have ended, and that code of the application still has.
+	 */
+	public MemoryBudget retained() {
+		return this.retained;
 	}
 
 	/**

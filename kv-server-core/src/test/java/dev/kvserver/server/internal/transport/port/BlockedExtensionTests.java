@@ -60,7 +60,7 @@ class BlockedExtensionTests {
 		.memoryBytes(MemoryPlan.SMALL_BYTES)
 		.port(PortOptions.builder()
 			.addresses(List.of(OpenPort.loopback()))
-			.limits(PortLimits.DEFAULTS.withMaxBufferedBytes(1 << 20))
+			.limits(PortLimits.DEFAULTS.withMaxBufferedBytes(4 << 20))
 			.build())
 		.build());
 
