@@ -1,5 +1,6 @@
 package dev.kvserver.server;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 
@@ -8,9 +9,15 @@ import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -21,6 +28,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 
 import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(120)
@@ -54,6 +62,31 @@ class LargeDeletionTests {
 			assertThat(responses.next().getEventsList().stream().filter(Event::hasPrevKv).count()).isEqualTo(120);
 			await().until(() -> server.server().status().compactRevision() == revision);
 		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void writesReturnAfterTheKeysThatFilledTheHeapAreDeletedAtOnce(boolean onDisk, @TempDir Path directory) {
+		KvServerOptions.Builder options = KvServerOptions.builder()
+			.memoryBytes(MemoryPlan.SMALL_BYTES)
+			.compaction(CompactionOptions.DEFAULTS.withEarly(true));
+		try (KvServer server = KvServer.open((onDisk ? options.dataDirectory(directory) : options).build())) {
+			KvStore store = server.store();
+			store.leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build()).join();
+			int stored = 0;
+			while (puts(store, stored + "k".repeat(200_000), 7)) {
+				stored++;
+			}
+			store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()).join();
+			await().until(() -> puts(store, "small", 0));
+			await().until(() -> requireNonNull(server.memory().shares().get(0).used()) < 100_000);
+		}
+	}
+
+	private static boolean puts(KvStore store, String key, long lease) {
+		return store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setLease(lease).build())
+			.handle((response, failure) -> failure == null)
+			.join();
 	}
 
 }

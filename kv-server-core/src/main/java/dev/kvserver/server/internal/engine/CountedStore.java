@@ -1,0 +1,49 @@
+package dev.kvserver.server.internal.engine;
+
+import java.util.function.LongSupplier;
+
+import dev.kvserver.server.internal.store.mvcc.HistorySize;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.memory.HeapQuota;
+
+/**
+ * The heap of the store as the {@link HeapQuota} counts it.
+ * <p>
+ * As in etcd, a compaction keeps the deletions of its own revision. If that is the
+ * current one and their keys fill the quota, only a further write lets the next
+ * compaction remove them. So enough of them are not counted for such writes to pass. Any
+ * thread.
+ */
+final class CountedStore implements LongSupplier {
+
+	private final MvccStore store;
+
+	private final long bytesMax;
+
+	private volatile Allowance allowance = new Allowance(-1, 0);
+
+	CountedStore(MvccStore store, long bytesMax) {
+		this.store = store;
+		this.bytesMax = bytesMax;
+	}
+
+	@Override
+	public long getAsLong() {
+		HistorySize history = this.store.historySize();
+		long bytes = this.store.heapBytes();
+		Allowance current = this.allowance;
+		if (current.compactRevision != history.compactRevision() && !history.removing()) {
+			boolean kept = history.revision() == history.compactRevision();
+			long wanted = this.bytesMax / 8 + Math.max(0, bytes - this.bytesMax);
+			current = new Allowance(history.compactRevision(),
+					kept ? Math.min(wanted, history.obsoleteHeapBytes()) : 0);
+			this.allowance = current;
+		}
+		return bytes - Math.min(current.bytes, history.obsoleteHeapBytes());
+	}
+
+	/** What is not counted until the next compaction has ended. */
+	private record Allowance(long compactRevision, long bytes) {
+	}
+
+}
