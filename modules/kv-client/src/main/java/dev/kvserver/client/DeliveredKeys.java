@@ -20,7 +20,21 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
  */
 final class DeliveredKeys {
 
-	private final Map<ByteString, Long> revisions = new HashMap<>();
+	private final Map<ByteString, Change> revisions = new HashMap<>();
+
+	/**
+	 * Returns an equal event that uses the known instance of its key, so that the
+	 * deletion of all keys does not need a second copy of them.
+	 */
+	KvEvent withSharedKey(KvEvent event) {
+		Change known = this.revisions.get(event.key());
+		if (known == null) {
+			return event;
+		}
+		KvEntry entry = event.entry();
+		return new KvEvent(event.type(), new KvEntry(known.key(), entry.value(), entry.createRevision(),
+				entry.modRevision(), entry.version(), entry.lease()), event.previous());
+	}
 
 	/** Adds events that are about to be delivered. */
 	void add(List<KvEvent> events) {
@@ -29,7 +43,7 @@ final class DeliveredKeys {
 				this.revisions.remove(event.key());
 			}
 			else {
-				this.revisions.put(event.key(), event.revision());
+				this.revisions.put(event.key(), new Change(event.key(), event.revision()));
 			}
 		}
 	}
@@ -68,15 +82,16 @@ final class DeliveredKeys {
 			.setCountOnly(true);
 		TxnRequest.Builder comparison = TxnRequest.newBuilder()
 			.addSuccess(RequestOp.newBuilder().setRequestRange(count));
-		Map.Entry<ByteString, Long> last = this.revisions.entrySet()
-			.stream()
-			.max(Comparator.comparing(Map.Entry::getValue))
-			.orElse(null);
+		Change last = this.revisions.values().stream().max(Comparator.comparingLong(Change::revision)).orElse(null);
 		if (last != null) {
-			RangeRequest.Builder newest = RangeRequest.newBuilder().setKey(last.getKey()).setRevision(revision);
+			RangeRequest.Builder newest = RangeRequest.newBuilder().setKey(last.key()).setRevision(revision);
 			comparison.addSuccess(RequestOp.newBuilder().setRequestRange(newest));
 		}
-		return new Check(comparison.build(), this.revisions.size(), (last != null) ? last.getValue() : 0);
+		return new Check(comparison.build(), this.revisions.size(), (last != null) ? last.revision() : 0);
+	}
+
+	/** The last change of a key. */
+	private record Change(ByteString key, long revision) {
 	}
 
 	/**

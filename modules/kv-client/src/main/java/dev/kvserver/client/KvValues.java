@@ -328,6 +328,11 @@ public final class KvValues<T> {
 		}
 
 		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		@Override
 		public long onCompacted(long compactRevision) {
 			if (!this.readsAgain) {
 				logger.warn("A watch of {} has missed changes before revision {}, which the server no longer has",

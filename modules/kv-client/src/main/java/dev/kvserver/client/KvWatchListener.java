@@ -12,10 +12,22 @@ import java.util.List;
 public interface KvWatchListener {
 
 	/**
-	 * Called with the changes of one or more complete revisions.
+	 * Called with the changes of one or more revisions. They are complete unless the
+	 * listener {@link #acceptsPartialRevisions()}.
 	 * @param events the changes in order, at least one
 	 */
 	void onEvents(List<KvEvent> events);
+
+	/**
+	 * Whether a revision that the server sends in fragments may be delivered in several
+	 * calls. Otherwise, all of its events are in memory at once, and one deletion can
+	 * have all watched keys and their previous values. In both cases, a reconnect neither
+	 * loses nor repeats events. {@link #onCompacted} can follow a part of a revision.
+	 * @return {@code false} by default
+	 */
+	default boolean acceptsPartialRevisions() {
+		return false;
+	}
 
 	/**
 	 * Called when changes may be missing. Either they were compacted before they were

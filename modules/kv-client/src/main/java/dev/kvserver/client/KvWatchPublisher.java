@@ -111,6 +111,11 @@ public final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 			}
 		}
 
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
 		/**
 		 * Waits until an event is requested; returns whether the subscription is still
 		 * active.

@@ -318,6 +318,11 @@ final class QueueItems {
 			}
 
 			@Override
+			public boolean acceptsPartialRevisions() {
+				return true;
+			}
+
+			@Override
 			public long onCompacted(long compactRevision) {
 				taker.wake();
 				return compactRevision;

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.proto.mvccpb.Event;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import static java.util.Objects.requireNonNull;
 
@@ -57,6 +57,9 @@ final class ResumingWatch implements KvWatch {
 
 	/** The next revision to deliver; 0 if it is not known yet. */
 	private long next;
+
+	/** What was delivered of revision {@link #next}; {@code null} for nothing. */
+	private @Nullable Partial partial;
 
 	/**
 	 * Whether the server had the revision before {@link #next}. If it does not have it
@@ -195,8 +198,7 @@ final class ResumingWatch implements KvWatch {
 		subscribe();
 	}
 
-	/** Fragments are joined, since a listener gets complete revisions. */
-	private void take(WatchResponse response, List<Event> fragments) {
+	private void take(WatchResponse response, Session from) {
 		long revision = response.getHeader().getRevision();
 		if (response.getCreated() && !response.getCanceled()) {
 			created(revision);
@@ -210,14 +212,25 @@ final class ResumingWatch implements KvWatch {
 			cancelled(response);
 		}
 		else if (response.getEventsCount() == 0) {
-			this.revisionKnown = true;
-			this.next = Math.max(this.next, revision + 1);
+			advance(revision + 1);
 		}
-		fragments.addAll(response.getEventsList());
-		if (response.getEventsCount() > 0 && !response.getFragment()) {
-			deliverNew(fragments);
-			fragments.clear();
+		else {
+			response.getEventsList().forEach((event) -> collect(KvEvent.of(event), from));
+			deliverPending(from.pending, response.getFragment());
 		}
+	}
+
+	private void advance(long revision) {
+		this.revisionKnown = true;
+		if (revision > this.next) {
+			this.next = revision;
+			this.partial = null;
+		}
+	}
+
+	/** The revision that a server with the same history has at least. */
+	private long lastSeen() {
+		return (this.partial != null) ? this.next : this.next - 1;
 	}
 
 	private void created(long revision) {
@@ -225,15 +238,16 @@ final class ResumingWatch implements KvWatch {
 		if (this.next == 0) {
 			this.next = revision + 1;
 		}
-		if (this.revisionKnown && revision < this.next - 1) {
+		if (this.revisionKnown && revision < lastSeen()) {
 			checkRevision();
 		}
 		else if (revision >= this.next - 1) {
 			// From now on, a server with a lower revision has lost its data.
 			this.revisionKnown = true;
 		}
-		if (this.keys != null) {
-			compare(this.keys.check(this.request, this.next - 1));
+		DeliveredKeys.Check check = check();
+		if (check != null) {
+			compare(check);
 		}
 		else {
 			this.started.complete(this.next - 1);
@@ -290,30 +304,62 @@ final class ResumingWatch implements KvWatch {
 				if (failure != null) {
 					interrupted(CallFailures.unwrap(failure));
 				}
-				else if (response.getHeader().getRevision() < this.next - 1) {
+				else if (response.getHeader().getRevision() < lastSeen()) {
 					long revision = response.getHeader().getRevision();
 					logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
-							+ "or is a different server", this.next - 1, revision);
+							+ "or is a different server", lastSeen(), revision);
 					compacted(revision + 1);
 				}
 			}));
 	}
 
-	private void deliverNew(List<Event> events) {
-		List<KvEvent> unseen = new ArrayList<>(events.size());
-		for (Event event : events) {
-			if (event.getKv().getModRevision() >= this.next) {
-				unseen.add(KvEvent.of(event));
-			}
+	/** Describes the keys before revision {@link #next}, if they are remembered. */
+	private DeliveredKeys.@Nullable Check check() {
+		if (this.partial != null) {
+			return this.partial.check();
 		}
-		if (!unseen.isEmpty()) {
-			this.next = unseen.get(unseen.size() - 1).revision() + 1;
-			this.revisionKnown = true;
-			if (this.keys != null) {
-				this.keys.add(unseen);
-			}
-			deliver(unseen);
+		return (this.keys != null) ? this.keys.check(this.request, this.next - 1) : null;
+	}
+
+	/** Keeps an event unless it was delivered. Their order is the same in each stream. */
+	private void collect(KvEvent event, Session from) {
+		if (this.partial != null && event.revision() == this.next && from.repeated > 0) {
+			from.repeated--;
 		}
+		else if (event.revision() >= this.next) {
+			from.repeated = 0;
+			from.pending.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
+		}
+	}
+
+	/**
+	 * The last revision of a fragment may continue in the next one. It waits for its end,
+	 * unless it fills the fragment and the listener accepts a part of it.
+	 */
+	private void deliverPending(List<KvEvent> pending, boolean fragment) {
+		if (pending.isEmpty()) {
+			return;
+		}
+		long last = pending.get(pending.size() - 1).revision();
+		List<KvEvent> events = new ArrayList<>(
+				fragment ? pending.stream().takeWhile((event) -> event.revision() < last).toList() : pending);
+		if (!events.isEmpty()) {
+			advance(fragment ? last : last + 1);
+		}
+		else if (this.listener.acceptsPartialRevisions()) {
+			events.addAll(pending);
+			advance(last);
+			this.partial = new Partial(deliveredOfNext() + events.size(), check());
+		}
+		pending.subList(0, events.size()).clear();
+		if (this.keys != null) {
+			this.keys.add(events);
+		}
+		deliver(events);
+	}
+
+	private int deliveredOfNext() {
+		return (this.partial != null) ? this.partial.events() : 0;
 	}
 
 	private void deliver(List<KvEvent> events) {
@@ -343,6 +389,7 @@ final class ResumingWatch implements KvWatch {
 			return;
 		}
 		this.next = compactRevision;
+		this.partial = null;
 		try {
 			this.next = Math.max(compactRevision, this.listener.onCompacted(compactRevision));
 		}
@@ -386,6 +433,15 @@ final class ResumingWatch implements KvWatch {
 		}
 	}
 
+	/**
+	 * The delivered part of a revision.
+	 *
+	 * @param events the number of its events
+	 * @param check describes the keys before the revision, if they are remembered
+	 */
+	private record Partial(int events, DeliveredKeys.@Nullable Check check) {
+	}
+
 	/** A stream. Responses of earlier streams are ignored. */
 	private final class Session implements KvStore.WatchListener {
 
@@ -393,7 +449,11 @@ final class ResumingWatch implements KvWatch {
 
 		private final AtomicLong waitingBytes = new AtomicLong();
 
-		private final List<Event> fragments = new ArrayList<>();
+		/** The events that wait for the rest of their revision. */
+		private final List<KvEvent> pending = new ArrayList<>();
+
+		/** The number of events still to come that earlier streams have delivered. */
+		private int repeated = deliveredOfNext();
 
 		private volatile boolean paused;
 
@@ -412,7 +472,7 @@ final class ResumingWatch implements KvWatch {
 			this.waitingBytes.addAndGet(size);
 			ResumingWatch.this.serial.execute(() -> {
 				if (ResumingWatch.this.session == this) {
-					take(response, this.fragments);
+					take(response, this);
 				}
 				processed(size);
 			});

@@ -43,6 +43,11 @@ final class TracedListener implements KvWatchListener {
 		});
 	}
 
+	@Override
+	public boolean acceptsPartialRevisions() {
+		return this.listener.acceptsPartialRevisions();
+	}
+
 	private KvTracer.Span start(List<KvEvent> events) {
 		return this.tracer.listener(this.name, events);
 	}

@@ -14,7 +14,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * have one of these parameters:
  * <ul>
  * <li>a {@link KvEvent}</li>
- * <li>a {@code List<KvEvent>}, to receive several events at once</li>
+ * <li>a {@code List<KvEvent>}, to receive several events at once; a revision of several
+ * megabytes can take several calls</li>
  * <li>the value, as any type that a {@link KvValueConverter} supports, such as a number
  * or a record that is stored as JSON, optionally followed by the {@link KvEvent}; the
  * value is {@code null} for a deletion</li>

@@ -150,6 +150,11 @@ final class KvListenerMethod {
 			}
 		}
 
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
 		private void deliver(KvEvent event) {
 			if (this.stopped.isDone()) {
 				return;

@@ -134,6 +134,11 @@ final class HttpServices {
 			events.stream().map((event) -> name(event.keyText())).distinct().forEach(HttpServices.this.onChange);
 		}
 
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
 		/** The missed changes can be those of any service. */
 		@Override
 		public long onCompacted(long compactRevision) {

@@ -197,6 +197,11 @@ public final class KvConfigWatch implements SmartLifecycle {
 		}
 
 		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		@Override
 		public long onCompacted(long compactRevision) {
 			changed();
 			return compactRevision;

@@ -161,6 +161,11 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 			}
 		}
 
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
 		/** The previous value is missing if it was compacted. */
 		private void deliver(KvEvent event) {
 			String key = event.keyText().substring(KvMetadataStore.this.prefix.length());
