@@ -138,7 +138,6 @@ class GatewayMemoryTests {
 			.POST(HttpRequest.BodyPublishers.ofString("{\"x\":[0" + ",0".repeat(1_700_000) + "]}"))
 			.build();
 		List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
-		// More bodies would not fit into the memory for open calls.
 		for (int i = 0; i < 2; i++) {
 			responses.add(client.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
 		}

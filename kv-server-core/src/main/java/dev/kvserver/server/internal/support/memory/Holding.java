@@ -172,6 +172,14 @@ public final class Holding {
 	}
 
 	/**
+	 * The budget that large HTTP bodies of this caller wait for. It is a part of the
+	 * limit for holders, so they must also be counted with {@link #keep}.
+	 */
+	public MemoryBudget bodyBudget() {
+		return this.loop.bodyBudget(isStranger());
+	}
+
+	/**
 	 * Notes that the client has sent or received data.
 	 * @param nanos the value of {@code System.nanoTime()}
 	 */

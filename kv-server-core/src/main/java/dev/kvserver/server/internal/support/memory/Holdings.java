@@ -308,6 +308,10 @@ public final class Holdings {
 			return this.ownThread.getAsBoolean();
 		}
 
+		MemoryBudget bodyBudget(boolean stranger) {
+			return (stranger ? Holdings.this.strangers : Holdings.this.all).bodies;
+		}
+
 		boolean isLoginRequired() {
 			return Holdings.this.loginRequired.getAsBoolean();
 		}
@@ -321,11 +325,14 @@ public final class Holdings {
 	 * @param ofStrangers whether only holders without a login count
 	 * @param bytes the memory in use
 	 * @param ordered the part of it that event loops were ordered to release
+	 * @param bodies the part of the limit that large HTTP bodies can reserve
 	 */
-	private record Share(long bytesMax, boolean ofStrangers, AtomicLong bytes, AtomicLong ordered) {
+	private record Share(long bytesMax, boolean ofStrangers, AtomicLong bytes, AtomicLong ordered,
+			MemoryBudget bodies) {
 
 		Share(long bytesMax, boolean ofStrangers) {
-			this(bytesMax, ofStrangers, new AtomicLong(), new AtomicLong());
+			this(bytesMax, ofStrangers, new AtomicLong(), new AtomicLong(),
+					new MemoryBudget(Math.max(1, bytesMax / 4)));
 		}
 
 	}

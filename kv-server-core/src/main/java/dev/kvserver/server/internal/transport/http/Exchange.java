@@ -118,6 +118,9 @@ public final class Exchange {
 		if (skipsBody || body.isStreamed()) {
 			handle(this.routed);
 		}
+		else {
+			body.reserveIfLarge();
+		}
 	}
 
 	/**
@@ -161,6 +164,9 @@ public final class Exchange {
 		request.body().add(part, last);
 		if (this.phase == Phase.RECEIVING && (last || request.body().isTooLong())) {
 			handle(request);
+		}
+		else if (this.phase == Phase.RECEIVING) {
+			request.body().reserveIfLarge();
 		}
 	}
 
@@ -290,13 +296,18 @@ public final class Exchange {
 		return this.routed != null && this.routed.body().isStreamed();
 	}
 
+	/** Whether a large body must not be read yet. Parts that arrive have to be kept. */
+	public boolean waitsForMemory() {
+		return this.routed != null && this.routed.body().waitsForMemory();
+	}
+
 	boolean isBodyComplete() {
 		return this.routed != null && this.routed.body().isComplete();
 	}
 
 	/** Whether the exchange waits for the client. */
 	boolean isReceiving() {
-		return this.phase == Phase.RECEIVING;
+		return this.phase == Phase.RECEIVING && !waitsForMemory();
 	}
 
 	/**

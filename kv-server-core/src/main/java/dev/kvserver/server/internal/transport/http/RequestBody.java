@@ -22,6 +22,19 @@ final class RequestBody {
 	/** A body and the request that is parsed from it are kept until the response. */
 	private static final int COPIES = 2;
 
+	/** A body that is declared to be larger waits for memory before it is collected. */
+	private static final int SMALL_BYTES = 64 << 10;
+
+	/** One of unknown length waits after this, before HTTP/2 extends its window. */
+	private static final int UNDECLARED_SMALL_BYTES = 16 << 10;
+
+	private final Channel channel;
+
+	private final Runnable onWanted;
+
+	/** {@code null} unless a large body is collected. */
+	private @Nullable BodyAdmission admission;
+
 	private final HttpRoute route;
 
 	/** The length in the head of the request, 0 if it has none. */
@@ -51,13 +64,31 @@ final class RequestBody {
 	 * @param head a head that has passed {@link HeadCheck}
 	 * @param route its route
 	 * @param holding counts the body
-	 * @param onWanted called when the handler requests a part of the body
+	 * @param onWanted called when the handler requests a part of the body, and when the
+	 * body no longer waits for memory
 	 */
 	RequestBody(Channel channel, HttpRequest head, HttpRoute route, Holding holding, Runnable onWanted) {
 		this.declaredBytes = HttpUtil.getContentLength(head, 0L);
+		this.channel = channel;
+		this.onWanted = onWanted;
 		this.route = route;
 		this.holding = holding;
 		this.streamed = route.readsBody() ? new StreamedBody(channel, onWanted) : null;
+	}
+
+	/** Reserves memory as soon as the body is known to be large, if it is collected. */
+	void reserveIfLarge() {
+		boolean declared = this.declaredBytes > 0;
+		boolean large = declared ? this.declaredBytes > SMALL_BYTES : this.receivedBytes > UNDECLARED_SMALL_BYTES;
+		if (large && this.admission == null && isWanted()) {
+			long bytes = declared ? this.declaredBytes : this.route.maxBodyBytes();
+			this.admission = new BodyAdmission(this.channel.eventLoop(), this.holding, COPIES * bytes);
+			this.admission.begin(this.onWanted);
+		}
+	}
+
+	boolean waitsForMemory() {
+		return this.admission != null && this.admission.isWaiting();
 	}
 
 	boolean isWanted() {
@@ -117,12 +148,18 @@ final class RequestBody {
 	void release() {
 		this.holding.keep(-this.takenBytes);
 		this.takenBytes = 0;
+		if (this.admission != null) {
+			this.admission.release();
+		}
 	}
 
 	private void copy(ByteBuf part) {
 		long bytes = (long) COPIES * part.readableBytes();
 		this.holding.keep(bytes);
 		this.takenBytes += bytes;
+		if (this.admission != null) {
+			this.admission.onReceived(part.readableBytes());
+		}
 		this.collected = this.collected.concat(ByteString.copyFrom(part.nioBuffer()));
 	}
 

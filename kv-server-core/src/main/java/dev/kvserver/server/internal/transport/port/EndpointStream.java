@@ -54,7 +54,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	/** Whether the response must not have a body. */
 	private final boolean headOnly;
 
-	/** Parts of the body that the handler has not requested yet. */
+	/** Parts of the body that the exchange does not want yet. */
 	private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
 
 	private boolean bodyEnded;
@@ -113,7 +113,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	}
 
 	private void addBody(ByteBuf part) {
-		if (this.exchange.isBodyStreamed()) {
+		if (this.exchange.isBodyStreamed() || this.exchange.waitsForMemory()) {
 			this.waiting.add(Unpooled.copiedBuffer(part));
 			holding().keep(PART_BYTES + part.readableBytes());
 			onPartWanted();
@@ -137,7 +137,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	@Override
 	protected boolean isReading() {
-		return this.waiting.isEmpty();
+		return this.waiting.isEmpty() && !this.exchange.waitsForMemory();
 	}
 
 	@Override

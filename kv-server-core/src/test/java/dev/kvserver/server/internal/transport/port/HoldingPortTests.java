@@ -193,7 +193,7 @@ class HoldingPortTests {
 	/** Each connection keeps at least 40 KB, but for a different reason. */
 	@ParameterizedTest
 	@ValueSource(
-			strings = { "GET / HTTP/1.1\r\nA: ", "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 99999\r\n\r\n",
+			strings = { "GET / HTTP/1.1\r\nA: ", "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 59999\r\n\r\n",
 					"POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: 99999\r\n\r\n{\"a\":\"" })
 	void incompleteRequestsOverHttp1AreEvicted(String begin) throws IOException {
 		for (int i = 0; i < 150; i++) {

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.transport.port;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeUnit;
@@ -151,6 +152,10 @@ final class TlsClient {
 			loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
 		}
 		return heard.toString();
+	}
+
+	HttpClient http() {
+		return HttpClient.newBuilder().sslContext(this.context).build();
 	}
 
 	SslContext grpc() throws SSLException {

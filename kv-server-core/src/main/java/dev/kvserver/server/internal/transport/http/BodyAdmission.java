@@ -1,0 +1,104 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.RequestMemory;
+
+/**
+ * Lets a large body wait for a reservation, so that concurrent ones do not evict each
+ * other. The reservation ends with the response, or after a second without progress, so
+ * that stalled senders and waiting locks do not keep it. That is safe, since the
+ * {@link Holding} counts the body in any case. Confined to the connection's event loop.
+ */
+final class BodyAdmission {
+
+	/** Then the body is read without a reservation, so that a flood cannot starve it. */
+	private static final int WAIT_SECONDS_MAX = 20;
+
+	/** Less progress in a second counts as none. */
+	private static final int PROGRESS_BYTES_MIN = 64 << 10;
+
+	private final ScheduledExecutorService loop;
+
+	private final Holding holding;
+
+	private final RequestMemory reservation;
+
+	/** Called when the wait is over; {@code null} unless the body waits. */
+	private @Nullable Runnable onAdmitted;
+
+	private @Nullable Future<?> timer;
+
+	/** Received since the last check. */
+	private long progressBytes;
+
+	BodyAdmission(ScheduledExecutorService loop, Holding holding, long bytes) {
+		this.loop = loop;
+		this.holding = holding;
+		this.reservation = new RequestMemory(holding.bodyBudget(), bytes);
+	}
+
+	/** Reserves the memory. The callback is only used if the body has to wait. */
+	void begin(Runnable later) {
+		if (this.reservation.reserve(() -> this.holding.afterSubmitted(this::admit))) {
+			schedule(this::checkProgress, 1);
+			return;
+		}
+		this.onAdmitted = later;
+		schedule(() -> {
+			this.reservation.release();
+			admit();
+		}, WAIT_SECONDS_MAX);
+	}
+
+	boolean isWaiting() {
+		return this.onAdmitted != null;
+	}
+
+	void onReceived(int bytes) {
+		this.progressBytes += bytes;
+	}
+
+	/** Ends the reservation or the wait. Has no effect if called again. */
+	void release() {
+		this.onAdmitted = null;
+		cancelTimer();
+		this.reservation.release();
+	}
+
+	private void admit() {
+		Runnable callback = this.onAdmitted;
+		if (callback != null) {
+			this.onAdmitted = null;
+			schedule(this::checkProgress, 1);
+			callback.run();
+		}
+	}
+
+	private void checkProgress() {
+		if (this.progressBytes < PROGRESS_BYTES_MIN) {
+			release();
+		}
+		else {
+			this.progressBytes = 0;
+			schedule(this::checkProgress, 1);
+		}
+	}
+
+	private void schedule(Runnable task, int seconds) {
+		cancelTimer();
+		this.timer = this.loop.schedule(task, seconds, TimeUnit.SECONDS);
+	}
+
+	private void cancelTimer() {
+		if (this.timer != null) {
+			this.timer.cancel(false);
+		}
+	}
+
+}

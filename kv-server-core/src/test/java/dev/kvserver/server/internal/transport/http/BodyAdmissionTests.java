@@ -1,0 +1,86 @@
+package dev.kvserver.server.internal.transport.http;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** When a large body gets its reservation, and when it loses it. */
+class BodyAdmissionTests {
+
+	private static final int BYTES = 100_000;
+
+	private final TestHttp1Connection connection = new TestHttp1Connection(
+			new HttpRoute("POST", "/put", BYTES,
+					(query) -> CompletableFuture.completedFuture(HttpReply.text(200, "done"))),
+			new HttpRoute("POST", "/lock", BYTES, (query) -> new CompletableFuture<>()));
+
+	private final MemoryBudget budget = this.connection.holding.bodyBudget();
+
+	@AfterEach
+	void close() {
+		this.connection.close();
+	}
+
+	@Test
+	void onlyALargeBodyWaits() {
+		this.budget.take(this.budget.bytesMax());
+		assertThat(post("/put", 60_000, 60_000)).contains("done");
+		assertThat(post("/put", BYTES, BYTES)).isEmpty();
+
+		this.budget.release(this.budget.bytesMax());
+
+		assertThat(this.connection.responses()).contains("done");
+		assertThat(this.budget.bytes()).isZero();
+	}
+
+	@Test
+	void theWaitIsLimited() {
+		this.budget.take(this.budget.bytesMax());
+		assertThat(post("/put", BYTES, BYTES)).isEmpty();
+
+		this.connection.advance(Duration.ofSeconds(20));
+
+		assertThat(this.connection.responses()).contains("done");
+		assertThat(this.budget.waiting()).isZero();
+	}
+
+	@Test
+	void aClosedConnectionNoLongerWaits() {
+		this.budget.take(this.budget.bytesMax());
+		post("/put", BYTES, 0);
+		assertThat(this.budget.waiting()).isOne();
+
+		this.connection.holding.evict();
+
+		assertThat(this.connection.isOpen()).isFalse();
+		assertThat(this.budget.waiting()).isZero();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { BYTES - 1, BYTES })
+	void aStalledSenderOrAWaitingCallLosesItsReservationButStillCounts(int sentBytes) {
+		post("/lock", BYTES, sentBytes);
+		this.connection.advance(Duration.ofSeconds(1));
+		assertThat(this.budget.bytes()).isEqualTo(2 * BYTES);
+
+		this.connection.advance(Duration.ofSeconds(1));
+
+		assertThat(this.budget.bytes()).isZero();
+		assertThat(this.connection.isOpen()).isTrue();
+		assertThat(this.connection.holdings.bytes()).isGreaterThan(2 * BYTES);
+	}
+
+	private String post(String path, int declaredBytes, int sentBytes) {
+		return this.connection.send("POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + declaredBytes
+				+ "\r\n\r\n" + "x".repeat(sentBytes));
+	}
+
+}
