@@ -63,7 +63,7 @@ public final class Effect {
 
 	private boolean grantsLease;
 
-	/** Creates an empty effect, whose cost will only have the stored bytes. */
+	/** Creates an empty effect, whose cost lacks all that depends on the store. */
 	public Effect() {
 		this(null);
 	}
@@ -75,7 +75,7 @@ public final class Effect {
 	/**
 	 * Describes a request without looking at the store.
 	 * @param request the request; it need not be valid, but its nesting must be limited
-	 * @return the effect, whose cost only has the stored bytes
+	 * @return the effect, whose cost lacks all that depends on the store
 	 */
 	public static Effect of(InternalRaftRequestOrBuilder request) {
 		return new Effect().add(request, 0);

@@ -90,7 +90,10 @@ final class KvWrites {
 		this.checks.check(request);
 		// Only then is the index read, which takes time and reveals the size of data.
 		Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkWrite(caller, effect), (user) -> {
-			Cost cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
+			Cost cost = effect.cost();
+			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
+				cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
+			}
 			cost.checkCopies(this.copiedBytesMax);
 			if (!user.isAnonymous()) {
 				request.setHeader(user.header());
