@@ -73,7 +73,8 @@ public final class Candidates {
 
 	private static ServerUnderTest startOurs(boolean durable, Duration progressInterval) {
 		OursProcess ours = new OursProcess(durable, progressInterval, "simple");
-		ours.start();
+		// With less, a watcher catches up on megabytes in smaller steps than on etcd.
+		ours.withHeap("2g").start();
 		return ours;
 	}
 
