@@ -25,7 +25,7 @@ class InstanceController {
 
 	private final IdentityGrpc.IdentityBlockingStub anyInstance;
 
-	/** None if the application uses the server of another one. */
+	/** Empty if the application uses the server of another instance. */
 	private final ObjectProvider<KvServer> server;
 
 	private volatile String clusterLeader = "";

@@ -27,7 +27,7 @@ public final class DeadlineLeases {
 
 	private static final long SECONDS_END = 1L << 33;
 
-	/** Odd and without a pattern, so that the high bits of a product depend on all. */
+	/** The multiplier of the hash: the product's high bits depend on all input bits. */
 	private static final long FACTOR = 0x9e3779b97f4a7c15L;
 
 	/** Small ids, which people choose, never have a deadline. */

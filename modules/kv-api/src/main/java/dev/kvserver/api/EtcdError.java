@@ -141,7 +141,8 @@ public enum EtcdError {
 	 */
 	RESPONSE_LOST(Status.Code.UNKNOWN, "kvserver: the request was carried out, but there is no response to it"),
 	/**
-	 * A lease was not revoked, since a guard has judged other keys. Not an error of etcd.
+	 * A lease was not revoked, since its keys have changed after a guard checked them.
+	 * Not an error of etcd.
 	 */
 	LEASE_KEYS_CHANGED(Status.Code.UNAVAILABLE, "kvserver: the keys of the lease have changed meanwhile; try again"),
 	/** The call requires a leader, and there is none. */
@@ -152,10 +153,10 @@ public enum EtcdError {
 	LEADER_CHANGED(Status.Code.UNAVAILABLE, "etcdserver: leader changed"),
 	/** The request was not applied in time. It may still be applied. */
 	TIMEOUT(Status.Code.UNAVAILABLE, "etcdserver: request timed out"),
-	/** The same after the leader was lost. */
+	/** The request timed out, possibly because the leader has failed. */
 	TIMEOUT_LEADER_FAILED(Status.Code.UNAVAILABLE,
 			"etcdserver: request timed out, possibly due to previous leader failure"),
-	/** The same while other members cannot be reached. */
+	/** The request timed out while other members were unreachable. */
 	TIMEOUT_CONNECTION_LOST(Status.Code.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost"),
 	/**
 	 * There was no leader during the whole timeout, so the request was certainly not

@@ -17,8 +17,8 @@ public class KvException extends RuntimeException {
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Servers only send these instead of a write. RESOURCE_EXHAUSTED is not among them,
-	 * since etcd applies the write that exceeds its quota.
+	 * Status codes which guarantee that a write was not applied. RESOURCE_EXHAUSTED is
+	 * not among them, since etcd applies the write that exceeds its quota.
 	 */
 	private static final Set<Status.Code> REFUSALS = EnumSet.of(Status.Code.INVALID_ARGUMENT, Status.Code.NOT_FOUND,
 			Status.Code.ALREADY_EXISTS, Status.Code.PERMISSION_DENIED, Status.Code.FAILED_PRECONDITION,
@@ -37,7 +37,7 @@ public class KvException extends RuntimeException {
 		this.code = code;
 	}
 
-	/** One without a stack trace cannot be changed, so threads can share it. */
+	/** An exception without a stack trace is immutable, so threads can share it. */
 	KvException(Status.Code code, String message, @Nullable Throwable cause, boolean stackTrace) {
 		super(message, cause, stackTrace, stackTrace);
 		this.code = code;

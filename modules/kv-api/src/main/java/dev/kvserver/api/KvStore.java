@@ -24,8 +24,8 @@ import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key-value store with the API of etcd. That of an embedded server does not use the
- * network, and has the same checks, order and guarantees as over gRPC.
+ * A key-value store with the API of etcd. The store of an embedded server does not use
+ * the network, and has the same checks, order and guarantees as over gRPC.
  * <p>
  * Thread-safe. The asynchronous methods do not block, except that a read may access the
  * disk. Dependent stages of their futures never run on a thread of the server, so they

@@ -138,7 +138,7 @@ final class Archiver {
 		return this.foundRevision;
 	}
 
-	/** Shows a starting server that this one runs, if it has asked. */
+	/** Answers a starting server's probe, to show that the location is still in use. */
 	synchronized void answerProbe() throws IOException {
 		String probe = this.repository.readProbe();
 		if (!probe.equals(this.answeredProbe)) {
@@ -150,9 +150,7 @@ final class Archiver {
 		}
 	}
 
-	/**
-	 * Notes that the owner has stopped, so that no successor waits.
-	 */
+	/** Records a graceful shutdown, so that the next server need not wait. */
 	synchronized void resign() throws IOException {
 		this.responseTime = Duration.ZERO;
 		run(true);
@@ -179,7 +177,10 @@ final class Archiver {
 		return manifest;
 	}
 
-	/** A server that has started while the location was unreachable may not own it. */
+	/**
+	 * Whether this server may start a timeline. If the location was unreachable at
+	 * startup, it may belong to another cluster.
+	 */
 	private boolean mayBegin() {
 		if (this.current != null) {
 			return true;
@@ -206,7 +207,10 @@ final class Archiver {
 		return null;
 	}
 
-	/** An idle rival has nothing that this member lacks, but has named its timeline. */
+	/**
+	 * Whether this member's history continues a timeline. It does not if it continues a
+	 * competing timeline that the manifest lists, even if no write is missing.
+	 */
 	private boolean isInHistory(Manifest manifest) {
 		return manifest.head().position().index() <= this.source.position().index()
 				&& history().continues(manifest.history())
@@ -217,7 +221,10 @@ final class Archiver {
 					.noneMatch((rival) -> rival != null && history().continues(rival.history()));
 	}
 
-	/** A follower can be behind its own timeline, so it only counts the heads. */
+	/**
+	 * Describes a competing timeline; empty if there is none. A follower can lag behind
+	 * its own timeline, so it only reports a conflict if there are several heads.
+	 */
 	private String findConflict(boolean uploading) {
 		Manifest mine = this.current;
 		List<Manifest> heads = Manifest.heads(this.known.values());
@@ -365,7 +372,7 @@ final class Archiver {
 		adopt(next);
 	}
 
-	/** Ends a round that a recovery has overtaken. The next one begins a timeline. */
+	/** Cancels the round if a recovery has replaced the member's history meanwhile. */
 	private History historyFor(Manifest manifest) {
 		History history = history();
 		if (history.id() != manifest.history().id()) {

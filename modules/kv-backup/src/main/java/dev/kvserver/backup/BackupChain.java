@@ -234,7 +234,7 @@ final class BackupChain {
 			.formatted(reason, position.revision(), this.reached.time(), later));
 	}
 
-	/** After its end, an archive that has broken off looks like that of an idle store. */
+	/** Rejects a time after the last archived state: later changes may be missing. */
 	private void requireArchived(@Nullable Instant time) {
 		Manifest manifest = this.timeline.manifest();
 		Instant complete = (manifest != null) ? Comparators.max(manifest.head().complete(), this.reached.time())
@@ -246,7 +246,6 @@ final class BackupChain {
 		}
 	}
 
-	/** Returns the state that was downloaded. */
 	StoreMoment reached() {
 		return this.reached;
 	}

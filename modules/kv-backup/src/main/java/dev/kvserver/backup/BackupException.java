@@ -40,7 +40,7 @@ public final class BackupException extends RuntimeException {
 	/** The kinds of failure. */
 	public enum Kind {
 
-		/** The location does not respond, or fails for a reason that can pass. */
+		/** The location does not respond, or fails with a transient error. */
 		UNAVAILABLE,
 
 		/** An object is missing, or does not have the content that was written. */

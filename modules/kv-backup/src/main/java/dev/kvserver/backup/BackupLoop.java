@@ -162,7 +162,6 @@ final class BackupLoop {
 
 	}
 
-	/** The work of a thread. */
 	@FunctionalInterface
 	interface Task {
 

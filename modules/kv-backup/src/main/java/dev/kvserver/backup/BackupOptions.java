@@ -139,9 +139,7 @@ public record BackupOptions(BackupLocation location, Duration interval, Duration
 		/** If it has no data, or no member of its cluster has any. */
 		IF_EMPTY,
 
-		/**
-		 * The same, but it writes nothing to the location, which another server can own.
-		 */
+		/** Like {@link #IF_EMPTY}, but never writes to the location. */
 		READ_ONLY
 
 	}

@@ -196,8 +196,8 @@ public final class Backups implements AutoCloseable {
 	}
 
 	/**
-	 * The result keeps the revision of the state, unless it replaces the timelines of a
-	 * catalog.
+	 * Restores a state into a file. If it replaces the timelines of a catalog, its
+	 * revision is bumped above theirs.
 	 */
 	private RestoredState restore(Timeline timeline, RestorePoint point, @Nullable Catalog replaced, Path file,
 			Workspace workspace) throws IOException {

@@ -28,7 +28,7 @@ final class Catalog {
 
 	private static final Logger logger = LoggerFactory.getLogger(Catalog.class);
 
-	/** A million a second, for a server that has run on without its backups. */
+	/** Assumes a million revisions per second since the last archived change. */
 	private static final long BUMP_PER_MILLI = 1_000;
 
 	private static final int DESCRIBED_MAX = 10;
@@ -115,7 +115,7 @@ final class Catalog {
 				? Manifest.heads(manifests).stream().map(Manifest::asHead).toList() : new Catalog(repository).owners();
 	}
 
-	/** No server can show that it has the writes of a timeline whose manifest is lost. */
+	/** Returns the heads. A timeline without a manifest matches no server's history. */
 	private List<TimelineHead> owners() {
 		Timeline last = Iterables.getLast(this.timelines, null);
 		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
@@ -156,7 +156,7 @@ final class Catalog {
 		return found;
 	}
 
-	/** Accepts the loss of a timeline without a snapshot, unless it had other data. */
+	/** Skips a timeline without a snapshot, unless older backups are unrelated. */
 	private @Nullable Timeline skip(@Nullable Manifest lost) {
 		if (lost == null || lost.isBlank()) {
 			return null;
@@ -189,7 +189,7 @@ final class Catalog {
 		return Iterables.getLast(written.isEmpty() ? heads : written, null);
 	}
 
-	/** A timeline whose manifest is lost can be later than that of the owner. */
+	/** Prefers the owner's timeline, or a later one whose manifest is missing. */
 	private @Nullable Timeline newest() {
 		Manifest head = head();
 		return this.timelines.stream()

@@ -28,7 +28,7 @@ final class DirectoryStore implements BackupStore {
 
 	private static final String UNFINISHED = ".part";
 
-	/** A larger sync would delay those of the log, if it is on the same disk. */
+	/** Syncs in small steps, so as not to delay a write-ahead log on the same disk. */
 	private static final int SYNC_BYTES = 8 << 20;
 
 	private final Path root;
@@ -85,7 +85,7 @@ final class DirectoryStore implements BackupStore {
 		}
 	}
 
-	/** Windows cannot open a directory. */
+	/** Syncs a directory, except on Windows, which cannot open directories. */
 	private static void sync(Path folder) throws IOException {
 		if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
 			try (FileChannel channel = FileChannel.open(folder)) {

@@ -29,7 +29,8 @@ final class Keeper {
 	private static final Logger logger = LoggerFactory.getLogger(Keeper.class);
 
 	/**
-	 * Segments cause no snapshot before they have this size, or twice that of the last.
+	 * Segments trigger a snapshot once their total size reaches both this value and twice
+	 * the size of the last snapshot.
 	 */
 	private static final long SEGMENT_BYTES_MIN = 512 << 20;
 
@@ -122,7 +123,7 @@ final class Keeper {
 	}
 
 	private Manifest takeSnapshot(String timeline) throws IOException {
-		// Nothing is packed for a location that does not work.
+		// Fail before creating the snapshot if the location is not writable.
 		this.archiver.update(timeline, UnaryOperator.identity());
 		Repository.Packed snapshot = uploadSnapshot(timeline);
 		Manifest next = this.archiver.update(timeline,

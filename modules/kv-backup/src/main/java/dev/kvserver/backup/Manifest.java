@@ -49,7 +49,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 
 	private static final String FORMAT = "format=2\n";
 
-	/** It has no epochs. */
+	/** The header of the first manifest format, which has no epochs. */
 	private static final String FIRST_FORMAT = "format=1\n";
 
 	private static final String CHECKSUM = "checksum=";
@@ -99,7 +99,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		if (other.writer.rivals.contains(this.name)) {
 			return false;
 		}
-		// An order by the names leaves at least one head.
+		// Only a later name can succeed an earlier one, so at least one head remains.
 		return (isBlank() != other.isBlank()) ? other.isBlank()
 				: later && (child || history().contains(other.history()));
 	}
@@ -235,8 +235,9 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		}
 
 		/**
-		 * The id changes with members and addresses. Defaults name nobody, and all single
-		 * servers have the same id by default.
+		 * Compares cluster tokens, since the cluster ID changes with the members. With
+		 * the default token, compares the cluster ID, and for a single server also the
+		 * name.
 		 */
 		boolean isConfiguredAs(BackupOwner owner) {
 			return owner.token().equals(ClusterOptions.DEFAULTS.token())

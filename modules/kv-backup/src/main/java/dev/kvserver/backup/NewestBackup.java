@@ -91,7 +91,7 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 			StoreMoment state = chain.reached();
 			StateHash content = chain.restore(state.position(), revision, catalog.successor(), file);
 			Manifest manifest = requireNonNull(timeline.manifest());
-			// An owner that has stopped in order has archived everything.
+			// After a graceful shutdown, the owner has archived all changes.
 			boolean complete = manifest.writer().responseTime().isZero()
 					&& manifest.history().revision() == state.position().revision();
 			logger.atLevel((complete || readOnly) ? Level.WARN : Level.ERROR)

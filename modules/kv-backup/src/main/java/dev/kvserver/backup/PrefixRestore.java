@@ -132,7 +132,7 @@ final class PrefixRestore {
 		while (length > 0 && ++end[length - 1] == 0) {
 			length--;
 		}
-		// Without a successor, this leaves the byte 0, which stands for all later keys.
+		// If the prefix is all 0xff, the range end is a zero byte, which means no limit.
 		return RangeRequest.newBuilder().setKey(from).setRangeEnd(ByteString.copyFrom(end, 0, Math.max(1, length)));
 	}
 
@@ -213,7 +213,7 @@ final class PrefixRestore {
 				() -> this.store.put(txn.getSuccess(0).getRequestPut()).thenApply((response) -> true));
 	}
 
-	/** Keys share leases, so another write may have been faster. */
+	/** Keys share leases, so a concurrent write may have granted this lease already. */
 	private CompletableFuture<Boolean> grant(long lease, Instant deadline) {
 		long seconds = Math.max(0, Duration.between(Instant.now(), deadline).toSeconds()) + 1;
 		LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(lease).setTTL(seconds).build();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Repository implements AutoCloseable {
 
-	/** Only removes repetitions, since the server shares its processors with this. */
+	/** A fast Zstandard level, since backups compete with the server for CPU time. */
 	private static final int COMPRESSION_LEVEL = -1;
 
 	private static final int BUFFER_BYTES = 128 << 10;
@@ -178,7 +178,7 @@ final class Repository implements AutoCloseable {
 		this.store.put(Manifest.FOLDER + manifest.name(), Files.writeString(workspace.newFile(), manifest.toText()));
 	}
 
-	/** Returns the last request to the owner to show that it runs, or nothing. */
+	/** Returns the last probe that a starting server has written; empty for none. */
 	String readProbe() {
 		try (InputStream in = this.store.get(PROBE)) {
 			return (in != null) ? new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8) : "";
@@ -197,7 +197,6 @@ final class Repository implements AutoCloseable {
 		this.store.close();
 	}
 
-	/** Writes the content of an object. */
 	@FunctionalInterface
 	interface Content {
 

@@ -70,7 +70,7 @@ final class Retention {
 
 	private List<BackupObject> kept(Manifest manifest) {
 		long verified = requireNonNull(manifest.verified()).snapshotIndex();
-		// The segments up to there do not lead to every moment.
+		// Segments before this index may be damaged, so they cannot replace snapshots.
 		long repaired = requireNonNull(manifest.verified()).repairIndex();
 		List<BackupObject> all = manifest.snapshots();
 		List<BackupObject> kept = new ArrayList<>();
@@ -89,7 +89,7 @@ final class Retention {
 		return kept;
 	}
 
-	/** The oldest goes first, so that an interruption leaves none without a child. */
+	/** Deletes the oldest first, so that an interruption leaves no orphaned timeline. */
 	private void deleteAncestors(Manifest own) {
 		Deque<Manifest> expired = new ArrayDeque<>();
 		Manifest child = own;

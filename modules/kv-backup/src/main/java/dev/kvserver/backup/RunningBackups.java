@@ -23,9 +23,7 @@ final class RunningBackups implements KvBackup.Running {
 
 	private static final Logger logger = LoggerFactory.getLogger(RunningBackups.class);
 
-	/**
-	 * Changes of this size are archived at once, so that a compaction cannot take them.
-	 */
+	/** A backlog of this size is archived at once, before compaction can remove it. */
 	private static final long URGENT_BYTES = 8 << 20;
 
 	private static final Duration TICK_MAX = Duration.ofMillis(250);
@@ -144,7 +142,7 @@ final class RunningBackups implements KvBackup.Running {
 		return open;
 	}
 
-	/** Half of the interval is left for the upload. Idle rounds only read. */
+	/** With a backlog, starts after half the interval, to leave time for the upload. */
 	private boolean isDue(BackupSource.@Nullable Backlog backlog) {
 		long passedNanos = System.nanoTime() - this.roundNanos;
 		long intervalNanos = this.options.interval().toNanos();
@@ -246,7 +244,7 @@ final class RunningBackups implements KvBackup.Running {
 	public void close() {
 		endRequests();
 		this.keeping.close(Duration.ZERO);
-		// No other member uploads what a single server leaves.
+		// A single server waits longer, since no other member can upload its backlog.
 		this.archiving.close(this.source.owner().single()
 				? LAST_UPLOAD.plus(Collections.min(List.of(this.options.interval(), Duration.ofSeconds(10))))
 				: LAST_UPLOAD);

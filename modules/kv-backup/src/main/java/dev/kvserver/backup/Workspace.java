@@ -69,7 +69,7 @@ final class Workspace implements AutoCloseable {
 		};
 	}
 
-	/** Counts bytes that may have been written, and ends the task if it has to. */
+	/** Counts written bytes, and fails on an interrupt or if disk space is low. */
 	void worked(long bytes) {
 		if (Thread.currentThread().isInterrupted()) {
 			throw new CancellationException();

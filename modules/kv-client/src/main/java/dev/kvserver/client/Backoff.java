@@ -38,7 +38,6 @@ final class Backoff {
 		return this.attempts == 0;
 	}
 
-	/** Called after a successful attempt. */
 	void reset() {
 		this.attempts = 0;
 	}

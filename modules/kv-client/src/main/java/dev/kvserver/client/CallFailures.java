@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
 final class CallFailures {
 
-	/** Without the status of a deadline, which may be the client's own. */
+	/** etcd's errors by message, except the deadline error, which may be local. */
 	private static final Map<String, EtcdError> BY_TEXT = Arrays.stream(EtcdError.values())
 		.filter((error) -> error != EtcdError.DEADLINE_EXCEEDED)
 		.collect(Collectors.toMap(EtcdError::text, (error) -> error));
 
-	/** After these, a retry may succeed later or on another server. */
+	/** Transient failures: a retry may succeed later or on another server. */
 	private static final Set<Status.Code> PASSING = EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL,
 			Status.Code.UNKNOWN, Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED, Status.Code.DEADLINE_EXCEEDED,
 			Status.Code.ABORTED, Status.Code.DATA_LOSS);
 
-	/** After these, the client needs a new token. */
+	/** The errors after which the client needs a new token. */
 	private static final Set<EtcdError> TOKEN = EnumSet.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION,
 			EtcdError.USER_EMPTY);
 

@@ -55,7 +55,7 @@ final class Contender {
 	/** Guarded by this. */
 	private boolean started;
 
-	/** Whether not to wait for older keys, or no longer. Guarded by this. */
+	/** Whether the wait time is zero or has elapsed. Guarded by this. */
 	private boolean late;
 
 	/** Set while waiting for older keys. Guarded by this. */
@@ -159,8 +159,8 @@ final class Contender {
 	}
 
 	/**
-	 * The time to wait for older keys is over. Requests can still succeed, within one
-	 * request timeout for all of them.
+	 * Called when the wait time has elapsed. Pending requests can still succeed, within
+	 * one request timeout in total.
 	 */
 	void expire() {
 		Exception reason;
@@ -221,7 +221,7 @@ final class Contender {
 		return this.outcome.isDone();
 	}
 
-	/** Creates the own key if there is no other one, or if it queues. */
+	/** Creates this contender's key if no key blocks it, or if it is willing to wait. */
 	private void enter(Session session, boolean queues) {
 		ByteString key = QueueKeys.key(this.target.ownPrefix(), session.id());
 		RequestOp put = QueueKeys.put(key, this.target.value(), session.id());
@@ -264,8 +264,8 @@ final class Contender {
 	}
 
 	/**
-	 * A request that does not wait only queues if it has seen a free permit. Otherwise,
-	 * the keys of many such requests could keep each other from free permits.
+	 * A request that does not wait only creates its key after it has seen a free permit.
+	 * Otherwise, the keys of many such requests could block each other.
 	 */
 	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
 		RangeResponse older = entered.getResponses(0).getResponseRange();
@@ -316,7 +316,7 @@ final class Contender {
 		}
 	}
 
-	/** A lost key may be followed by another one. */
+	/** Reports the end only if the outcome is final, since a lost key is recreated. */
 	private void ended() {
 		if (this.outcome.isDone()) {
 			this.onEnd.accept(this);
@@ -390,7 +390,7 @@ final class Contender {
 		}
 	}
 
-	/** If the key was lost, that may have happened before the outcome was done. */
+	/** Also reports the end if the key was lost before the outcome was complete. */
 	private void leave(Hold position) {
 		position.close();
 		if (position.isLost()) {

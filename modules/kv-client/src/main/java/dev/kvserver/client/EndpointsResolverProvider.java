@@ -17,7 +17,7 @@ public final class EndpointsResolverProvider extends NameResolverProvider {
 
 	static final String SCHEME = "kv-endpoints";
 
-	/** Below that of DNS, which remains the default for targets without a scheme. */
+	/** Lower than DNS, which remains the default for targets without a scheme. */
 	private static final int PRIORITY = 4;
 
 	/**

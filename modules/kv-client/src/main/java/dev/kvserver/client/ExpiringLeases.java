@@ -138,7 +138,7 @@ final class ExpiringLeases {
 							result.complete(request.getID());
 						}
 						else if (CallFailures.is(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
-							// Its keys may be those of another user, or too many.
+							// Use another ID: that lease may be full or another user's.
 							grant(deadline, result, attempt + 1);
 						}
 						else {
@@ -151,7 +151,7 @@ final class ExpiringLeases {
 		}
 	}
 
-	/** A lease that may still be on its way. */
+	/** A shared lease, whose grant may still be in flight. */
 	private static final class Shared {
 
 		private final CompletableFuture<Long> id = new CompletableFuture<>();

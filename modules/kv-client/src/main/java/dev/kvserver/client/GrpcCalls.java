@@ -84,7 +84,6 @@ final class GrpcCalls {
 			.thenApply(AuthenticateResponse::getToken);
 	}
 
-	/** Makes a unary call. */
 	<Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration limit) {
 		Tokens needed = this.tokens;
 		Deadline deadline = deadline(limit);

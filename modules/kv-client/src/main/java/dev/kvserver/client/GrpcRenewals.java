@@ -62,7 +62,6 @@ final class GrpcRenewals {
 		this.tokens = tokens;
 	}
 
-	/** Renews a lease once. */
 	CompletableFuture<LeaseKeepAliveResponse> renew(long id) {
 		CompletableFuture<LeaseKeepAliveResponse> renewal = renewOnce(id);
 		return renewal.copy()
@@ -152,7 +151,7 @@ final class GrpcRenewals {
 			});
 		}
 
-		/** Sets the end first, since no message may be sent on a cancelled call. */
+		/** Marks the stream as ended first, since a cancelled call cannot send. */
 		private void cancel(RuntimeException cause) {
 			synchronized (this) {
 				this.end = cause;

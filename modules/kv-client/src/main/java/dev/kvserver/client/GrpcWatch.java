@@ -149,7 +149,6 @@ final class GrpcWatch implements KvStore.Watch {
 		return this.closed;
 	}
 
-	/** Receives the responses of the stream. */
 	private final class ResponseListener extends ClientCall.Listener<WatchResponse> {
 
 		private final String token;

@@ -23,7 +23,6 @@ final class Hold implements KvHold {
 
 	private static final Logger logger = LoggerFactory.getLogger(Hold.class);
 
-	/** The states of a hold. */
 	private enum State {
 
 		HELD, LOST, CLOSED
@@ -92,7 +91,7 @@ final class Hold implements KvHold {
 		}
 	}
 
-	/** Without its lease, the key would block all later requests for ever. */
+	/** Deletes a key that has lost its lease, or it would block the lock forever. */
 	private void deleteOverwritten(long createRevision) {
 		TxnRequest delete = TxnRequest.newBuilder()
 			.addCompare(QueueKeys.createdAt(this.key, createRevision))
@@ -139,8 +138,8 @@ final class Hold implements KvHold {
 	}
 
 	/**
-	 * A transaction that succeeds as long as the key exists. A member that is behind
-	 * could respond if it read nothing.
+	 * A transaction that succeeds as long as the key exists. It includes a read to be
+	 * linearizable; otherwise, a lagging member could answer it.
 	 */
 	TxnRequest check() {
 		return TxnRequest.newBuilder()

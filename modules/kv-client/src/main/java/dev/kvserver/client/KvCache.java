@@ -123,7 +123,6 @@ public final class KvCache implements KvWatch {
 		return changes;
 	}
 
-	/** The listener of the watch. */
 	private final class Updater implements KvWatchListener {
 
 		@Override

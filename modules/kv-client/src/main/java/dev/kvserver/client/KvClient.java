@@ -518,7 +518,7 @@ public final class KvClient implements AutoCloseable {
 		checkOpen();
 		LeaseGrantRequest request = Requests.leaseGrant(timeToLive);
 		if (!this.responses.start().isDone()) {
-			// The lease would count as older than it is.
+			// Wait for the start first, or the delay would count against the lease's TTL.
 			return this.responses.start().thenCompose((started) -> leaseAsync(timeToLive, listener));
 		}
 		long sent = this.parts.timer().nanoTime();
@@ -549,7 +549,7 @@ public final class KvClient implements AutoCloseable {
 		return (traced != null) ? traced : new CompletableFuture<>();
 	}
 
-	/** This client for the requests that lead to an outcome, and belong to its span. */
+	/** Returns a view of this client whose requests belong to the span of a future. */
 	KvClient within(CompletableFuture<?> outcome) {
 		return (this.tracing != null && outcome instanceof TracedFuture<?> traced)
 				? new KvClient(this, this.tracing.within(traced.span())) : background();

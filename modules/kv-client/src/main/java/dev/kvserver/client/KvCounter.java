@@ -64,7 +64,7 @@ public final class KvCounter {
 	/** Has version 0 if the key does not exist. Only used by the current write. */
 	private KeyValue known = KeyValue.getDefaultInstance();
 
-	/** The writes that have lost in a row. Only used by the current write. */
+	/** The number of consecutive conflicts. Only used by the current write. */
 	private int conflicts;
 
 	/** The lease for a reservation, 0 for none. Only used by the current write. */

@@ -9,9 +9,7 @@ import java.util.Map;
  */
 public final class KvCounters {
 
-	/**
-	 * A counter that was forgotten still works. A new one only needs one more request.
-	 */
+	/** The cache size. Evicted counters still work; a new one costs one more request. */
 	private static final int REMEMBERED_MAX = 10_000;
 
 	private final KvClient client;

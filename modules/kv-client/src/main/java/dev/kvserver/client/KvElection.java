@@ -321,8 +321,8 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/**
-	 * Closes the candidate. The result is already done for the listener, which would wait
-	 * for itself.
+	 * Closes the candidate. If the listener calls this, the result is already complete,
+	 * since the listener would otherwise wait for itself.
 	 */
 	private CompletableFuture<Void> end() {
 		CompletableFuture<Void> over = closeAsync();
@@ -352,7 +352,7 @@ public final class KvElection implements AutoCloseable {
 
 		@Override
 		public void onEvents(List<KvEvent> changes) {
-			// They are in the cache.
+			// The cache has already applied the changes.
 		}
 
 		/** Retries even permanent errors, as for the candidate. */

@@ -43,7 +43,7 @@ public final class KvQueue<T> {
 
 	private final QueueItems items;
 
-	/** Those of all queues that wait, or whose claim has not ended. */
+	/** The workers of all queues that wait for an item or hold a claim. */
 	private final Set<Taker> takers;
 
 	private final KvCodec<T> codec;
@@ -163,7 +163,7 @@ public final class KvQueue<T> {
 				fail(taker, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
 			}
 			else if (this.items.countAttempt(taker, claimed)) {
-				// Decoding is part of the attempt, since it can end the worker, too.
+				// Decode after counting the attempt, since decoding can crash the worker.
 				T value = new KvValue<>(id, item, this.codec).value();
 				claim = new KvClaim<>(claimed.hold(), id, value, item.version(), QueueKeys.delete(item.key()));
 			}

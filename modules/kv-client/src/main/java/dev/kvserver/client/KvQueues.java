@@ -24,7 +24,7 @@ public final class KvQueues implements AutoCloseable {
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
 
-	/** Those that wait, or whose claim has not ended. */
+	/** The workers that wait for an item or hold a claim. */
 	private final Set<Taker> takers = ConcurrentHashMap.newKeySet();
 
 	/**

@@ -36,7 +36,7 @@ public final class KvServices {
 	public static final NameResolver.Args.Key<KvServices> NAME_RESOLVER_ARG = NameResolver.Args.Key
 		.create("dev.kvserver.client.KvServices");
 
-	/** Kept for idle channels, which need not wait then when they are used again. */
+	/** How long an unused watch stays open, so that idle channels resume quickly. */
 	private static final Duration KEPT = Duration.ofMinutes(5);
 
 	private final KvClient client;

@@ -48,14 +48,14 @@ public final class KvStm {
 	/** What the server has, {@code null} for a key that does not exist. */
 	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
 
-	/** The same without the keys that had expired when they were read. */
+	/** The keys that existed and had not expired when they were read. */
 	private final Map<ByteString, KvEntry> live = new HashMap<>();
 
 	private final Map<ByteString, Write> writes = new LinkedHashMap<>();
 
 	private final List<KvHold> holds = new ArrayList<>();
 
-	/** That of the first read, 0 before it. */
+	/** The revision of the first read, or 0 before that read. */
 	private long revision;
 
 	/** Whether the server no longer has that revision. */

@@ -153,7 +153,7 @@ public final class KvTxn {
 		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
 	}
 
-	/** The server would compare values that have expired, as long as it has them. */
+	/** Deletes expired keys first, since the server's comparisons would see them. */
 	private void deleteExpired() {
 		if (this.compared.isEmpty()) {
 			return;

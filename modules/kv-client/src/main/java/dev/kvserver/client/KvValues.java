@@ -302,7 +302,6 @@ public final class KvValues<T> {
 		return "KvValues[" + this.prefix.toStringUtf8() + "]";
 	}
 
-	/** Passes events to a listener one by one. */
 	private final class Changes implements KvWatchListener {
 
 		private final Consumer<KvValue<T>> listener;

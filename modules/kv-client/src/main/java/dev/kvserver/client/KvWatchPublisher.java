@@ -54,7 +54,7 @@ public final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
 
 		private final Flow.Subscriber<? super KvEvent> subscriber;
 
-		/** Contains this until the subscription ends. */
+		/** The client's close actions, which include this subscription until it ends. */
 		private final Set<Supplier<CompletableFuture<?>>> closeActions;
 
 		/** The number of requested events. Guarded by this. */

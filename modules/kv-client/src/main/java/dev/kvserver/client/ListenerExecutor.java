@@ -28,7 +28,7 @@ final class ListenerExecutor implements Executor, AutoCloseable {
 
 	private final Duration longestBackoff;
 
-	/** By the timer's clock. */
+	/** The earliest time of the next warning, by the timer's clock. */
 	private final AtomicLong nextWarning;
 
 	private volatile boolean closed;

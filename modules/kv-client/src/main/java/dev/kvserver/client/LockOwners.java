@@ -36,13 +36,11 @@ final class LockOwners {
 		return this.locks.get(self(name));
 	}
 
-	/** Records that the calling thread holds a lock. */
 	void put(String name, Owned owned) {
 		this.locks.put(self(name), owned);
 		checkLater();
 	}
 
-	/** Records that the calling thread no longer holds a lock. */
 	void remove(String name) {
 		this.locks.remove(self(name));
 	}
@@ -70,12 +68,6 @@ final class LockOwners {
 		checkLater();
 	}
 
-	/**
-	 * A thread and a lock.
-	 *
-	 * @param name the name of the lock
-	 * @param thread the thread
-	 */
 	private record Owner(String name, Thread thread) {
 	}
 

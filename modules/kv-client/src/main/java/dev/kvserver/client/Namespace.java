@@ -72,7 +72,7 @@ final class Namespace {
 
 	private ByteString key(ByteString key) {
 		if (key.isEmpty()) {
-			// The server would accept it, since it has the prefix.
+			// Reject an empty key here, since the server would only see the prefix.
 			throw EtcdError.EMPTY_KEY.exception();
 		}
 		return this.prefix.concat(key);

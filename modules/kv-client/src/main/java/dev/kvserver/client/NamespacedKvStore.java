@@ -124,7 +124,6 @@ final class NamespacedKvStore implements KvStore {
 		return this.prefix + key;
 	}
 
-	/** Removes the prefix from responses. */
 	private final class StrippingListener implements WatchListener {
 
 		private final WatchListener listener;

@@ -99,7 +99,6 @@ final class OwnKeyWatch {
 		action.run();
 	}
 
-	/** The listener of one watch. */
 	private final class Changes implements KvWatchListener {
 
 		/** There is no event for a key that is missing from the start. */

@@ -51,10 +51,10 @@ final class QueueItems {
 
 	private static final Logger logger = LoggerFactory.getLogger(QueueItems.class);
 
-	/** Each one is a level of nesting, of which etcd accepts about 40. */
+	/** Each candidate item nests a transaction, and etcd accepts about 40 levels. */
 	private static final int CANDIDATES_MAX = 16;
 
-	/** Few enough that the workers of several instances find a free candidate. */
+	/** Limits concurrent claims, so that other instances also find a free item. */
 	private static final int CLAIMING_MAX = 4;
 
 	private static final int WINDOW_ITEMS = 512;
@@ -183,7 +183,7 @@ final class QueueItems {
 		return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(QueueKeys.end(prefix)).setKeysOnly(true);
 	}
 
-	/** Several if another client has added an id with a slash: a/b also claims a. */
+	/** Returns the IDs that a claim key blocks: a claim of a/b also blocks a. */
 	private Stream<ByteString> idsOfClaim(ByteString key) {
 		return IntStream.range(this.claims.size(), key.size())
 			.filter((index) -> key.byteAt(index) == '/')
@@ -250,8 +250,8 @@ final class QueueItems {
 	}
 
 	/**
-	 * Counts an attempt; returns whether the worker is to get the item. It also does
-	 * after a failure or an interrupt, since the attempt may have been counted.
+	 * Counts an attempt, and returns whether the worker gets the item. It also gets the
+	 * item after a failure or an interrupt, since the attempt may have been counted.
 	 */
 	boolean countAttempt(Taker taker, Claimed claimed) {
 		KvEntry item = claimed.item();
@@ -336,7 +336,7 @@ final class QueueItems {
 		});
 	}
 
-	/** Claims and acknowledgements of other workers do not. */
+	/** Whether an item was added, or a claim has ended without deleting its item. */
 	private boolean freesItem(List<KvEvent> events) {
 		List<ByteString> freed = new ArrayList<>();
 		List<ByteString> deleted = new ArrayList<>();
@@ -368,7 +368,7 @@ final class QueueItems {
 	record Search(@Nullable Claimed claimed, long revision) {
 	}
 
-	/** An item as it was before its claim, so that its version is the attempt. */
+	/** A claimed item as read before the claim. Its version is the attempt number. */
 	record Claimed(ByteString id, KvEntry item, Hold hold, CompletableFuture<Void> ended) {
 	}
 

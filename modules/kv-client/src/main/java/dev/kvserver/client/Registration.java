@@ -103,7 +103,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 			end(next);
 		}
 		else if (!next.isAlive()) {
-			// It was lost before the field was set.
+			// The lease was lost before the field was set.
 			onLost(next);
 		}
 		else {

@@ -64,7 +64,7 @@ final class Responses {
 		if (!(future instanceof TracedFuture)) {
 			return outcome;
 		}
-		// The timeout has to end the span.
+		// Propagate a timeout to the traced future, so that its span ends.
 		onDone(outcome, (response, failure) -> {
 			if (failure != null && !future.isDone()) {
 				future.completeExceptionally(failure);

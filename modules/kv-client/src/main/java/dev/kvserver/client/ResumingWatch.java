@@ -159,8 +159,8 @@ final class ResumingWatch implements KvWatch {
 			opened.watch = this.store.watch(this.request.from(this.next), opened);
 		}
 		catch (RuntimeException ex) {
-			// Not now: the listener may be called, and this may be the thread that opens
-			// the watch.
+			// Handle the failure later, so that the listener is not called on the thread
+			// that opens the watch.
 			this.serial.execute(() -> interrupted(ex));
 			return;
 		}
@@ -205,7 +205,7 @@ final class ResumingWatch implements KvWatch {
 		}
 		else if (response.getCanceled()) {
 			if (this.next == 0 && revision > 0) {
-				// For example, the token has expired. Writes may already have followed.
+				// Resume here, or writes made before the retry would be missed.
 				this.next = revision + 1;
 				this.revisionKnown = true;
 			}
@@ -321,7 +321,7 @@ final class ResumingWatch implements KvWatch {
 		return (this.keys != null) ? this.keys.check(this.request, this.next - 1) : null;
 	}
 
-	/** Keeps an event unless it was delivered. Their order is the same in each stream. */
+	/** Skips events that were already delivered. All streams have the same order. */
 	private void collect(KvEvent event, Session from) {
 		if (this.partial != null && event.revision() == this.next && from.repeated > 0) {
 			from.repeated--;

@@ -15,7 +15,7 @@ public final class ServiceResolverProvider extends NameResolverProvider {
 
 	private static final String SCHEME = "etcd";
 
-	/** Below that of DNS, which remains the default for targets without a scheme. */
+	/** Lower than DNS, which remains the default for targets without a scheme. */
 	private static final int PRIORITY = 4;
 
 	/**

@@ -187,7 +187,7 @@ final class SupervisedLease implements KvLease {
 			return;
 		}
 		logger.debug("Lease {} could not be renewed", this.id, failure);
-		// At different times, since a refusal also ends other renewals on the same
+		// Retry with jitter, since an error also fails all other renewals on the same
 		// stream.
 		renewIn(this.timeToLive.dividedBy(ThreadLocalRandom.current().nextInt(ATTEMPTS_PER_TTL, 2 * ATTEMPTS_PER_TTL)));
 	}

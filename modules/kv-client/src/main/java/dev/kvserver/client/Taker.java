@@ -26,7 +26,7 @@ final class Taker {
 
 	private volatile boolean late;
 
-	/** When requests are given up, by the system's clock. Only valid once it is late. */
+	/** The deadline of requests by the system clock, set when the wait time elapses. */
 	private volatile long deadlineNanos;
 
 	private volatile boolean stopped;
@@ -90,7 +90,7 @@ final class Taker {
 		}
 	}
 
-	/** Waits for the end of other claims, at most for the time to wait if it has one. */
+	/** Waits until other claims are released, at most for a positive wait time. */
 	void awaitEnd(CompletableFuture<?> others) throws InterruptedException {
 		if (others.isDone() || !this.waits) {
 			await(others);

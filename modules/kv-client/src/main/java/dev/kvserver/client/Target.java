@@ -41,7 +41,6 @@ record Target(Kind kind, String name, String key, ByteString value, int permits)
 		return QueueKeys.prefix(Keys.of(this.key + part));
 	}
 
-	/** The kinds of holds that contenders wait for. */
 	enum Kind {
 
 		LOCK, ELECTION, PERMIT, READ, WRITE

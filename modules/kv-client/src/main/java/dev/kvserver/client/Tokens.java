@@ -19,10 +19,6 @@ final class Tokens {
 
 	private @Nullable CompletableFuture<String> current;
 
-	/**
-	 * Creates it without a request.
-	 * @param login requests a token
-	 */
 	Tokens(Supplier<CompletableFuture<String>> login) {
 		this.login = login;
 	}

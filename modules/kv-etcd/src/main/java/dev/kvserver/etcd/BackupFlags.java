@@ -88,7 +88,7 @@ final class BackupFlags {
 			return BackupKeys.NONE;
 		}
 		try {
-			// This encoding accepts a binary key, which then gets the remedy.
+			// ISO 8859-1 decodes any bytes, so a binary key gets the helpful error.
 			List<String> lines = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)
 				.lines()
 				.filter((line) -> !line.isBlank())

@@ -114,7 +114,6 @@ final class CommandArguments {
 		return this.help;
 	}
 
-	/** The values of the flags. */
 	FlagValues values() {
 		return this.values;
 	}

@@ -40,7 +40,7 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 			missing.add(each);
 		}
 		try {
-			// A start whose automatic restore was refused leaves these, both empty.
+			// Remove the empty directories that a failed automatic restore leaves.
 			Stream.of(this.target.member().resolve("backup-work"), this.target.member())
 				.filter((each) -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
 				.forEach((each) -> each.toFile().delete());
@@ -58,7 +58,7 @@ record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
 			throw new FlagException("--data-dir: " + GoFiles.cannotOpen(directory.toString(), ex));
 		}
 		finally {
-			// Only deletes those that have stayed empty.
+			// Only deletes the directories that are still empty.
 			missing.forEach((each) -> each.toFile().delete());
 		}
 	}

@@ -106,7 +106,7 @@ final class DiscoveryService {
 			}
 		}
 		catch (NumberFormatException ex) {
-			// As if it were negative.
+			// Reported below, like a negative size.
 		}
 		throw failure("size key is bad");
 	}

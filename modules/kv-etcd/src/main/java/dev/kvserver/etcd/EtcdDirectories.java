@@ -56,7 +56,6 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		return new EtcdDirectories(Path.of(directory), log.isEmpty() ? null : Path.of(log));
 	}
 
-	/** The directory of the member. */
 	Path member() {
 		return this.directory.resolve(MEMBER);
 	}
@@ -100,7 +99,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 		try {
 			if (isOfEtcd()) {
 				requireStopped();
-				// After an earlier import, the files may have returned to etcd.
+				// Remove a stale marker: etcd may have run again since an import.
 				Files.deleteIfExists(member().resolve(IMPORTED));
 				Files.move(member(), replaced);
 				logger.atInfo()

@@ -17,12 +17,10 @@ final class FatalException extends Exception {
 		this.value = value;
 	}
 
-	/** The name of the field. */
 	String field() {
 		return this.field;
 	}
 
-	/** Its value. */
 	String value() {
 		return this.value;
 	}

@@ -45,7 +45,7 @@ public final class Main {
 		}
 	}
 
-	/** Otherwise, {@code pgrep} and {@code killall} know the process as {@code java}. */
+	/** Renames the process, which {@code pgrep} would otherwise list as {@code java}. */
 	private static void nameProcess(String command) {
 		System.setProperty(EtcdCommand.COMMAND_NAME, command);
 		try {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SecretFlags {
 
-	/** They would have no effect. */
+	/** The certificate flags, which would have no effect with a shared secret. */
 	private static final List<EtcdFlag> OF_CERTIFICATES = List.of(EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
 			EtcdFlag.PEER_CLIENT_CERT_FILE, EtcdFlag.PEER_CLIENT_KEY_FILE, EtcdFlag.PEER_TRUSTED_CA_FILE,
 			EtcdFlag.PEER_CERT_ALLOWED_CN, EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, EtcdFlag.PEER_CRL_FILE,

@@ -190,7 +190,7 @@ final class ServerOptions {
 			.build();
 	}
 
-	/** With the log level debug, etcd enables them without the flag. */
+	/** Whether to enable pprof. As in etcd, the debug log level also enables it. */
 	private boolean profiles() {
 		return this.values.bool(EtcdFlag.ENABLE_PPROF) || this.values.text(EtcdFlag.LOG_LEVEL).equals("debug");
 	}
@@ -236,7 +236,7 @@ final class ServerOptions {
 			.withFilesMax(number(EtcdFlag.MAX_WALS));
 	}
 
-	/** Nobody renews a time to live of v2, which each restart would otherwise reset. */
+	/** The v2 API needs lease checkpoints, or each restart would reset its TTLs. */
 	private LeaseOptions leases() {
 		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
 		return LeaseOptions.DEFAULTS.withCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
@@ -245,7 +245,7 @@ final class ServerOptions {
 
 	private CompactionPolicy compaction() {
 		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
-			// Clients of v2 do not know that there is a history.
+			// Compact by default, since v2 clients never request a compaction.
 			return CompactionPolicy.parse("1h", false, ServerOptions::period);
 		}
 		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),

@@ -35,7 +35,7 @@ import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.v2.KvV2Api;
 
 /**
- * A server with a process of its own. Each of them ends with the other.
+ * Runs a server as a process: when either of them stops, so does the other.
  */
 final class ServerProcess {
 
@@ -212,7 +212,7 @@ final class ServerProcess {
 		return this.values.isSet(flag) ? this.values.bool(flag) : null;
 	}
 
-	/** If it cannot be opened, no client has written anything. */
+	/** With one listen address, a bind failure means that no client has written. */
 	private boolean hasOneAddress() {
 		return Stream.of(EtcdFlag.LISTEN_CLIENT_URLS, EtcdFlag.LISTEN_CLIENT_HTTP_URLS, EtcdFlag.LISTEN_METRICS_URLS)
 			.mapToInt((flag) -> this.values.urls(flag).size())
@@ -235,7 +235,7 @@ final class ServerProcess {
 				return false;
 			}
 			if (status.members().size() > 1) {
-				// Linearizable, so it waits for what the others have.
+				// A linearizable read waits until this member has caught up.
 				server.store().get("joined", JOIN_TIMEOUT);
 			}
 			return true;

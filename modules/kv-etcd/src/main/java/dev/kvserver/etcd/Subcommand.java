@@ -63,7 +63,6 @@ record Subcommand(String name, String help) {
 		LogOutputs.configure(log);
 	}
 
-	/** What the call does. */
 	@FunctionalInterface
 	interface Work {
 

@@ -214,7 +214,6 @@ final class TlsFlags {
 		return hosts;
 	}
 
-	/** The two sets of flags. */
 	private enum Side {
 
 		CLIENT("client", EtcdFlag.CERT_FILE, EtcdFlag.KEY_FILE, EtcdFlag.AUTO_TLS, EtcdFlag.TRUSTED_CA_FILE,

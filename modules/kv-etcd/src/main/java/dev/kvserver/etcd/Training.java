@@ -78,7 +78,7 @@ public final class Training {
 		String members = "first=" + urls.get(0) + ",second=" + urls.get(1);
 		List<Callable<KvServer>> starts = List.of(() -> start("first", directory, members, urls.get(0)),
 				() -> start("second", directory, members, urls.get(1)));
-		// Each of the two waits for the other.
+		// Start the members concurrently, since each waits for the other.
 		List<Future<KvServer>> started = Executors.newFixedThreadPool(starts.size()).invokeAll(starts);
 		changeLeader(started.get(0).get(), started.get(1).get());
 	}

@@ -34,7 +34,7 @@ final class YamlProblem {
 		return line(failure) + problem;
 	}
 
-	/** That library omits the first line, and counts from 0 except in its scanner. */
+	/** Go's YAML library omits the first line, and only its scanner counts from 1. */
 	private static String line(MarkedYAMLException failure) {
 		int line = (failure.getProblemMark() != null) ? failure.getProblemMark().getLine() : 0;
 		if (failure instanceof ComposerException || (failure instanceof ScannerException && line == 0)) {

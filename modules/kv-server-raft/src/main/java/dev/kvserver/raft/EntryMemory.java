@@ -28,10 +28,10 @@ final class EntryMemory {
 
 	private final LongSupplier storedIndex;
 
-	/** What this member has appended as the leader, until it is applied or dropped. */
+	/** The size of entries appended as leader, until they are applied or dropped. */
 	private final AtomicLong proposedBytes = new AtomicLong();
 
-	/** The others can commit such entries before the disk of the leader has them. */
+	/** Entries that are applied but not yet on the leader's own disk. */
 	private final Batches applied = new Batches();
 
 	private final Batches received = new Batches();
@@ -69,7 +69,7 @@ final class EntryMemory {
 		return (done instanceof Proposed entry) ? entry.bytes() : 0;
 	}
 
-	/** Counts proposed entries of this size only until an index is stored. */
+	/** Keeps counting applied entries until the log is stored up to their index. */
 	void applied(long lastIndex, long bytes) {
 		if (bytes > 0) {
 			this.applied.add(lastIndex - 1, new Batch(lastIndex, bytes));
@@ -108,7 +108,7 @@ final class EntryMemory {
 			this.bytes = sum;
 		}
 
-		/** Forgets those up to an index, and returns the last index of the next one. */
+		/** Removes batches up to an index, and returns the next batch's last index. */
 		synchronized long release(long index) {
 			long sum = this.bytes;
 			while (!this.batches.isEmpty() && this.batches.getFirst().lastIndex() <= index) {

@@ -46,8 +46,8 @@ final class FirstStart implements Agent {
 	private static final long REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
 	/**
-	 * The interval after a while, since a member with other options rejects each request
-	 * with its connection.
+	 * The longer request interval after the first attempts, since a member with different
+	 * options closes the connection for each request.
 	 */
 	private static final long LATE_REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -71,7 +71,7 @@ final class FirstStart implements Agent {
 	/** The other members that have no log; guarded by this. */
 	private final Set<Long> withoutLog = new HashSet<>();
 
-	/** When the last of them has responded for the first time; guarded by this. */
+	/** When a member without a log was last discovered; guarded by this. */
 	private long foundNanos;
 
 	/** The other members that had a log at their last response. */

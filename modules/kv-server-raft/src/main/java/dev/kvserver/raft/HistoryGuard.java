@@ -125,7 +125,7 @@ final class HistoryGuard implements RaftServerService {
 		return ownName() + " " + this.history.get().encode();
 	}
 
-	/** Either member can be behind the other one. */
+	/** Whether the histories have diverged. A member that only lags has not. */
 	private boolean hasParted(String group) {
 		return this.history.get().hasPartedFrom(Named.parseHistory(group));
 	}
@@ -154,7 +154,10 @@ final class HistoryGuard implements RaftServerService {
 		return (other == null || isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
 	}
 
-	/** SOFAJRaft receives the request nevertheless, since it needs its term. */
+	/**
+	 * Denies the vote if the candidate's log lacks an entry that this member has
+	 * acknowledged. SOFAJRaft still processes the request, to learn its term.
+	 */
 	private Message restricted(RequestVoteRequest request, Message response) {
 		return (response instanceof RequestVoteResponse vote && !isComplete(request))
 				? vote.toBuilder().setGranted(false).build() : response;
@@ -234,7 +237,7 @@ final class HistoryGuard implements RaftServerService {
 		if (isSame(other) || adopt(other, term)) {
 			return null;
 		}
-		// A leader that has committed nothing, or is one of two, may have been replaced.
+		// Stay if the sender may be stale: it has committed nothing, or another leads.
 		if (other.confirmed() && !this.leadership.hasLeader()) {
 			this.leave.accept(MembershipException
 				.ofOtherHistory("the data of the leader %s has another history than that of this member: %s"

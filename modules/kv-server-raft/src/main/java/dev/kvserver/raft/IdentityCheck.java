@@ -85,7 +85,7 @@ final class IdentityCheck implements Agent {
 		}
 		this.checkedNanos = now;
 		this.state.members().stream().map(Member::getID).forEach(this.peers::isReachable);
-		// While there is a leader, it needs the vote of this member to remove it.
+		// Stay while there is a leader, which needs this vote to commit the removal.
 		if (this.removed && !this.leadership.hasLeader()) {
 			leave(MembershipException.ofRemoved());
 		}

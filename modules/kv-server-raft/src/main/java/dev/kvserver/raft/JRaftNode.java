@@ -167,10 +167,10 @@ final class JRaftNode {
 	}
 
 	/**
-	 * Makes this member the only voting one of the cluster. If it is already, it leads as
-	 * soon as it has started, and SOFAJRaft would refuse the change. If it does not, the
-	 * last change of the members was not completed. SOFAJRaft then ignores a change to
-	 * the same voting members, so there is another one before.
+	 * Makes this member the only voter. If it already is the only voter and the leader,
+	 * nothing changes. If it is the only voter but not the leader, the last membership
+	 * change is incomplete. SOFAJRaft ignores a reset to the same configuration, so an
+	 * intermediate one is set first.
 	 */
 	void resetToSingleMember() {
 		List<PeerId> voters = List.of(this.name);

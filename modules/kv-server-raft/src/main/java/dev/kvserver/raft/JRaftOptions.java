@@ -69,7 +69,7 @@ final class JRaftOptions {
 		node.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
 		node.setRpcConnectTimeoutMs(electionMillis);
 		node.setDisableCli(true);
-		// Voters decides when a new member has the log.
+		// Disable SOFAJRaft's check: this module decides when a member has caught up.
 		node.setCatchupMargin(Integer.MAX_VALUE);
 		// Timers that are not shared wake up a thousand times per second each.
 		node.setSharedElectionTimer(true);
@@ -96,7 +96,7 @@ final class JRaftOptions {
 		raft.setMaxAppendBufferSize(BATCH_BYTES);
 		raft.setMaxByteCountPerRpc(BATCH_BYTES);
 		raft.setMaxEntriesSize(MESSAGE_ENTRIES);
-		// EntryMemory has this limit.
+		// Disable SOFAJRaft's limit, since this module limits the memory of entries.
 		raft.setMaxLogsInMemoryBytes(-1);
 		raft.setMaxReplicatorInflightMsgs(MESSAGES_UNDER_WAY);
 		return raft;

@@ -70,8 +70,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		boolean fresh = !Files.exists(vote(directory));
 		long memberId = member.identity().memberId();
 		if (progress != null) {
-			// A received store has no copy, which is only accepted until it is discarded
-			// below.
+			// Rewrite the progress: a received store lacks its copy, which is only
+			// tolerated until the snapshot is discarded below.
 			member.progress().create(progress);
 		}
 		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberFiles::hasRun)) {
@@ -92,8 +92,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 			SnapshotStore.begin(snapshots, voters, state.appliedIndex(), term);
 		}
 		RaftLog.create(disk, log(directory));
-		// Last, since its existence shows that everything else is complete.
-		// A lost vote can only be given again in a later term.
+		// The vote file is created last, since it marks the directory as complete. If a
+		// vote was lost, the term is increased, so that the member cannot vote twice.
 		VoteFile.create(vote(directory), (progress != null && progress.votedFor() != 0) ? progress.term() + 1
 				: Math.max(term, (progress != null) ? progress.term() : 0));
 	}
@@ -165,7 +165,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		if (progress == null) {
 			progress = (last.getIndex() > 0) ? MemberProgress.ofNewMember().withHistory(LogIdentity.UNNAMED)
 					: MemberProgress.ofNewMember();
-			// Before the log gets the number of the directory.
+			// Store the directory's ID before the log records it as its owner.
 			member.progress().create(progress);
 		}
 		boolean forced = member.peers().forceNewCluster();

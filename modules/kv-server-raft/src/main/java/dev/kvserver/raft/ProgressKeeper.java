@@ -124,7 +124,7 @@ final class ProgressKeeper implements LogListener, AutoCloseable {
 		write(withCommitted(this.progress));
 	}
 
-	/** An entry can be applied before this member has written it. */
+	/** Advances the commit index only if the applied entry is in the local log. */
 	private MemberProgress withCommitted(MemberProgress next) {
 		long index = this.applied.getIndex();
 		return (index > next.committedIndex() && this.log.termOf(index) == this.applied.getTerm())

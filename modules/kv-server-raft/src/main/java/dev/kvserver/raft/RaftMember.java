@@ -225,8 +225,8 @@ final class RaftMember implements Consensus {
 	@Override
 	public void start() {
 		this.state.onDamage((damage) -> leave(MembershipException.ofDamage(this.memberId, damage)));
-		// Whether a member that joins has run before was checked when it got its id. One
-		// with a vote was allowed to start before.
+		// A joining member was already checked for data loss when it got its ID. A member
+		// that has voted passed the check at an earlier start.
 		if (hasLog() || this.leadership.term() > firstIndex() || (this.options.existing() && !isRestored())
 				|| MemberFiles.others(this.state, this.memberId).isEmpty()) {
 			this.firstStart.skip();
@@ -331,7 +331,7 @@ final class RaftMember implements Consensus {
 		return this.proposals.ofLeader(term);
 	}
 
-	/** A new leader can only do so when it has applied the first entry of its term. */
+	/** A new leader serves ReadIndex only after applying its term's first entry. */
 	private boolean canReadIndex() {
 		return this.node.running() != null
 				&& (!this.node.leads() || (this.leadership.isLeading() && this.node.votes()));

@@ -94,7 +94,7 @@ final class SnapshotTrigger implements Agent {
 		return 0;
 	}
 
-	/** Only the leader sends entries, and only to members. */
+	/** Returns the match index of a member if this one leads, else the maximum. */
 	private long neededAfter(long receiver) {
 		boolean sending = this.node.isLeader()
 				&& this.state.members().stream().anyMatch((member) -> member.getID() == receiver);

@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member give way that cannot do its work. SOFAJRaft sends heartbeats on threads
- * of their own, so a leader would remain one although its disk or its apply thread hangs.
+ * Makes a stalled member step down. SOFAJRaft sends heartbeats on threads of their own,
+ * so a leader would remain one although its disk or its apply thread hangs.
  * <p>
  * A member is stalled if one write to the disk, or one batch of entries, takes an
  * election timeout, or if its engine has failed. That alone is no reason for an election:
  * the others may be as slow, for example with the same large request. So it asks them,
- * and only gives way while those that work well are a majority. A leader then hands over.
+ * and only steps down while the healthy members are a majority. A leader then hands over.
  * That needs the lock of the node, so half an election timeout later the member also
  * stops sending heartbeats and asking for votes.
  * <p>
@@ -44,7 +44,7 @@ final class StallCheck implements Agent, AutoCloseable {
 	/** The checks in one election timeout. */
 	private static final int CHECKS = 4;
 
-	/** The election timeouts for which a member that was slow does not work well. */
+	/** For how many election timeouts a member counts as unhealthy after a stall. */
 	private static final int RECOVERY = 5;
 
 	private final long memberId;
@@ -65,7 +65,7 @@ final class StallCheck implements Agent, AutoCloseable {
 
 	private final LoopThread thread;
 
-	/** When other members were asked that have responded that they work well. */
+	/** The members that have reported being healthy, and when each was asked. */
 	private final Map<Long, Long> working = new ConcurrentHashMap<>();
 
 	private volatile boolean failed;
@@ -157,7 +157,7 @@ final class StallCheck implements Agent, AutoCloseable {
 		return this.electionNanos / CHECKS;
 	}
 
-	/** The other voting members that work well; empty unless they are a majority. */
+	/** The other healthy voting members; empty unless they form a quorum. */
 	private List<Long> successors(long now) {
 		List<Long> voters = this.state.members()
 			.stream()

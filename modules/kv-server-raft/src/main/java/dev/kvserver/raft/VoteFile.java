@@ -65,7 +65,6 @@ final class VoteFile implements RaftMetaStorage {
 		DISK.replace(file, new VoteFile(file, term, 0).content());
 	}
 
-	/** Reads the file of a member. */
 	static VoteFile open(Path file) {
 		ByteBuffer content;
 		try {

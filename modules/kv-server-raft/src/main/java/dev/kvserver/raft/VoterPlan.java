@@ -47,9 +47,9 @@ record VoterPlan(long leader, Set<Long> voters, Set<Long> learners, Set<Long> re
 	}
 
 	/**
-	 * Whether a change only concerns members that do not vote yet, beside one that does
-	 * not either. Without the strict check, clients can list more of them than Raft could
-	 * count without losing its majority.
+	 * Whether a change keeps all Raft voters while a listed member does not vote yet.
+	 * Without the strict reconfiguration check, clients can add more such members than
+	 * Raft could count without losing quorum.
 	 */
 	boolean onlyChangesNewMembers(Set<Long> listed, Set<Long> changed) {
 		return changed.containsAll(this.voters) && !this.voters.containsAll(listed);
@@ -74,7 +74,7 @@ record VoterPlan(long leader, Set<Long> voters, Set<Long> learners, Set<Long> re
 				}
 			}
 		}
-		// Those that are listed already come first.
+		// Members that are already in the member list are added first.
 		for (long member : sorted(without(wanted, this.voters), members::contains)) {
 			Set<Long> more = new HashSet<>(this.voters);
 			more.add(member);

@@ -44,7 +44,7 @@ final class Voters implements Agent {
 
 	private static final Logger logger = LoggerFactory.getLogger(Voters.class);
 
-	/** A member has the log when it is this close to the committed index. */
+	/** A member has caught up when it is this close to the commit index. */
 	private static final int LAG_MAX = 1_000;
 
 	/** The time for which a proposal waits before it is returned. */
@@ -70,13 +70,13 @@ final class Voters implements Agent {
 
 	private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
-	/** Wait until there is no further step. */
+	/** The callers that wait until no configuration change is left. */
 	private final Queue<Completion> waiting = new ConcurrentLinkedQueue<>();
 
 	/** Whether a step or a proposal is being committed. */
 	private volatile boolean busy;
 
-	/** The state has the last proposal when this index is applied. */
+	/** The member list includes the last proposal once this index is applied. */
 	private volatile long committedIndex;
 
 	/** The proposal for which Raft is being changed. */
@@ -180,9 +180,9 @@ final class Voters implements Agent {
 		}
 	}
 
-	/** Raft first gets the members of the state, and then those of the next proposal. */
+	/** Aligns the Raft configuration with the member list, then the next proposal. */
 	private void lead(long term) {
-		// Counted before the members are read, which then have their changes.
+		// Count the callers first, so that the member list includes their changes.
 		int settled = this.waiting.size();
 		Collection<Member> members = this.state.members();
 		Set<Long> listed = members.stream()
@@ -221,9 +221,7 @@ final class Voters implements Agent {
 		return receivers;
 	}
 
-	/**
-	 * A member that needs the whole state is not ready, since it is opened again then.
-	 */
+	/** A member that needs a snapshot is not ready, since it reopens to install it. */
 	private VoterPlan plan(long term, Set<Long> members) {
 		Configuration configuration = this.jraft.getCurrentConf();
 		Set<Long> voters = ids(configuration.getPeers());
@@ -288,7 +286,7 @@ final class Voters implements Agent {
 		}
 	}
 
-	/** After a failure, the next regular turn tries again. */
+	/** Continues at once after a success. A failure is retried at the next poll. */
 	private void stepped(Status status) {
 		this.busy = false;
 		if (status.isOk()) {
@@ -330,7 +328,7 @@ final class Voters implements Agent {
 	/** A proposal that adds, promotes or removes a member. */
 	private record Change(InternalRaftRequest request, ByteBuffer entry, Runnable notTaken, long sinceNanos) {
 
-		/** The listed voters if the state accepts it. The last one cannot be removed. */
+		/** Returns the voters after this change. The last voter cannot be removed. */
 		Set<Long> applyTo(Set<Long> listed) {
 			Set<Long> changed = new HashSet<>(listed);
 			if (this.request.hasMemberRemove()) {

@@ -31,7 +31,7 @@ final class BasicLogins {
 	/** The credentials that an address has last sent for a name. */
 	private final Cache<HashCode, HashCode> lastSent = CacheBuilder.newBuilder().maximumSize(10_000).build();
 
-	/** Otherwise requests with wrong passwords could occupy all threads. */
+	/** Limits concurrent logins, so that wrong passwords cannot occupy all threads. */
 	private final Semaphore running = new Semaphore(32);
 
 	/** Reads the header Authorization. Returns {@code null} for other kinds. */
@@ -52,9 +52,9 @@ final class BasicLogins {
 	}
 
 	/**
-	 * The last token, empty for none. After another password, or from another address, a
-	 * new login is needed. Otherwise a right guess would pass while a rate limit refuses
-	 * logins.
+	 * Returns the cached token, empty for none. After a different password, or from
+	 * another address, a new login is required. Otherwise, a correct guess would succeed
+	 * while the rate limit rejects logins.
 	 */
 	String token(AuthenticateRequest credentials, String address) {
 		HashCode sent = hash(credentials, address);

@@ -137,7 +137,7 @@ final class ClusterEndpoint {
 			}
 		}
 		catch (RuntimeException ex) {
-			// It is not such an object.
+			// Malformed JSON is reported below.
 		}
 		throw error(400, "no valid URLs given");
 	}

@@ -31,7 +31,7 @@ final class KeysEndpoint {
 
 	private final Clock clock;
 
-	/** Concurrent POSTs to a directory would choose the same name. */
+	/** Serializes POSTs to a directory, which would otherwise choose the same name. */
 	private final Striped<Lock> turns = Striped.lock(256);
 
 	private final AtomicLongMap<Action> successes = AtomicLongMap.create();
@@ -95,7 +95,7 @@ final class KeysEndpoint {
 	}
 
 	private NodeChange inTurn(NodeWrite write, String path, UserCalls caller) {
-		// Others must not wait for a login.
+		// Trigger any login before locking, so that other requests do not wait for it.
 		new Lookup(this.layout, caller, path, false).read(false);
 		Lock turn = this.turns.get(path);
 		if (!Uninterruptibles.tryLockUninterruptibly(turn, TURN_SECONDS, TimeUnit.SECONDS)) {

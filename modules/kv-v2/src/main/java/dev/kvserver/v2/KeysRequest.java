@@ -11,7 +11,7 @@ final class KeysRequest {
 	/** The longest time to live of a lease, 285 years. */
 	static final long TTL_MAX = 9_000_000_000L;
 
-	/** A write can repeat the path for each level. */
+	/** Limits the size of a write, which can repeat the path for each parent. */
 	private static final int PATH_BYTES_MAX = 4096;
 
 	final String path;

@@ -54,7 +54,7 @@ final class Layout {
 		return path.substring(0, Math.max(0, path.lastIndexOf('/')));
 	}
 
-	/** Whether a request can name the path, which v3 clients do not care about. */
+	/** Whether a path is valid in v2. Keys written by v3 clients may not be. */
 	static boolean isPath(String path) {
 		String closed = path + '/';
 		return Stream.of("\0", "//", "/./", "/../").noneMatch(closed::contains)

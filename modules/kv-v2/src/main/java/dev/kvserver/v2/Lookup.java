@@ -21,7 +21,7 @@ final class Lookup {
 
 	private static final int PAGE_KEYS = 1000;
 
-	/** Each takes one of the 128 operations of a transaction. */
+	/** Each skipped subtree takes one of the 128 operations of a transaction. */
 	private static final int SKIPS_MAX = 100;
 
 	private final Layout layout;

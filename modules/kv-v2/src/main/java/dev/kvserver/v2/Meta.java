@@ -33,7 +33,7 @@ record Meta(Action action, Instant time, long ttl, long createdIndex, boolean re
 					json.get("refresh").getAsBoolean());
 		}
 		catch (RuntimeException ex) {
-			// A v3 client has written it.
+			// The value is not valid metadata, so a v3 client must have written it.
 			return null;
 		}
 	}

@@ -35,12 +35,12 @@ final class NodeWrite {
 	private static final int ATTEMPTS_MAX = 100;
 
 	/**
-	 * Later attempts of an update no longer mind that a concurrent set makes its
-	 * createdIndex outdated. Otherwise a slower member would never get a busy key.
+	 * After this many attempts, an update tolerates that a concurrent set makes its
+	 * createdIndex stale. Otherwise, a slow member could starve on a contended key.
 	 */
 	private static final int EXACT_ATTEMPTS = 5;
 
-	/** Seconds; longer than a write can take. */
+	/** The TTL of a deleted file's metadata in seconds; longer than a write takes. */
 	private static final int DELETED_TTL = 10;
 
 	private final Layout layout;
@@ -62,11 +62,12 @@ final class NodeWrite {
 	private final TxnRequest.Builder txn = TxnRequest.newBuilder();
 
 	/**
-	 * Its writes above the node, upwards. Those that the user may not make are left out.
+	 * The attempt's writes to parent directories, from the lowest upwards. Writes that
+	 * the user is not permitted to make are left out.
 	 */
 	private final List<RequestOp> above = new ArrayList<>();
 
-	/** Whether one of them was left out. */
+	/** Whether a write to a parent directory was left out. */
 	private boolean leftOut;
 
 	NodeWrite(Layout layout, Upkeep upkeep, UserCalls caller, KeysRequest request, Instant now) {
@@ -92,7 +93,7 @@ final class NodeWrite {
 			throw V2Error.INTERNAL.of(EtcdError.TOO_MANY_REQUESTS.text(), 0);
 		}
 		catch (Refusal | StatusRuntimeException ex) {
-			// After any other failure, the lease may have got its key.
+			// Only revoke the lease if the write was certainly not applied.
 			if (!(ex instanceof StatusRuntimeException failure) || UserCalls.isDenied(failure)
 					|| UserCalls.isTooLarge(failure) || UserCalls.httpStatus(failure) == 400) {
 				revoke(this.lease.getID());
@@ -106,8 +107,8 @@ final class NodeWrite {
 	}
 
 	/**
-	 * Names a node after the revision that it gets if nothing else is written. It must be
-	 * above all earlier names, so each attempt leaves more room for those of others.
+	 * Names a node after its expected revision. The name must be above all earlier ones,
+	 * so each retry skips more numbers to get ahead of concurrent writers.
 	 */
 	private String nextInOrder(int attempt) {
 		String key = this.request.path + Layout.LAST;
@@ -138,7 +139,7 @@ final class NodeWrite {
 			check(lookup, old, tree);
 			expect(old, exact);
 		}
-		// A file with a Meta keeps one, or watchers would not see the previous one.
+		// Existing metadata is always rewritten, so that watchers see its previous value.
 		boolean described = tree.get(path + Layout.META) != null;
 		if (!described && lookup.mayBeFile()) {
 			this.txn.addCompare(this.layout.createdAt(path + Layout.META, 0));
@@ -274,7 +275,7 @@ final class NodeWrite {
 			}
 		}
 		if (this.action.deletes() && !this.above.isEmpty()) {
-			// The parent is denied, so the Meta outlives its file for a while.
+			// The user may not write to the parent, so the metadata gets a short TTL.
 			required.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(DELETED_TTL)));
 		}
 		return this.caller.txn(required.build());
@@ -312,7 +313,7 @@ final class NodeWrite {
 			}
 		}
 		catch (StatusRuntimeException ex) {
-			// It has no keys, and ends by itself.
+			// The lease has no keys and will expire.
 		}
 	}
 

@@ -50,7 +50,7 @@ final class Tree {
 		return implied ? new Node(path, true, KeyValue.getDefaultInstance(), null, 0) : node;
 	}
 
-	/** Hidden ones count, but not the Meta of a deleted file. */
+	/** Hidden children count, but the metadata of a deleted file does not. */
 	boolean hasChildren(String path) {
 		return below(path, Layout.CHILDREN).stream().anyMatch((key) -> !key.endsWith(Layout.META));
 	}

@@ -117,7 +117,7 @@ final class Upkeep implements AutoCloseable {
 		}
 	}
 
-	/** Ends a lease that is longer than was asked for, since leases have a minimum. */
+	/** Revokes a lease on time if the server has raised its TTL to the minimum. */
 	@SuppressWarnings("FutureReturnValueIgnored") // otherwise it ends a little later
 	void shorten(LeaseGrantResponse lease, long seconds) {
 		if (seconds >= 0 && lease.getTTL() > seconds) {

@@ -196,7 +196,7 @@ final class Wait {
 		Node previous = (index != this.withoutPrevious) ? node : null;
 		if (previous != null && node.path().length() <= this.request.path.length() && !parent.isEmpty()
 				&& above.stored(parent) == null) {
-			// It may have gone with a directory that the watch does not see.
+			// The node may have been deleted with a parent outside the watched range.
 			Node gone = this.upkeep.directory(parent, index - 1).stored(parent);
 			if (gone != null) {
 				return deletion(gone, after, index);

@@ -50,7 +50,6 @@ final class BundleMaterial implements TlsSource {
 		}
 	}
 
-	/** The name of the bundle. */
 	String name() {
 		return this.name;
 	}

@@ -60,7 +60,7 @@ final class ClusterLeaderPublisher implements SmartLifecycle {
 		return this.running != null;
 	}
 
-	/** From a start to the next stop. */
+	/** The state of the publisher between a start and the next stop. */
 	private final class Running {
 
 		/** Has no thread while there is nothing to publish. */

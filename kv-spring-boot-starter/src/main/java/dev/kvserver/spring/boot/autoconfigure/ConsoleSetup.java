@@ -35,7 +35,7 @@ record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
 		return null;
 	}
 
-	/** Only loaded if the module is there. */
+	/** Only loaded if {@code kv-console} is on the class path. */
 	private static final class WithModule {
 
 		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server) {

@@ -19,8 +19,8 @@ import org.springframework.core.Ordered;
 final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
 	/**
-	 * The libraries in the jar of kv-server-raft, and lines for scripts that start etcd.
-	 * An application's own SOFAJRaft has other names.
+	 * The loggers of the libraries shaded into kv-server-raft, and of the messages that
+	 * etcd's start scripts expect. An application's own SOFAJRaft is not affected.
 	 */
 	private static final List<String> LOGGERS = List.of("dev.kvserver.shaded", "dev.kvserver.raft.peer.EtcdMessages");
 

@@ -213,14 +213,17 @@ public final class EarlyServer implements AutoCloseable {
 		close();
 		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
 				&& next.store().restore() != null) {
-			// Each replica would have a history of its own. Nothing was written yet.
+			// Discard the restored files, or each replica would have its own history.
 			files().stream().filter((file) -> !this.foreign.contains(file)).forEach(FileSystemUtils::deleteRecursively);
 			this.restored = false;
 		}
 		return this.restored ? next.withoutRestore() : next;
 	}
 
-	/** Otherwise, a lost cluster could form without its backup, or with a wrong one. */
+	/**
+	 * Rejects changed backup settings. Otherwise, a cluster that has lost its data could
+	 * be bootstrapped without its backup, or from the wrong one.
+	 */
 	private void requireSameBackups(KvServerOptions next) {
 		if (!Objects.equals(this.backup, next.store().backup())) {
 			throw new SecurityPropertyException(
@@ -243,7 +246,7 @@ public final class EarlyServer implements AutoCloseable {
 			.collect(Collectors.toSet());
 	}
 
-	/** Spring Boot discards what is logged before it has read the configuration. */
+	/** Logs the leader again, since Spring Boot discards early log messages. */
 	private static void logLeader(KvServer server) {
 		try {
 			KvServerStatus status = server.status();

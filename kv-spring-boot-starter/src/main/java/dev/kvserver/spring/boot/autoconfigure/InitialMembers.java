@@ -33,7 +33,7 @@ final class InitialMembers {
 
 	private final KvClusterProperties properties;
 
-	/** Without the empty entries that a list with a comma at its end has. */
+	/** The configured members, without empty entries from a trailing comma. */
 	private final List<String> listed;
 
 	private final @Nullable String domain;
@@ -130,7 +130,7 @@ final class InitialMembers {
 		}
 		catch (IllegalArgumentException ex) {
 			if (joined) {
-				// The data has the members.
+				// A member that has joined reads the member list from its data.
 				return Map.of(name, this.properties.getPeerUrls());
 			}
 			throw ex;

@@ -144,9 +144,7 @@ final class KnownProperties {
 				|| this.maps.stream().anyMatch((map) -> plain(name).startsWith(plain(map.toString())));
 	}
 
-	/**
-	 * Whether a name only lacks the group of the server, as {@code kv.store.data-dir}.
-	 */
+	/** Whether a name only lacks {@code server}, as {@code kv.store.data-dir} does. */
 	boolean lacksServer(String name) {
 		return name.matches("(?i)kv[._].*") && this.names.containsValue(withServer(name));
 	}

@@ -47,7 +47,10 @@ final class KvLivenessReporter implements ApplicationListener<ApplicationReadyEv
 		this.unsubscribe = this.server.onLiveChange(this::publishLater);
 	}
 
-	/** A listener may close the application, which waits for the server's threads. */
+	/**
+	 * Publishes on another thread, since a listener may close the application context,
+	 * which waits for the server's threads.
+	 */
 	private void publishLater(boolean live) {
 		this.publisher.execute(() -> publish(live));
 	}

@@ -51,7 +51,7 @@ public final class KvServerAutoConfiguration {
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvServerOptions options = builder.build();
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
-		// Last, so that a customizer that replaces the options of the store keeps them.
+		// Backups are added last, since a customizer may replace the store options.
 		return PropertiesOptions.checkMemory(PropertiesBackup.addTo(options, backup, context.getClassLoader()));
 	}
 
@@ -81,7 +81,7 @@ public final class KvServerAutoConfiguration {
 		return server.store();
 	}
 
-	/** Only created if there is a way in. */
+	/** Lazy, since the chain is only needed if the gRPC services are exposed. */
 	@Bean
 	@Lazy
 	@ConditionalOnMissingBean
@@ -96,7 +96,7 @@ public final class KvServerAutoConfiguration {
 		return chain;
 	}
 
-	/** Nothing depends on it, so it would not be created in lazy applications. */
+	/** Not lazy, since no other bean depends on this one. */
 	@Bean
 	@Lazy(false)
 	@ConditionalOnBean(SslBundles.class)
@@ -113,7 +113,7 @@ public final class KvServerAutoConfiguration {
 		return new ClusterLeaderPublisher(server, context);
 	}
 
-	/** Must see the end of the start, also in lazy applications. */
+	/** Not lazy, since the bean must notice when the application has started. */
 	@Bean(destroyMethod = "close")
 	@Lazy(false)
 	@ConditionalOnMissingBean

@@ -26,7 +26,7 @@ final class ListenUrl {
 		return addresses(property, texts, serves, (text) -> parse(text, tls));
 	}
 
-	/** The same for the port for other members, which has TLS options or not. */
+	/** Parses the addresses of the peer port, with or without TLS. */
 	static List<PortAddress> ofPeers(List<String> texts, boolean tls) {
 		return addresses("kv.cluster.listen-addresses", texts, Serves.ALL,
 				(text) -> parse(text, tls, "'kv.cluster.secret' or 'kv.cluster.tls.bundle'"));

@@ -39,7 +39,7 @@ public final class MajorityWait implements AutoCloseable {
 	/** Whether there is a majority. */
 	private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-	/** Spring Boot's hook waits for the start before it closes the context. */
+	/** Ends the wait on shutdown, since Spring Boot's hook waits for the startup. */
 	private final Thread hook = new Thread(() -> this.end.complete(false), "kv-end-waiting");
 
 	MajorityWait(KvServer server, Duration timeout) {

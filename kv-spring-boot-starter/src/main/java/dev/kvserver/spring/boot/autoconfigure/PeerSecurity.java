@@ -109,7 +109,7 @@ final class PeerSecurity {
 		}
 	}
 
-	/** Loading a self-signed certificate would create it. */
+	/** Returns the CAs of a bundle. Loading a self-signed source would generate it. */
 	private static List<X509Certificate> authorities(TlsOptions options) {
 		TrustManagerFactory trust = (options.source() instanceof BundleMaterial bundle) ? bundle.load().trust() : null;
 		return (trust == null) ? List.of()

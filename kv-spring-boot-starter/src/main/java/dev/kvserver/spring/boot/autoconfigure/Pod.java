@@ -113,7 +113,7 @@ record Pod(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, 
 		return true;
 	}
 
-	/** The root of a volume has other files, and may belong to another user. */
+	/** Uses a subdirectory: a volume's root may have other files or another owner. */
 	private Path data() {
 		return this.volume.resolve("data");
 	}

@@ -36,11 +36,6 @@ final class PropertiesCluster {
 	/** After how many entries the log is truncated, 0 for the default. */
 	private final int snapshotEntries;
 
-	/**
-	 * Creates it.
-	 * @param properties the properties
-	 * @param known the options that do not depend on the cluster
-	 */
 	PropertiesCluster(KvClusterProperties properties, KvServerOptions known) {
 		this.properties = properties;
 		this.name = known.name();

@@ -72,7 +72,7 @@ final class PropertiesOptions {
 	}
 
 	/**
-	 * A pod keeps its name when it is replaced, and certificates are for names. May
+	 * Advertises the pod's DNS name, which is stable and matches its certificate. May
 	 * block.
 	 * @return the client URLs, none if the name of a pod leads to no fixed port
 	 */

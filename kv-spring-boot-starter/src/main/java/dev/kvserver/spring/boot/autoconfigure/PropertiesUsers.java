@@ -26,7 +26,7 @@ final class PropertiesUsers {
 
 	private static final Pattern EXPECTATION = Pattern.compile("(.*?) \\(expected: (.*)\\)", Pattern.DOTALL);
 
-	/** What Spring Security puts before a hash. */
+	/** The prefix that Spring Security's password encoder adds to a bcrypt hash. */
 	private static final Pattern ENCODER_ID = Pattern.compile("^\\{bcrypt}");
 
 	private PropertiesUsers() {
@@ -65,8 +65,8 @@ final class PropertiesUsers {
 	}
 
 	/**
-	 * Spring Boot binds the variable {@code ..._MYAPP_PASSWORD} to an entry
-	 * {@code myapp}, beside the entry {@code my-app} that it means.
+	 * Merges map entries from environment variables: Spring Boot binds
+	 * {@code ..._MYAPP_PASSWORD} to {@code myapp} instead of the intended {@code my-app}.
 	 */
 	private static <T> Map<String, T> withVariables(Map<String, T> bound, BinaryOperator<T> merge) {
 		Map<String, T> merged = new TreeMap<>(bound);
@@ -122,7 +122,7 @@ final class PropertiesUsers {
 
 	private static void requireResolved(String property, @Nullable String value) {
 		if (value != null && PLACEHOLDER.matcher(value).find()) {
-			// Anything but a single name may be a part of a password.
+			// Only quote a plain placeholder. Other text may be part of a password.
 			String name = value.matches("\\$\\{[\\w.-]+}") ? value : "it";
 			throw new SecurityPropertyException("The property '" + property + "' has an unresolved placeholder.",
 					"Set the environment variable or the property that " + name + " refers to.");

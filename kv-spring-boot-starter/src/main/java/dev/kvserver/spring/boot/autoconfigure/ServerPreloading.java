@@ -43,7 +43,7 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 		return value.equalsIgnoreCase(environment.getProperty(property));
 	}
 
-	/** The start of the server reports the same failure. */
+	/** Ignores failures, since the server reports them when it starts. */
 	private static void preload(boolean durable) {
 		try {
 			KvServer.preload(durable);

@@ -14,7 +14,7 @@ final class ServerProbe {
 
 	private static final int TIMEOUT_MILLIS = 2_000;
 
-	/** Another program may send any amount of data. */
+	/** Limits the response, since an unrelated program may be using the port. */
 	private static final int RESPONSE_BYTES_MAX = 1_000;
 
 	private ServerProbe() {

@@ -94,7 +94,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 		return objects;
 	}
 
-	/** Spring Boot would give both the same properties, such as a password. */
+	/** Rejects names that relaxed binding would give the same password or roles. */
 	private static void requireDistinct(List<ConfigurationPropertyName> objects) {
 		Map<String, String> spellings = new HashMap<>();
 		for (ConfigurationPropertyName object : objects) {

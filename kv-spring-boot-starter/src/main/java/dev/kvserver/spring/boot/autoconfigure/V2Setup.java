@@ -40,7 +40,7 @@ record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoCloseable 
 		this.onClose.run();
 	}
 
-	/** Only loaded if the module is there. */
+	/** Only loaded if {@code kv-v2} is on the class path. */
 	private static final class WithModule {
 
 		static V2Setup of(String prefix, KvServer server) {

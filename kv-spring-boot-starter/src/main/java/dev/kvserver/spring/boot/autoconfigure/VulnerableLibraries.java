@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class VulnerableLibraries {
 
-	/** Enforces the limit of concurrent streams from the first frame on. */
+	/** The first version that limits concurrent streams from the first frame on. */
 	static final String GRPC_MIN = "1.83.1";
 
 	/**
-	 * Limits the memory of HTTP/2 connections, and prevents request smuggling over
-	 * HTTP/1.
+	 * The first version that limits the memory of HTTP/2 connections and prevents request
+	 * smuggling over HTTP/1.
 	 */
 	static final String NETTY_MIN = "4.2.20";
 

@@ -67,7 +67,7 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 				new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method))));
 	}
 
-	/** A job can still be called while its context closes, and has no beans any more. */
+	/** Caches the bean, since a job can still be called while its context closes. */
 	private KvLeadership leadership(ObjectProvider<KvLeadership> provider) {
 		KvLeadership known = this.found;
 		if (known == null) {

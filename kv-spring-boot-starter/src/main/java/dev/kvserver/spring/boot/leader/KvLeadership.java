@@ -226,7 +226,7 @@ public final class KvLeadership implements SmartLifecycle, ApplicationListener<C
 	 */
 	void use(Set<String> names) {
 		synchronized (this) {
-			// Roles of this context remain.
+			// This context's own roles are not counted, so they are never left.
 			names.stream()
 				.filter((name) -> this.users.containsKey(name) || !this.roles.containsKey(name))
 				.forEach((name) -> this.users.merge(name, 1, Integer::sum));

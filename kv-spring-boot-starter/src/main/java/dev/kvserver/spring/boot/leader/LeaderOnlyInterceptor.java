@@ -49,7 +49,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 			return LeaderPublisher.wrap(role, type, invocation.proceed());
 		}
 		@Nullable Object[] result = new Object[1];
-		// Outer work needs the exception, since it has to end as well.
+		// A nested call propagates an interruption, so that the outer call also ends.
 		boolean nested = role.work().isRunningHere();
 		boolean done = role.run(() -> result[0] = nested ? invocation.proceed() : proceed(invocation, method, role));
 		Object value = result[0];

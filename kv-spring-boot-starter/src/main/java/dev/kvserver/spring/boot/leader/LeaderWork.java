@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** The threads and subscriptions that run work of the leader. Thread-safe. */
 final class LeaderWork {
 
-	/** With the leadership under which each has started; guarded by this. */
+	/** The working threads, and the leadership each began under. Guarded by this. */
 	private final Map<Thread, KvHold> threads = new HashMap<>();
 
-	/** Those of the threads that this has interrupted; guarded by this. */
+	/** The working threads that this object has interrupted. Guarded by this. */
 	private final Set<Thread> interrupted = new HashSet<>();
 
 	/** The actions that cancel the active subscriptions; guarded by this. */
@@ -34,7 +34,6 @@ final class LeaderWork {
 		return leadership.get() != null && this.subscriptions.add(cancel);
 	}
 
-	/** Removes a subscription that has ended. */
 	synchronized void remove(Runnable cancel) {
 		this.subscriptions.remove(cancel);
 		notifyAll();

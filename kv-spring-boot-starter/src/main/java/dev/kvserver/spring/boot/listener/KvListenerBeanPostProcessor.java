@@ -138,7 +138,6 @@ public final class KvListenerBeanPostProcessor implements BeanPostProcessor, Bea
 		before.forEach(consumer);
 	}
 
-	/** Removes the consumer. */
 	void detach() {
 		synchronized (this.found) {
 			this.consumer = null;

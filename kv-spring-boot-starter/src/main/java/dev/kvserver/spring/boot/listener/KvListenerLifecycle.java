@@ -105,7 +105,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 		return PHASE;
 	}
 
-	/** Events during a pause would be lost. */
+	/** Not paused between tests, since events during a pause would be lost. */
 	@Override
 	public boolean isPauseable() {
 		return false;

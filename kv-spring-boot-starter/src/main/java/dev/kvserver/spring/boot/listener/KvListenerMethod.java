@@ -70,7 +70,6 @@ final class KvListenerMethod {
 		ReflectionUtils.makeAccessible(method);
 	}
 
-	/** Description for messages. */
 	String name() {
 		return this.name;
 	}

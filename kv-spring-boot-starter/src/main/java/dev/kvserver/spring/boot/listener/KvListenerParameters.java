@@ -48,7 +48,6 @@ record KvListenerParameters(Form form, @Nullable Type value) {
 				: new @Nullable Object[] { converted };
 	}
 
-	/** The supported lists of parameters. */
 	enum Form {
 
 		EVENT, EVENTS, VALUE, VALUE_AND_EVENT

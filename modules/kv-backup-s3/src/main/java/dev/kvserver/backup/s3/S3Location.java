@@ -40,7 +40,7 @@ public record S3Location(String bucket, String prefix, @Nullable URI endpoint, @
 		}
 	}
 
-	/** No message repeats the text, since users put credentials into URLs. */
+	/** Errors never quote the text, since a URL may contain credentials. */
 	static S3Location parse(String text) {
 		Matcher parts = FORM.matcher(text);
 		if (!parts.matches() || (parts.group(2) + "/").matches(".*/\\.\\.?/.*")) {

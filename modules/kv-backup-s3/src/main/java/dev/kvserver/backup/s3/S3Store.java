@@ -156,7 +156,7 @@ final class S3Store implements BackupStore {
 					(end) -> end.bucket(this.bucket).key(key).uploadId(id).multipartUpload((all) -> all.parts(parts)));
 		}
 		catch (S3Exception ex) {
-			// The parts of repeated attempts must not keep a full bucket full.
+			// Abort the upload, so that its parts do not use up the bucket's quota.
 			try {
 				abort(key, id);
 			}
@@ -195,7 +195,7 @@ final class S3Store implements BackupStore {
 		try {
 			for (ListObjectsV2Response page : this.client
 				.listObjectsV2Paginator((list) -> list.bucket(this.bucket).prefix(this.root + folder))) {
-				// The SDK takes any web page for a list without objects.
+				// The SDK parses any web page as an empty list of objects.
 				if (page.name() == null) {
 					throw new IOException("the response is not one of S3. Check the endpoint");
 				}
@@ -215,7 +215,7 @@ final class S3Store implements BackupStore {
 			this.client.deleteObject((delete) -> delete.bucket(this.bucket).key(this.root + name));
 		}
 		catch (NoSuchKeyException ex) {
-			// Most servers report no error for this.
+			// The object is already gone. Most servers report no error in this case.
 		}
 		catch (SdkException | UncheckedIOException ex) {
 			throw failure("changed", ex);
@@ -256,7 +256,7 @@ final class S3Store implements BackupStore {
 			}
 		}
 		else if (reason.contains("Unable to load credentials")) {
-			// This can pass, if the service that provides them is down.
+			// This can be transient, if the credentials provider is unavailable.
 			reason = "no credentials were found. " + CREDENTIALS;
 		}
 		return new BackupException(kind, "%s cannot be %s: %s".formatted(this.location, action, reason), cause);
@@ -267,7 +267,7 @@ final class S3Store implements BackupStore {
 		this.client.close();
 	}
 
-	/** The JDK takes a broken connection for the end, which would look like damage. */
+	/** Detects a truncated download, which the JDK reports as a normal end. */
 	private static final class WholeContent extends InputStream {
 
 		private final ResponseInputStream<GetObjectResponse> in;

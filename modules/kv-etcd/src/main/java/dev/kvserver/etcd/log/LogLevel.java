@@ -50,7 +50,6 @@ public enum LogLevel {
 		};
 	}
 
-	/** The name in a line of the log. */
 	String text() {
 		return name().toLowerCase(Locale.ROOT);
 	}

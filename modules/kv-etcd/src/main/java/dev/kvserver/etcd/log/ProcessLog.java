@@ -49,7 +49,6 @@ public final class ProcessLog {
 		outputs = List.copyOf(nextOutputs);
 	}
 
-	/** Whether a level is logged. */
 	static boolean isEnabled(LogLevel wanted) {
 		return wanted.compareTo(level) >= 0;
 	}

@@ -59,7 +59,6 @@ final class LogPositions {
 		}
 	}
 
-	/** Whether there are no entries. */
 	boolean isEmpty() {
 		return this.runs.isEmpty();
 	}

@@ -25,7 +25,7 @@ final class CallAttempt {
 
 	private final @Nullable PeerSocket socket;
 
-	/** When it has started, or has last asked for a call back; guarded by this. */
+	/** When the attempt started or last requested a call back; guarded by this. */
 	private long sinceNanos = System.nanoTime();
 
 	/** Why this member could not connect; guarded by this. */

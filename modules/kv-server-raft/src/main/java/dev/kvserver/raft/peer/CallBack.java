@@ -68,7 +68,7 @@ final class CallBack implements PeerCall.Listener, PeerReplies, SnapshotSink {
 		running().handle(this.memberId, message, this);
 	}
 
-	/** The exception closes the connection. */
+	/** Returns the handlers, or throws an exception, which closes the connection. */
 	private PeerReceiver running() {
 		PeerReceiver receiver = this.current.get();
 		if (receiver == null) {

@@ -23,7 +23,7 @@ final class Callers {
 	/** The time without a probe after which a process counts as gone. */
 	private final long silenceNanos;
 
-	/** When each has last sent a probe, the oldest connection first; guarded by this. */
+	/** The last probe time of each connection, oldest first; guarded by this. */
 	private final Map<PeerInbox, Long> probed = new LinkedHashMap<>();
 
 	/** The attempts that wait for a call back, by their numbers. */
@@ -33,7 +33,7 @@ final class Callers {
 
 	private volatile boolean preferred;
 
-	/** The connection over which the member was last asked in vain. */
+	/** The connection whose last request to call back went unanswered. */
 	private volatile @Nullable PeerInbox ignoring;
 
 	Callers(BooleanSupplier allowed, long silenceNanos) {
@@ -62,7 +62,7 @@ final class Callers {
 		return (single && this.allowed.getAsBoolean()) ? candidates.get(candidates.size() - 1) : null;
 	}
 
-	/** The connection of a process whose machine is gone stays open for a while. */
+	/** Prefers connections with recent probes, since dead ones stay open a while. */
 	private synchronized List<PeerInbox> candidates(long nowNanos) {
 		List<PeerInbox> open = this.probed.keySet().stream().filter((caller) -> !caller.isClosed()).toList();
 		List<PeerInbox> active = open.stream()
@@ -71,7 +71,7 @@ final class Callers {
 		return active.isEmpty() ? open : active;
 	}
 
-	/** Whether a connection is the one to use, apart from the removal of the member. */
+	/** Whether a connection is the newest one, and all are from the same process. */
 	boolean isOnly(PeerInbox caller, long nowNanos) {
 		List<PeerInbox> candidates = candidates(nowNanos);
 		return !candidates.isEmpty() && candidates.get(candidates.size() - 1) == caller
@@ -117,7 +117,7 @@ final class Callers {
 		}
 	}
 
-	/** Whether the member sends requests, but takes none in any way. */
+	/** Whether the member sends requests, but is unreachable and does not call back. */
 	boolean isOneWay() {
 		PeerInbox caller = this.ignoring;
 		return caller != null && !caller.isClosed();

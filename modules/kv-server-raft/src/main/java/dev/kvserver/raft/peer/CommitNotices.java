@@ -22,7 +22,7 @@ final class CommitNotices {
 	/** The time for which the others may not know that entries are committed. */
 	private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-	/** The same at the end of many writes in a row. */
+	/** The maximum delay, which is reached during a long series of writes. */
 	private static final long DELAY_NANOS_MAX = 8 * DELAY_NANOS;
 
 	private final MemberIdentity self;
@@ -68,7 +68,7 @@ final class CommitNotices {
 		send(PeerLink::isAwaiting);
 	}
 
-	/** Only proposals of other members have nothing to complete here. */
+	/** Whether a follower has proposed an entry. Local proposals have a completion. */
 	private static boolean hasProposed(long memberId, List<LogEntry> entries) {
 		for (LogEntry entry : entries) {
 			if (entry.completion() == null && PendingProposals.isFrom(entry.request().getHeader().getID(), memberId)) {
@@ -93,8 +93,8 @@ final class CommitNotices {
 	}
 
 	/**
-	 * While entries follow each other, they contain the committed index. This looks less
-	 * often then, since that takes time from the entries.
+	 * Sends the commit index once no more entries follow. Under load, the entries carry
+	 * it, so this check backs off to save CPU time.
 	 */
 	private void sendLate() {
 		this.scheduled.set(false);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JRaftFilter {
 
-	/** Confirmations of heartbeats share it, and a refusal has it alone. */
+	/** Successful heartbeat responses take the read lock, others the write lock. */
 	private final ReadWriteLock heartbeats = new ReentrantReadWriteLock();
 
 	/** The thread in {@link #withoutCatchUp}. */
@@ -86,7 +86,7 @@ public final class JRaftFilter {
 	}
 
 	/**
-	 * A member must not get the configuration without it before that is committed. If the
+	 * A member must not receive the entry that removes it until that is committed. If the
 	 * leader died then, the member would neither start an election nor vote for shorter
 	 * logs, and the others could still need its vote. SOFAJRaft stops sending to it when
 	 * the configuration is committed.

@@ -27,7 +27,7 @@ final class PeerConnection {
 	 */
 	private static final int DIRECT_BYTES_MAX = Http2Frames.PAYLOAD_BYTES_MAX - Http2Frames.MESSAGE_HEAD_BYTES;
 
-	/** The longest time between two probes, if the first one has a response. */
+	/** The maximum interval between probes, as long as they are answered. */
 	private static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private final PeerRoute route;
@@ -57,7 +57,7 @@ final class PeerConnection {
 
 	private final Probe probe = new Probe();
 
-	/** Follows longer round trips at once, and shorter ones slowly. */
+	/** The estimated round-trip time, which rises at once and decays slowly. */
 	private volatile long roundTripNanos;
 
 	/**
@@ -184,7 +184,6 @@ final class PeerConnection {
 		return this.roundTripNanos;
 	}
 
-	/** Called for each message that is sent. */
 	void sending(byte[] message) {
 		this.metrics.sentBytes().add(message.length);
 	}
@@ -279,7 +278,7 @@ final class PeerConnection {
 		}
 	}
 
-	/** If probes of the silent member still arrive, it should call back without delay. */
+	/** If the silent member's probes still arrive, prefers call backs from now on. */
 	private boolean isBrokenOneWay(long sinceNanos) {
 		Callers callers = this.route.callers();
 		boolean running = callers.hasProbed(callers.current(sinceNanos), sinceNanos);

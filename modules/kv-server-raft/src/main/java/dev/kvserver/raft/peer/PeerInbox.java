@@ -36,7 +36,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	/** When the sender was last seen to be a member. */
 	private long memberNanos = System.nanoTime();
 
-	/** Knows this stream since its first probe. */
+	/** The sender's inbound connections; this stream joins with its first probe. */
 	private volatile @Nullable Callers callers;
 
 	/** Only changed while this is locked. */

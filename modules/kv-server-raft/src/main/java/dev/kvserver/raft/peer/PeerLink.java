@@ -33,7 +33,7 @@ final class PeerLink implements PeerConnection.Listener {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
 
-	/** Has a name of its own, so that applications can turn it off. */
+	/** A separate logger for etcd's messages, so that applications can disable it. */
 	private static final Logger etcdLogger = LoggerFactory.getLogger("dev.kvserver.raft.peer.EtcdMessages");
 
 	/** The time before another handshake, which takes much processor time. */
@@ -365,7 +365,6 @@ final class PeerLink implements PeerConnection.Listener {
 				&& this.respondedNanos - before.nanos >= 0;
 	}
 
-	/** Called when the member has responded. */
 	void responded() {
 		this.respondedNanos = System.nanoTime();
 		this.everResponded = true;

@@ -39,7 +39,7 @@ final class PeerMessageReader {
 		}
 	}
 
-	/** An empty array for the message. Those of members are not empty. */
+	/** Allocates the array for a message. Members never send empty messages. */
 	private byte[] message() throws IOException {
 		int length = ByteBuffer.wrap(this.head).getInt(1);
 		if (this.head[0] != 0 || length <= 0 || length > PeerMethods.MESSAGE_BYTES_MAX) {

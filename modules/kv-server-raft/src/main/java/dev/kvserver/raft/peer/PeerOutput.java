@@ -79,7 +79,7 @@ final class PeerOutput {
 			}
 		}
 		catch (Throwable ex) {
-			// Also for lack of memory: nothing else would be written.
+			// Includes OutOfMemoryError, or the output would stall forever.
 			this.broken.run();
 		}
 	}
@@ -105,7 +105,7 @@ final class PeerOutput {
 			}
 		}
 		catch (Throwable ex) {
-			// As above.
+			// Includes OutOfMemoryError, or the output would stall forever.
 			this.broken.run();
 		}
 	}

@@ -24,8 +24,8 @@ public final class PeerRaftOptions extends RaftOptions {
 	}
 
 	/**
-	 * One more for each millisecond, so that entries do not wait for responses, but no
-	 * more than fit into the memory. SOFAJRaft exceeds this number by one.
+	 * Allows one more in-flight message per millisecond of round-trip time, as far as the
+	 * memory limit permits. SOFAJRaft exceeds this number by one.
 	 */
 	@Override
 	public int getMaxReplicatorInflightMsgs() {

@@ -41,7 +41,7 @@ public final class PeerRequests {
 
 	private static final ErrorResponse BUSY = error(new Status(RaftError.EBUSY, "this member waits for its disk"));
 
-	/** While the disk hangs, each such request takes a thread. */
+	/** Limits blocking requests, since each holds a thread while the disk hangs. */
 	static final int BLOCKED_MAX = 32;
 
 	private final Semaphore blocked = new Semaphore(BLOCKED_MAX);
@@ -238,7 +238,6 @@ public final class PeerRequests {
 
 	}
 
-	/** Sends the response to a request. */
 	private record Reply(PeerReplies to, long id) implements RpcContext, Completion {
 
 		@Override
@@ -269,7 +268,6 @@ public final class PeerRequests {
 
 	}
 
-	/** Sends the committed index. */
 	private static final class IndexReply extends RpcResponseClosureAdapter<ReadIndexResponse> {
 
 		private final Reply reply;

@@ -36,7 +36,7 @@ public final class PeerService {
 	/** The end of that reason if the rejecting member is new. */
 	public static final String WITHOUT_DATA = "; it has no data yet";
 
-	/** A member is only unknown until this one has applied its addition. */
+	/** Limits senders whose addition to the cluster is not yet applied here. */
 	static final int UNKNOWN_SENDERS_MAX = 64;
 
 	/** Each transfer needs a thread and a copy of the state. */
@@ -44,7 +44,7 @@ public final class PeerService {
 
 	private static final Logger logger = LoggerFactory.getLogger(PeerService.class);
 
-	/** Members that are rejected connect again twice a second. */
+	/** Limits log messages, since rejected members reconnect twice a second. */
 	private static final int LINES_MAX = 1;
 
 	private final LogLimit limit = new LogLimit(LINES_MAX, System::nanoTime);
@@ -108,8 +108,8 @@ public final class PeerService {
 		String reason = refusal(receiver, headers);
 		if (reason != null) {
 			if (this.limit.admit() >= 0) {
-				// Start scripts delete the data of a member that logs the text for the
-				// other one.
+				// Do not log etcd's text for a removed member: start scripts that see it
+				// would delete the data of this member.
 				logger.warn("Rejected a connection of member {} of cluster {}: {}", headers.get(PeerMethods.FROM),
 						headers.get(PeerMethods.CLUSTER), reason.equals(REMOVED) ? "it was removed" : reason);
 			}
@@ -181,7 +181,7 @@ public final class PeerService {
 	private static @Nullable String refusal(PeerReceiver receiver, Metadata headers) {
 		MemberIdentity self = receiver.self();
 		if (!Long.toHexString(self.clusterId()).equals(headers.get(PeerMethods.CLUSTER))) {
-			// The ids of members depend on the token, but not on the list.
+			// Member IDs depend on the cluster token, but not on the member list.
 			return OTHER_CLUSTER + ": set the same "
 					+ (Long.toHexString(self.memberId()).equals(headers.get(PeerMethods.TO))
 							? "'kv.cluster.members' (etcd: --initial-cluster)"

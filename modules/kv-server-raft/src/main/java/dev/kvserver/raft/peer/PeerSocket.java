@@ -88,7 +88,7 @@ final class PeerSocket implements PeerCall {
 			end = read(connect());
 		}
 		catch (Throwable ex) {
-			// Also for lack of memory: others wait for the end.
+			// Includes OutOfMemoryError, since the listener must always be notified.
 			end = Status.UNAVAILABLE.withCause(ex);
 		}
 		close();
@@ -160,7 +160,7 @@ final class PeerSocket implements PeerCall {
 				}
 				case Http2Frames.WINDOW_UPDATE -> this.window.update(stream, ByteBuffer.wrap(payload).getInt());
 				default -> {
-					// Others have no effect on a single stream.
+					// Other frame types have no effect on a single stream.
 				}
 			}
 		}

@@ -58,7 +58,7 @@ final class PeerStream implements PeerCall.Listener {
 		dropped(message);
 	}
 
-	/** Other requests fail with the connection. */
+	/** Reports an unsent proposal. Other requests fail when the connection closes. */
 	private void dropped(byte[] message) {
 		if (PeerMessage.kind(message) == MessageKind.PROPOSAL) {
 			this.notTaken.accept(PeerMessage.id(message));

@@ -86,13 +86,13 @@ public final class Peers implements Agent, AutoCloseable {
 	/** The memory for requests to all members. */
 	private final long sentBytes;
 
-	/** The number of connections that divide it, at least 1. */
+	/** The number of connections that share the request memory, at least 1. */
 	private volatile long connected = 1;
 
 	/** SOFAJRaft always sends a second message before the first one has a response. */
 	private final long sentBytesMin;
 
-	/** Follows larger messages with entries at once, and smaller ones slowly. */
+	/** The estimated size of append messages, which rises at once and decays slowly. */
 	private volatile int messageBytes;
 
 	private volatile @Nullable PeerReceiver receiver;
@@ -334,7 +334,7 @@ public final class Peers implements Agent, AutoCloseable {
 	 * @throws IOException if the member is not connected yet
 	 */
 	public SnapshotParts snapshot(long memberId) throws IOException {
-		// The member has confirmed its id at the address of a connection that is open.
+		// Use the open connection's address, where the member has confirmed its ID.
 		PeerRoute route = link(memberId).route();
 		if (route == null) {
 			throw new IOException("member " + Long.toHexString(memberId) + " is not connected");

@@ -51,7 +51,7 @@ final class ReturnedCall extends ServerCall.Listener<byte[]> implements PeerCall
 				notification.run();
 			}
 			catch (Throwable ex) {
-				// Also for lack of memory: others wait for the end.
+				// Includes OutOfMemoryError, since the call must always be ended.
 				end(Status.INTERNAL.withCause(ex), true);
 			}
 		}, this.route.blocking());

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 
-/** FlatDirectories without subdirectories. */
+/**
+ * Utilities for directories without subdirectories.
+ */
 final class FlatDirectories {
 
 	static final Disk DISK = new FileDisk();

@@ -78,7 +78,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 
 	private long position;
 
-	/** Of all files. */
+	/** The bytes received so far, over all files. */
 	private long receivedBytes;
 
 	private CRC32C checksum = new CRC32C();
@@ -121,7 +121,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		return this.cancelled.getCount() == 0;
 	}
 
-	/** The leader sends its state again at once. */
+	/** Delays the next attempt, since the leader would resend its snapshot at once. */
 	private void pause() {
 		try {
 			boolean unused = this.pausing && this.cancelled.await(PAUSE_SECONDS, TimeUnit.SECONDS);
@@ -171,7 +171,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 		this.reader = new MarkReader(received, this.memberId, List.of());
 	}
 
-	/** The checksums of the transfer do not show what was damaged before it. */
+	/** Verifies the data, since transfer checksums miss corruption at the sender. */
 	private void verify(Path target, SnapshotMeta received) throws IOException {
 		try {
 			this.state.verify(target, received.getLastIncludedIndex());

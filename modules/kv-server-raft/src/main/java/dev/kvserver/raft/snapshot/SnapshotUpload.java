@@ -34,7 +34,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	 */
 	private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-	/** A large state takes longer, so this many times its transfer is added. */
+	/** The catch-up time is extended by this multiple of the transfer time. */
 	private static final int CATCH_UP_TRANSFERS = 5;
 
 	private static final String PREFIX = "sending-";

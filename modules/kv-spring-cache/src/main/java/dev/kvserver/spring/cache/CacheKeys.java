@@ -53,7 +53,7 @@ final class CacheKeys {
 	/** Longer texts are hashed. */
 	private static final int LENGTH_MAX = 256;
 
-	/** Their {@code toString()} differs exactly if they are not equal. */
+	/** Types whose instances are equal exactly if their {@code toString()} is. */
 	private static final Set<Class<?>> PLAIN = Set.of(Boolean.class, Byte.class, Short.class, Integer.class, Long.class,
 			Float.class, Double.class, BigInteger.class, BigDecimal.class, UUID.class, Currency.class, Instant.class,
 			LocalDate.class, LocalTime.class, LocalDateTime.class, OffsetTime.class, OffsetDateTime.class,
@@ -133,7 +133,7 @@ final class CacheKeys {
 		return join(type + "[", Stream.of(ObjectUtils.toObjectArray(argument)).map(CacheKeys::argument), "]");
 	}
 
-	/** A {@link SimpleKey} has no accessor. It only shows its elements to a stream. */
+	/** Extracts the elements by serialization, since the key has no accessor. */
 	private static Stream<@Nullable Object> elements(SimpleKey key) {
 		try (ElementStream stream = new ElementStream()) {
 			stream.writeObject(key);

@@ -28,7 +28,7 @@ final class CacheLoads {
 
 	private static final Log logger = LogFactory.getLog(CacheLoads.class);
 
-	/** An instance does not wait longer for the load of another one. */
+	/** The maximum time to wait for a load in another instance. */
 	private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
 	private static final Duration WAIT_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -147,7 +147,7 @@ final class CacheLoads {
 		return (earlier.epoch() != null) ? this.copy.isCurrent(earlier) && (later.epoch() != null || recent) : recent;
 	}
 
-	/** Later callers do not get the values of the running loads of an id, or of all. */
+	/** Stops later callers from joining the running load of an ID, or all loads. */
 	void abandon(String id) {
 		if (id.equals(Change.ALL)) {
 			this.running.clear();
@@ -178,7 +178,7 @@ final class CacheLoads {
 		});
 	}
 
-	/** A request for a lock would wait for as long as the store is down. */
+	/** Cancels the lock request after the maximum wait, or if the store is down. */
 	private void limit(CompletableFuture<KvHold> lock, long beginNanos) {
 		Runnable cancel = this.timer.schedule(() -> {
 			// Stages that depend on the lock must not run on the thread of the timer.

@@ -92,7 +92,7 @@ final class CacheWriter {
 			acknowledged(change, epoch, response);
 			return response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
 		}).exceptionallyCompose((failure) -> {
-			// A full store refuses the announcement, but the values may be what fills it.
+			// A full store rejects the announcement. Still delete values to free space.
 			CompletableFuture<Boolean> failed = CompletableFuture.failedFuture(failure);
 			return (this.shared != null && isNoSpace(failure))
 					? sender.txnAsync(deletions).thenCompose((deleted) -> failed) : failed;
@@ -126,7 +126,7 @@ final class CacheWriter {
 			if (earlier != null && epoch != null && earlier.epoch() == epoch) {
 				return sendPut(earlier, bytes);
 			}
-			// No eviction makes a value obsolete that was not loaded after a miss.
+			// The value was not loaded after a miss, so no earlier eviction affects it.
 			return sendPut(new Miss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
 		}).whenComplete((written, failure) -> {
 			if (!waits && !this.deferred.remove(id, done) && failure == null) {
@@ -205,7 +205,7 @@ final class CacheWriter {
 		this.copy.unblock(id);
 	}
 
-	/** Returns whether this has started the repetitions. */
+	/** Queues an eviction for retry. Returns whether this started the retry loop. */
 	private synchronized boolean lose(String id, Duration delay) {
 		add(id);
 		if (this.repeating) {
@@ -241,7 +241,7 @@ final class CacheWriter {
 		});
 	}
 
-	/** The id stays blocked. */
+	/** Takes the next ID to evict, which stays blocked in the local copy. */
 	private synchronized @Nullable String takeLost() {
 		if (this.feed.isClosed() && !this.lost.isEmpty()) {
 			logger.warn("The cache '" + this.cache + "' is closed before all its evictions were stored");

@@ -41,7 +41,7 @@ final class ChangeFeed implements AutoCloseable {
 
 	private static final Log logger = LogFactory.getLog(ChangeFeed.class);
 
-	/** A check may have been sent too long ago, or its epoch may end. */
+	/** A check is repeated if its result is too old, or its epoch has ended. */
 	private static final int CHECKS_PER_LOOKUP_MAX = 3;
 
 	private final KvStore store;
@@ -61,7 +61,7 @@ final class ChangeFeed implements AutoCloseable {
 	/** Keeps checks out of the trace, the gRPC context and the test of a caller. */
 	private final Executor threads = Executors.newCachedThreadPool(ChangeFeed::thread);
 
-	/** That of the stream. Written under the lock, like the following fields. */
+	/** The epoch of the watch stream. Written under the lock, like the next fields. */
 	private volatile @Nullable Epoch epoch;
 
 	/** Completes, always normally, after the check that is running. */

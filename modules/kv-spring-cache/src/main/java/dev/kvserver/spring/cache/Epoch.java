@@ -21,7 +21,7 @@ final class Epoch {
 		this.confirmedNanos = confirmedNanos;
 	}
 
-	/** A revision that is committed: a load that begins now is later than its changes. */
+	/** A committed revision. A load that begins now sees all changes up to it. */
 	long revision() {
 		return this.revision.get();
 	}

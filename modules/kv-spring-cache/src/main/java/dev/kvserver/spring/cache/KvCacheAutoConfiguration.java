@@ -70,7 +70,7 @@ public final class KvCacheAutoConfiguration {
 
 	}
 
-	/** The property only has values for other providers. */
+	/** Matches unless {@code spring.cache.type} selects another cache provider. */
 	static final class NoCacheType extends SpringBootCondition {
 
 		@Override

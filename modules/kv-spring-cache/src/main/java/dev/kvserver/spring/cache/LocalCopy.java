@@ -77,7 +77,7 @@ final class LocalCopy {
 	 */
 	@Nullable Entry find(Object key) {
 		long nowNanos = this.timer.nanoTime();
-		// Read first: a later confirmation says nothing about an entry that it removed.
+		// Read the epoch first: a later confirmation may already have evicted the entry.
 		Epoch epoch = this.feed.confirmed(nowNanos);
 		Entry entry = this.entries.getIfPresent(key);
 		return (entry != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Miss(Object key, String id, @Nullable Epoch epoch, long revision, long nanos, long marker) {
 
-	/** Instead of a marker: the store has failed, and is not asked again. */
+	/** The marker value after a store failure. The store is not queried again. */
 	static final long NO_STORE = -1;
 
 	Miss localOnly() {

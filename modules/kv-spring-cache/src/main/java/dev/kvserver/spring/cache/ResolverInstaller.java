@@ -46,7 +46,7 @@ final class ResolverInstaller implements SmartInitializingSingleton {
 
 	private void install(CacheAspectSupport interceptor) {
 		if (interceptor.getCacheResolver() == null) {
-			// It has not looked for its cache manager yet.
+			// The interceptor has not resolved its cache manager yet.
 			interceptor.afterSingletonsInstantiated();
 		}
 		interceptor.setCacheResolver(new InvocationResolver(requireNonNull(interceptor.getCacheResolver())));

@@ -34,7 +34,7 @@ import org.springframework.cache.support.SimpleValueWrapper;
  */
 final class SharedValues {
 
-	/** A load that takes longer may only be stored in its own instance. */
+	/** The TTL of a marker. The result of a slower load is only cached locally. */
 	static final Duration MARKER_TIME = Duration.ofMinutes(1);
 
 	private static final Log logger = LogFactory.getLog(SharedValues.class);
@@ -77,7 +77,6 @@ final class SharedValues {
 
 	}
 
-	/** Reads a value. */
 	CompletableFuture<Found> read(Miss miss) {
 		return this.client
 			.txnAsync(TxnRequest.newBuilder().addSuccess(QueueKeys.get(QueueKeys.one(valueKey(miss)))).build())

@@ -46,8 +46,8 @@ final class CloudConfigRefresher implements KvConfigRefresher {
 	}
 
 	/**
-	 * Spring Cloud creates them at the start, but after a refresh only on their next use.
-	 * A bad value would then fail each use, instead of being rejected here.
+	 * Recreates refresh-scoped beans eagerly. Spring Cloud would wait for their next use,
+	 * so a bad value would fail each use instead of being rejected here.
 	 */
 	private void createRefreshedBeans() {
 		for (String name : this.beans.getBeanDefinitionNames()) {

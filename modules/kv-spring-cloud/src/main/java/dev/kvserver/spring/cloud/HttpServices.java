@@ -153,7 +153,6 @@ final class HttpServices {
 
 	}
 
-	/** A service that was requested. */
 	private static final class Watched {
 
 		private final KvWatch watch;

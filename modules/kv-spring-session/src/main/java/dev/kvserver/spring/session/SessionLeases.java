@@ -43,7 +43,7 @@ final class SessionLeases {
 
 	/** The operation that creates the key of a lease, unless it exists. */
 	RequestOp register(long endSeconds, long lease) {
-		// With only the id as its last part, the key would be that of a lock.
+		// Without "id-", the key would have the same format as the key of a lock.
 		String key = this.keys.leases(endSeconds) + "id-" + Long.toHexString(lease);
 		return RequestOp.newBuilder()
 			.setRequestTxn(TxnRequest.newBuilder()

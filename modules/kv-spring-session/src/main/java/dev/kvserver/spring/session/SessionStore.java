@@ -102,7 +102,7 @@ final class SessionStore {
 		}
 	}
 
-	/** For what can happen in every request. */
+	/** Logs a rate-limited warning, for problems that can occur in every request. */
 	private void warn(String message) {
 		Instant now = now();
 		if (now.isAfter(this.nextWarning)) {
@@ -186,7 +186,7 @@ final class SessionStore {
 		Retry retry = (newer) -> apply(change, newer);
 		SessionRecord content = current.content();
 		if (content.hasEnded(now())) {
-			// Other requests may have prolonged it.
+			// Read the session again, since other requests may have extended it.
 			return find(content.id()).thenCompose(retry::with);
 		}
 		checkDeadline(change.deadlineNanos());
@@ -235,7 +235,7 @@ final class SessionStore {
 		});
 	}
 
-	/** Allows for a write before this one that takes the whole request timeout. */
+	/** Twice the request timeout, since a write may have to wait for an earlier one. */
 	private long deadlineNanos() {
 		return this.client.timer().nanoTime() + 2 * this.client.requestTimeout().toNanos();
 	}
@@ -264,7 +264,7 @@ final class SessionStore {
 			.resolveIndexesFor(view)
 			.forEach((name, value) -> hashes.add(SessionKeys.indexHash(name, value)));
 		if (view.hasMissedAttribute()) {
-			// Other instances may be able to read the login, and still accept it.
+			// Keep the indexes, since other instances may still decode the login.
 			hashes.addAll(session.indexes());
 		}
 		return session.withIndexes(hashes);

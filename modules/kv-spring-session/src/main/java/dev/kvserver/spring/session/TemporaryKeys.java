@@ -55,7 +55,7 @@ final class TemporaryKeys {
 		return batch;
 	}
 
-	/** A batch belongs to several callers, so the gRPC call of none may cancel it. */
+	/** Uses the root gRPC context, so that no caller can cancel the shared batch. */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void send(@Nullable Batch batch) {
 		if (batch != null) {

@@ -28,10 +28,6 @@ final class EmbeddedServices implements ClientInterceptor, AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	/**
-	 * Starts the in-process server.
-	 * @param services the services of the embedded server
-	 */
 	EmbeddedServices(KvGrpcServices services) {
 		this.services = services;
 		String name = "kv-jetcd-" + UUID.randomUUID();

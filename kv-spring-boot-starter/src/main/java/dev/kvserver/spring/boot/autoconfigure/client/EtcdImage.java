@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Names, port and environment variables of container images of etcd. */
 final class EtcdImage {
 
-	/** Without registry and tag. */
+	/** The names of the images, without registry and tag. */
 	static final List<String> NAMES = List.of("coreos/etcd", "etcd-development/etcd", "bitnami/etcd", "etcd");
 
 	static final int PORT = 2379;

@@ -23,7 +23,6 @@ class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDet
 		return new Details(source.getRunningService());
 	}
 
-	/** The connection details of a running service. */
 	private static final class Details extends DockerComposeConnectionDetails implements KvConnectionDetails {
 
 		private final RunningService service;

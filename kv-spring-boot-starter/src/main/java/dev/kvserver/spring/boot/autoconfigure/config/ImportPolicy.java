@@ -23,14 +23,14 @@ import org.springframework.boot.logging.LogLevel;
  */
 final class ImportPolicy {
 
-	/** These decide what is imported, so they cannot be allowed. */
+	/** Properties that control the import. The store can never set them. */
 	private static final Names IMPORTS = Names.of("kv.config", "spring.config", "spring.profiles",
 			"spring.application.json");
 
-	/** These decide who gets a copy of all data, so they cannot be allowed either. */
+	/** Backup properties control access to all data. The store can never set them. */
 	private static final Names BACKUPS = Names.of("kv.backup");
 
-	/** What Spring, its logging and gRPC libraries, the JVM and this server read. */
+	/** The properties of Spring, logging and gRPC libraries, the JVM and the server. */
 	private static final Names RESERVED = Names.of("spring", "server", "management", "logging", "debug", "trace",
 			"info", "error.path", "local", "random", "org.springframework", "encrypt", "eureka", "vcap", "cachedrandom",
 			"remote-url", "log4j", "log4j2", "log4j-context-selector", "logback", "grpc.server", "grpc.client", "java",

@@ -92,7 +92,7 @@ final class ImportedConfig implements AutoCloseable {
 	/** Everything that is refused, for readers that must not wait for the server. */
 	private volatile List<KvConfigRefusal> refusals = List.of();
 
-	/** The current and the previous values that must not become code. */
+	/** Current and previous values that must not be evaluated as expressions. */
 	private volatile List<ImportedProperty> untrusted = List.of();
 
 	/** The revision of the last reload, 0 before it. Guarded by this. */
@@ -240,7 +240,7 @@ final class ImportedConfig implements AutoCloseable {
 		return changed;
 	}
 
-	/** A thread may be about to evaluate a previous value, or see a new one at once. */
+	/** Marks both old and new values as untrusted, since threads may see either. */
 	private synchronized void distrust(List<Map<String, ImportedProperty>> next) {
 		this.untrusted = Stream.concat(properties().stream(), next.stream().flatMap((each) -> each.values().stream()))
 			.filter((property) -> !this.policy.allowsExpressions(property.name()))
@@ -248,8 +248,9 @@ final class ImportedConfig implements AutoCloseable {
 	}
 
 	/**
-	 * For a key that is held back, the policy judges what the store has. If it refuses
-	 * all of that, and the environment has nothing of the key, there is no other reason.
+	 * Updates the refusals. For a key whose change was not applied, the policy checks the
+	 * stored value. The key itself is also reported, unless the policy refuses all its
+	 * properties and none of them is in the environment.
 	 */
 	private synchronized void report(Set<KvConfigRefusal> refusedNow) {
 		Set<ByteString> used = properties().stream().map((each) -> each.entry().key()).collect(Collectors.toSet());
@@ -352,7 +353,7 @@ final class ImportedConfig implements AutoCloseable {
 			return false;
 		}
 		this.resetting = !this.keys.wanted().equals(this.applied);
-		// Only the refusals are changed.
+		// Applying the same keys again only updates the list of refusals.
 		apply(this.applied);
 		return this.resetting;
 	}
@@ -387,7 +388,7 @@ final class ImportedConfig implements AutoCloseable {
 			return false;
 		}
 		if (this.lost) {
-			// The revision may have been reached again, and be compacted.
+			// Do not check again: the server may have compacted that revision by now.
 			return true;
 		}
 		RangeRequest.Builder before = RangeRequest.newBuilder().setKey(known.key()).setRevision(this.revision);

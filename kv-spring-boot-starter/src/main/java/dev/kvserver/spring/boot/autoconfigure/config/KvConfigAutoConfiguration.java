@@ -42,8 +42,8 @@ public final class KvConfigAutoConfiguration {
 	}
 
 	/**
-	 * Stands for the holders of all types. An {@link InjectionPoint} as a parameter would
-	 * fail the code that fetches all beans of a context, so there is no bean without one.
+	 * Provides the {@link KvConfig} for an injection point, or {@code null} without one.
+	 * An {@link InjectionPoint} parameter would break code that fetches all beans.
 	 */
 	@Bean
 	@ConditionalOnMissingBean(name = "kvConfigHolder")

@@ -48,7 +48,7 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 		return data;
 	}
 
-	/** A majority can be lost again, since other members are starting, too. */
+	/** Retries a required import, since quorum can be lost while members start. */
 	private static void read(ImportedConfig config, boolean required) {
 		while (required && config.awaitMajority()) {
 			try {
@@ -56,7 +56,7 @@ final class KvConfigDataLoader implements ConfigDataLoader<KvConfigDataResource>
 				return;
 			}
 			catch (MissingConfigException ex) {
-				// The last attempt reports it.
+				// The final attempt after the loop reports the failure.
 			}
 		}
 		config.reload();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  */
 class KvConfigException extends RuntimeException {
 
-	/** How to start if the embedded server has a value that fails the start. */
+	/** The suggested action when an imported value prevents the startup. */
 	static final String WAY_OUT = "Correct or delete the key. If its server only runs in this application, first "
 			+ "start with '--kv.config.enabled=false' (KV_CONFIG_ENABLED=false), which imports nothing; in a cluster, "
 			+ "start a majority of the members in this way. Pass values that the application needs as arguments: "

@@ -153,7 +153,7 @@ public final class KvConfigWatch implements SmartLifecycle {
 		}
 	}
 
-	/** Parts of the application may already use the change, so it is refreshed again. */
+	/** Undoes a change and refreshes again, since some beans may already use it. */
 	private void revert(ImportedConfig source, RuntimeException failure) {
 		List<String> keys = source.beginRevert();
 		try {
@@ -176,7 +176,6 @@ public final class KvConfigWatch implements SmartLifecycle {
 				+ "Correct them before the next start, which reads the store", failure);
 	}
 
-	/** The listener of all watches. */
 	private final class Listener implements KvWatchListener {
 
 		private final ImportedConfig source;

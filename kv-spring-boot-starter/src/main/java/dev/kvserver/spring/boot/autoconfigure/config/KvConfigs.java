@@ -83,7 +83,7 @@ public final class KvConfigs {
 			}
 		}
 
-		/** Only fails if something has changed that was not imported. */
+		/** Rebinds the value. Can only fail if a non-imported property has changed. */
 		boolean update() {
 			T before = this.holder.get();
 			try {

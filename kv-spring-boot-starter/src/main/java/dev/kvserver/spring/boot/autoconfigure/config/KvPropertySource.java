@@ -24,11 +24,6 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 
 	private final Activation activation;
 
-	/**
-	 * Creates a source without properties.
-	 * @param source the keys of the properties
-	 * @param activation decides which documents apply
-	 */
 	KvPropertySource(ConfigSource source, Activation activation) {
 		super("kv:" + source.prefix(), source);
 		this.activation = activation;

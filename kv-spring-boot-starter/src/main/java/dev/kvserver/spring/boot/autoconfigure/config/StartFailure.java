@@ -21,8 +21,8 @@ import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.validation.FieldError;
 
 /**
- * Names the way out if imported configuration may have failed the start. The embedded
- * server is often the only one that could delete the key, and it stops with the
+ * Suggests an action if imported configuration may have caused a startup failure. The
+ * embedded server is often the only one that could delete the key, and it stops with the
  * application.
  */
 final class StartFailure {
@@ -35,7 +35,7 @@ final class StartFailure {
 	/**
 	 * If the failure is about an imported value, adds a suppressed
 	 * {@link KvConfigException} for the failure analyzer. Other failures may have any
-	 * cause, so they keep their report, and the way out is logged.
+	 * cause, so they keep their report, and the suggested action is logged.
 	 */
 	static void explain(Throwable failure, List<ImportedProperty> imported) {
 		List<Throwable> causes = causes(failure);

@@ -59,7 +59,7 @@ final class ValidChanges {
 		Set<ByteString> added = new HashSet<>(keys);
 		List<Change> changes = new ArrayList<>();
 		for (Change old : this.invalid) {
-			// What is left of a transaction still needs all of its keys.
+			// A partly overwritten transaction is still validated with all its keys.
 			old.left.entrySet()
 				.removeIf((each) -> !keys.contains(each.getKey())
 						|| !Objects.equals(each.getValue(), wanted.get(each.getKey())));
@@ -80,7 +80,7 @@ final class ValidChanges {
 			change.left.put(key, entry);
 		}
 		changes.addAll(transactions.values());
-		// It cannot take the newer value of a key without the rest of that transaction.
+		// A change includes each later transaction that has overwritten one of its keys.
 		for (int i = changes.size() - 1; i >= 0; i--) {
 			changes.subList(i + 1, changes.size()).forEach(changes.get(i)::includeIfNeeded);
 		}
@@ -123,10 +123,10 @@ final class ValidChanges {
 	/** The keys of a transaction, with {@code null} for deleted ones. */
 	private static final class Change {
 
-		/** All keys that it needs, with their newest values. */
+		/** All keys that must be applied together, with their newest values. */
 		private final Map<ByteString, @Nullable KvEntry> entries = new HashMap<>();
 
-		/** Its own keys that have not been written again. */
+		/** The keys of this transaction that have not been overwritten since. */
 		private final Map<ByteString, @Nullable KvEntry> left = new TreeMap<>(
 				ByteString.unsignedLexicographicalComparator());
 

@@ -60,7 +60,7 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 		return this.candidates.stream().filter((candidate) -> role.equals(candidate.getRole())).toList();
 	}
 
-	/** First, since a failure of one listener prevents later ones. */
+	/** Runs first, since an exception in another listener would skip this one. */
 	@EventListener
 	@Order(Ordered.HIGHEST_PRECEDENCE)
 	void granted(KvLeadershipGrantedEvent event) {

@@ -140,7 +140,6 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		this.watches.keySet().forEach(this::removeListener);
 	}
 
-	/** Passes events to one listener. */
 	private final class Changes implements KvWatchListener {
 
 		private final MetadataStoreListener listener;

@@ -39,8 +39,8 @@ final class SeparateStores {
 	}
 
 	/**
-	 * With an autopilot, other instances use even a single member. A member that receives
-	 * the data of its cluster has no status meanwhile.
+	 * Whether no other instance shares this server. With autopilot, even a single member
+	 * is shared. The status is unavailable while a member receives a snapshot.
 	 */
 	private static boolean isAlone(KvServer server) {
 		try {

@@ -59,7 +59,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	/** How long a job can take to end after the shutdown has interrupted it. */
 	private static final Duration LAST_MOMENT = Duration.ofSeconds(5);
 
-	/** The clocks of other instances may be ahead by so much. */
+	/** The tolerated clock skew between instances. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
 
 	private final KvClient client;
@@ -134,7 +134,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		return ByteString.copyFromUtf8(until.toString());
 	}
 
-	/** Keys of {@code KvLocks} have no value. */
+	/** Whether the expiry time in the value has passed. Other locks store none. */
 	private static boolean hasEnded(KeyValue key) {
 		try {
 			return Instant.parse(key.getValue().toStringUtf8()).plus(CLOCK_DIFFERENCE).isBefore(ClockProvider.now());
@@ -234,7 +234,6 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		this.locks.values().forEach(Held::warnOfRemaining);
 	}
 
-	/** An acquired lock. */
 	private final class Held extends AbstractSimpleLock {
 
 		private final ByteString key;

@@ -58,7 +58,7 @@ final class KvGrpcBridgeStreams implements SmartLifecycle {
 		return PHASE;
 	}
 
-	/** Web servers are not paused, either. */
+	/** Not paused between tests, just like Spring Boot's web servers. */
 	@Override
 	public boolean isPauseable() {
 		return false;

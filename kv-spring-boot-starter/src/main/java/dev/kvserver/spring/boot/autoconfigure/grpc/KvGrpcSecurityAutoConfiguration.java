@@ -46,7 +46,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 
 	private static final Log logger = LogFactory.getLog(KvGrpcSecurityAutoConfiguration.class);
 
-	/** Also without an embedded server, so that one application works in all modes. */
+	/** Also defined without an embedded server, so that all modes work alike. */
 	@Bean
 	@Lazy
 	@Conditional(GrpcSecurityCondition.class)
@@ -64,7 +64,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 		return new SecurityGrpcExceptionHandler();
 	}
 
-	/** Whoever has secured the web server may believe that this port is closed, too. */
+	/** Warns that a {@code SecurityFilterChain} does not protect the client port. */
 	@Bean
 	@ConditionalOnBean(KvServer.class)
 	@ConditionalOnBooleanProperty(name = "kv.server.listen.enabled", matchIfMissing = true)
@@ -80,7 +80,7 @@ public final class KvGrpcSecurityAutoConfiguration {
 		};
 	}
 
-	/** Not failures, since clients can add users and enable authentication. */
+	/** Only warns, since clients can add users and enable authentication later. */
 	@Bean
 	@ConditionalOnBean(KvServer.class)
 	@ConditionalOnMissingBean(name = "kvPrincipalsWarning")

@@ -97,7 +97,7 @@ public final class ApplicationServices {
 		return found;
 	}
 
-	/** Spring Boot defines none if its gRPC server is disabled. */
+	/** Spring Boot defines no configurer if its gRPC server is disabled. */
 	private GrpcServiceConfigurer defaultConfigurer() {
 		DefaultGrpcServiceConfigurer configurer = new DefaultGrpcServiceConfigurer(this.context);
 		configurer.afterPropertiesSet();

@@ -21,12 +21,10 @@ final class BuiltInInterceptors {
 
 	static final String GUARD = "guard";
 
-	/**
-	 * Those that precede the beans, so that they also see the calls that beans refuse.
-	 */
+	/** Interceptors that run before the beans, to see calls that the beans reject. */
 	static final List<String> FIRST = List.of(OBSERVATION, "audit");
 
-	/** Those that follow the beans, which may authenticate the caller. */
+	/** Interceptors that run after the beans, which may authenticate the caller. */
 	static final List<String> LAST = List.of("deny", "read-only", "rate-limit", GUARD);
 
 	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
@@ -59,7 +57,7 @@ final class BuiltInInterceptors {
 		return KvInterceptors.guard(InterceptorChain.hasSpringSecurity(context) ? SecurityGuards.withCaller(all) : all);
 	}
 
-	/** Uses the real time, since the clock of a test stands still. */
+	/** Uses the system clock, since a test's virtual clock does not advance itself. */
 	private static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
 		Double rate = properties.getCallsPerSecond();
 		Integer burst = properties.getBurst();

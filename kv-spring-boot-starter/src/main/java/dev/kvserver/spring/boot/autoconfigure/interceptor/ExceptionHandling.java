@@ -34,7 +34,7 @@ final class ExceptionHandling implements ServerInterceptor {
 
 	private static final Log logger = LogFactory.getLog(ExceptionHandling.class);
 
-	/** Clients decide how often a call fails. */
+	/** Limits the log rate, since clients can cause any number of failures. */
 	private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(6);
 
 	/** When each type of exception was last logged for a method. */

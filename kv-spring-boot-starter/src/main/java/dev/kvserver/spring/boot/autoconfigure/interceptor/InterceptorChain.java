@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The interceptors that guard etcd's services on every way in: the built-in ones, the
+ * The interceptors that guard etcd's services on every transport: the built-in ones, the
  * application's {@code @GlobalServerInterceptor} and {@link KvServerInterceptor} beans,
  * and further beans that {@code kv.server.interceptors.order} names. Immutable.
  */
@@ -34,9 +34,7 @@ public final class InterceptorChain {
 
 	private final List<Link> links;
 
-	/**
-	 * They apply Spring Security's rules for the KV service to the other ways to a key.
-	 */
+	/** Apply Spring Security's rules for the KV service to other APIs for keys. */
 	private final List<ServerInterceptor> methodRules;
 
 	private final Supplier<List<ServerInterceptor>> excludedRules;
@@ -47,10 +45,10 @@ public final class InterceptorChain {
 
 	private final @Nullable KvAuthenticator authenticator;
 
-	/** None without a rate limit. */
+	/** Limits password guessing; {@code null} without a rate limit. */
 	private final @Nullable KvLoginLimit logins;
 
-	/** Whether a bean finds the user, and so may check passwords. */
+	/** Whether the application has an authenticator, which may check passwords. */
 	private final boolean ownAuthenticator;
 
 	/**
@@ -215,7 +213,7 @@ public final class InterceptorChain {
 		return interceptors;
 	}
 
-	/** Any bean may check passwords, wherever the rate limit is in the order. */
+	/** Applies the login limit to each bean, since any of them may check passwords. */
 	private List<ServerInterceptor> withLoginLimit(Link link) {
 		if (this.logins != null && link.kind() != Kind.BUILT_IN) {
 			return List.of(this.logins.before(), link.interceptor(), this.logins.after());

@@ -48,8 +48,8 @@ final class SecurityGuards {
 	}
 
 	/**
-	 * Extends the rules of Spring Security's interceptor, and tells the audit log its
-	 * principal; empty for any other one.
+	 * For Spring Security's interceptor, returns interceptors that extend its rules and
+	 * pass the principal to the audit log. Returns an empty list for other interceptors.
 	 */
 	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
 		return (interceptor instanceof AuthenticationProcessInterceptor)

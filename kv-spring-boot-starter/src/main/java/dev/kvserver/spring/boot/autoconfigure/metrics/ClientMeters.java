@@ -30,7 +30,7 @@ final class ClientMeters implements MeterBinder, KvChannelCustomizer {
 		channel.customizer((builder) -> builder.intercept(new Interceptor(this.bound)));
 	}
 
-	/** Not the bean itself, which others would take for an interceptor of theirs. */
+	/** A separate class, so that other libraries do not detect an interceptor bean. */
 	private record Interceptor(List<ClientInterceptor> bound) implements ClientInterceptor {
 
 		@Override

@@ -147,7 +147,7 @@ final class FamilyMeters {
 		MetricFamily family = this.source.get();
 		Kind kind = this.meter.kind();
 		if (kind.isGauge()) {
-			// A reopened server does not report what is over, such as a connection.
+			// Reset all series: a reopened server omits those of closed connections.
 			double absent = (family != null || kind == Kind.STATE) ? 0 : Double.NaN;
 			this.series.values().forEach((each) -> each.value = absent);
 		}

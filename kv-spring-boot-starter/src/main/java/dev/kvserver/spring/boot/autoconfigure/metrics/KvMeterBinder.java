@@ -32,7 +32,7 @@ final class KvMeterBinder implements MeterBinder, AutoCloseable {
 
 	private final KvServer server;
 
-	/** Registries only have weak references, and publish once more after the close. */
+	/** Strong references: registries keep weak ones, and publish again on close. */
 	private final List<FamilyMeters> bound = new CopyOnWriteArrayList<>();
 
 	private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor((task) -> {

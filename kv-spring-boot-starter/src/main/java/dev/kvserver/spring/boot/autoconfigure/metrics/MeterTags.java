@@ -41,7 +41,7 @@ final class MeterTags {
 				: new BigDecimal(bound).movePointLeft(millis ? 3 : 0).stripTrailingZeros().toPlainString();
 	}
 
-	/** Returns Java's name for one of Go, such as {@code DeadlineExceeded}. */
+	/** Converts a Go status name, such as {@code DeadlineExceeded}, to Java's. */
 	private static String status(String code) {
 		return code.equals("Canceled") ? "CANCELLED"
 				: code.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);

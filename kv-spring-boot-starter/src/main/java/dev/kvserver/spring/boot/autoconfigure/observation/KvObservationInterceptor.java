@@ -52,8 +52,8 @@ final class KvObservationInterceptor implements KvServerInterceptor, SmartInitia
 	}
 
 	/**
-	 * Not earlier: the registry needs the application's meter filters, whose classes may
-	 * need a bean that has this interceptor, such as jetcd's client.
+	 * Looks up the registry late, since it needs the application's meter filters, which
+	 * may depend on a bean that uses this interceptor, such as jetcd's client.
 	 */
 	@Override
 	public void afterSingletonsInstantiated() {

@@ -19,7 +19,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Makes the spans of a client observations.
+ * Records the spans of a client as Micrometer observations.
  * <p>
  * The registry and the conventions are looked up when all singletons exist. The registry
  * needs the application's handlers, predicates and meter filters, and the classes that
@@ -102,7 +102,7 @@ final class ObservationTracer implements KvTracer, SmartInitializingSingleton {
 			this.observation = observation;
 		}
 
-		/** Not {@code scoped}, which records exceptions as errors of the observation. */
+		/** Avoids {@code scoped}, which would record exceptions as observation errors. */
 		@Override
 		@SuppressWarnings("try")
 		public <T extends @Nullable Object> T run(Supplier<T> work) {

@@ -70,7 +70,7 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 				this.observation.error(status.getCause());
 			}
 			else if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
-				// Not if it was cancelled: that is how clients end a watch.
+				// CANCELLED is not an error, since clients end watches that way.
 				this.observation.error(status.asRuntimeException());
 			}
 			this.observation.stop();

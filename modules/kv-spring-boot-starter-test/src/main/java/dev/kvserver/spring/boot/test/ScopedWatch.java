@@ -36,7 +36,6 @@ final class ScopedWatch implements Watch, WatchListener {
 		}
 	}
 
-	/** Rejects the watch. */
 	void fail(Fault.Failure failure) {
 		this.ended = true;
 		WatchResponse response = WatchResponse.newBuilder()

@@ -71,9 +71,7 @@ public final class TestKvAutoConfiguration {
 		return new SliceBeanNames(beans);
 	}
 
-	/**
-	 * Without endpoints, clients use the embedded server. That of jetcd logs in there.
-	 */
+	/** Without endpoints, clients use the embedded server. jetcd still logs in. */
 	@Bean
 	@Primary
 	@ConditionalOnProperty(name = TestKvProperties.REPLACE, havingValue = "ANY", matchIfMissing = true)

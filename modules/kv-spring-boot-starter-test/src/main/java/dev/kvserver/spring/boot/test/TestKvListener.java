@@ -96,7 +96,7 @@ final class TestKvListener extends AbstractTestExecutionListener {
 		}
 	}
 
-	/** Imported configuration would otherwise follow the reset during the test. */
+	/** Reloads imported configuration now, so that it cannot change during the test. */
 	private static void resetConfiguration(TestContext context) {
 		context.getApplicationContext().getBeanProvider(KvConfigWatch.class).forEach(KvConfigWatch::reset);
 	}

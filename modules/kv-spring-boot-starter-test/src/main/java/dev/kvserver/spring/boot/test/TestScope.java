@@ -38,7 +38,6 @@ final class TestScope {
 		return this.namespace;
 	}
 
-	/** Whether this scope is shared by all tests. */
 	boolean isShared() {
 		return this.namespace.isEmpty();
 	}
@@ -62,7 +61,6 @@ final class TestScope {
 		return this.leases;
 	}
 
-	/** Returns the first revision of the test. */
 	long startRevision() {
 		return this.startRevision;
 	}

@@ -32,7 +32,6 @@ final class TestScopes {
 		return this.shared;
 	}
 
-	/** Returns the scope of the calling thread. */
 	TestScope current() {
 		TestScope scope = this.bound.get();
 		return (scope != null) ? scope : this.shared;

@@ -22,11 +22,6 @@ final class TestTimer implements KvTimer {
 
 	private final TestScopes scopes;
 
-	/**
-	 * Creates a timer.
-	 * @param clock the clock of the server
-	 * @param scopes the scopes of the tests, to which tasks belong
-	 */
 	TestTimer(Clock clock, TestScopes scopes) {
 		this.clock = (clock instanceof VirtualClock moved) ? moved : new VirtualClock();
 		this.server = clock;
