@@ -110,9 +110,11 @@ final class IndexLoader {
 			throw new UnusableException(
 					"its revision " + header.revision() + " is below the compact revision " + this.marks.scheduled());
 		}
-		if (header.compactRevision() > this.marks.scheduled()) {
+		// A compaction finds changes through the index. It would never remove a stored
+		// change that the checkpoint lacks, and a deleted key could return.
+		if (header.compactRevision() > this.marks.finished()) {
 			throw new UnusableException(
-					"the store does not have its compaction, at revision " + header.compactRevision());
+					"the store has not finished its compaction, at revision " + header.compactRevision());
 		}
 		Integer lastChange = CheckpointWriter.lastChange(this.storage, header.revision());
 		if (lastChange == null || lastChange != header.lastChange()) {

@@ -223,6 +223,30 @@ class CheckpointTests {
 		assertThat(isUsed()).isFalse();
 	}
 
+	/** For example, in a copy of the directory that was made during a compaction. */
+	@Test
+	void deletedKeyDoesNotReturnIfOnlyTheCheckpointWasCompacted() {
+		put(1, 0);
+		put(1, 0);
+		putKeys(2 * MIN);
+		this.store.compact(this.store.revision(), null);
+		commit();
+		SimulatedStorage beforeRemoval = this.storage.crash(this.storage.unflushedCount());
+		runJobs();
+		finishCompaction();
+		runJobs();
+		this.storage = beforeRemoval;
+		reopen();
+		delete(1);
+		put(2, 0);
+		this.store.compact(this.store.revision(), null);
+		commit();
+		finishCompaction();
+		this.disk.delete(FILE);
+		reopen();
+		assertThat(this.store.view().index().get(name(1))).isNull();
+	}
+
 	@Test
 	void aStoreWithAnotherHistoryDoesNotUseIt() {
 		putKeys(MIN);
