@@ -49,10 +49,10 @@ public final class KvOperations {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvOperations.class);
 
-	/** Members give up earlier by themselves. */
+	/** Longer than the request timeout of the members. */
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-	/** For work on all data. */
+	/** The timeout for compactions, defragmentations and backups. */
 	private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
 	private final OwnCalls calls;
@@ -89,7 +89,7 @@ public final class KvOperations {
 	}
 
 	/**
-	 * Lets a learner vote. The autopilot does that by itself.
+	 * Promotes a learner to a voting member. The autopilot does so automatically.
 	 * @param member its name or id
 	 * @return its id
 	 */
@@ -165,7 +165,7 @@ public final class KvOperations {
 	}
 
 	/**
-	 * Ends all alarms. An alarm whose cause remains is raised again.
+	 * Disarms all alarms. An alarm whose cause remains is raised again.
 	 * @return the alarms that were active
 	 */
 	public List<AlarmMember> disarm() {

@@ -73,7 +73,7 @@ public final class KvServer implements AutoCloseable {
 
 	private final CurrentEngine engine;
 
-	/** Only the application decides how many of its callbacks block. */
+	/** Unbounded, since any number of the application's callbacks may block. */
 	private final CallbackThreads callbacks = new CallbackThreads("kv-callback", Integer.MAX_VALUE);
 
 	private final KvStore store;

@@ -67,7 +67,7 @@ public final class KvServerControls {
 
 	private void awaitTurns(long deadline) {
 		for (LoopThread loop : this.engine.get().loops()) {
-			// The current turn may have started before this call, the next one has not.
+			// Wait for two iterations: the current one may predate this call.
 			long target = loop.turns() + 2;
 			loop.wakeUp();
 			while (loop.turns() < target) {

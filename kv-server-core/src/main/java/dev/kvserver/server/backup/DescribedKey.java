@@ -15,9 +15,9 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * A key with the companions in which the v2 API keeps its time to live. They only count
- * if they have the revision of the key, so they return in its transaction. The classes
- * {@code Layout} and {@code Meta} of {@code kv-v2} define them.
+ * A key with the companion keys in which the v2 API stores its TTL. They are only valid
+ * at the same revision as the key, so one transaction restores them all. The classes
+ * {@code Layout} and {@code Meta} of {@code kv-v2} define their format.
  *
  * @param stored the key, {@code null} if it does not exist
  * @param meta the description of its last change, {@code null} for none
@@ -49,13 +49,13 @@ record DescribedKey(@Nullable KeyValue stored, @Nullable KeyValue meta, @Nullabl
 		return new DescribedKey(stored, meta, state.get(key.concat(TIMER)));
 	}
 
-	/** Watchers are not told of a refresh, but must learn that a value returns. */
+	/** Clears the refresh flag, which would hide the restored value from watchers. */
 	private static KeyValue announced(KeyValue meta) {
 		String json = meta.getValue().toStringUtf8().replace("\"refresh\":true", "\"refresh\":false");
 		return meta.toBuilder().setValue(ByteString.copyFromUtf8(json)).build();
 	}
 
-	/** The key whose lease ends this one, {@code null} for none. */
+	/** Returns the timer key, or else the key itself, if it has a lease. */
 	@Nullable KeyValue leased() {
 		KeyValue key = (this.timer != null) ? this.timer : this.stored;
 		return (key != null && key.getLease() != 0) ? key : null;
@@ -66,13 +66,13 @@ record DescribedKey(@Nullable KeyValue stored, @Nullable KeyValue meta, @Nullabl
 		return (leased != null) ? leased.getLease() : 0;
 	}
 
-	/** The end of the key, {@code null} if it has none, or only its lease knows it. */
+	/** Returns the expiration time, or {@code null} if the key has no fixed one. */
 	@Nullable Instant deadline() {
 		Instant expiration = expiration();
 		return (expiration != null) ? expiration : DeadlineLeases.deadline(lease());
 	}
 
-	/** The end that the v2 API has noted, {@code null} for none. */
+	/** Returns the expiration time in the v2 metadata, or {@code null}. */
 	@Nullable Instant expiration() {
 		Matcher times = TIMES.matcher((this.meta != null) ? this.meta.getValue().toStringUtf8() : "");
 		long seconds = times.find() ? Long.parseLong(times.group(2)) : -1;
@@ -90,7 +90,7 @@ record DescribedKey(@Nullable KeyValue stored, @Nullable KeyValue meta, @Nullabl
 		return one.getLease() == other.getLease() && one.getValue().equals(other.getValue());
 	}
 
-	/** The operations that replace the companions of another state of the key. */
+	/** Returns the operations that overwrite the companion keys of the given key. */
 	List<RequestOp> companionsReplacing(DescribedKey found) {
 		List<RequestOp> operations = new ArrayList<>();
 		replace(found.meta, this.meta, operations);

@@ -110,7 +110,7 @@ public record History(Epochs epochs) {
 				|| continuesUnrecorded(other);
 	}
 
-	/** A later epoch in common must not hide that two copies have parted before. */
+	/** Compares the earlier epochs, which can differ even if a later one is shared. */
 	private boolean hasEarlierEpochsOf(History other) {
 		int mine = this.epochs.getOwnCount() - 1;
 		while (this.epochs.getOwn(mine).getId() != other.last().getId()) {
@@ -126,7 +126,7 @@ public record History(Epochs epochs) {
 		return true;
 	}
 
-	/** Only revisions can compare what was written before epochs were recorded. */
+	/** Compares by revision the data written before epochs were recorded. */
 	private boolean continuesUnrecorded(History other) {
 		return !isBlank() && this.epochs.getOwn(0).getId() == 0 && other.epochs.getOwn(0).getId() == 0
 				&& ((other.last().getId() == 0) ? last() : this.epochs.getOwn(0)).getRevision() >= other.revision();
@@ -199,7 +199,7 @@ public record History(Epochs epochs) {
 	}
 
 	/**
-	 * Returns when a cluster was forced, if this history has left another one that way.
+	 * Returns when this history was split off by forcing a new cluster, if it was.
 	 * @return the time, otherwise {@code null}
 	 */
 	public @Nullable Instant forcedFrom(History other) {
@@ -213,7 +213,7 @@ public record History(Epochs epochs) {
 		return new History(this.epochs.toBuilder().setId(id).build());
 	}
 
-	/** Returns the history that ends with an epoch; the same one without a new write. */
+	/** Appends an epoch. Returns this history if the epoch has no writes. */
 	public History then(long epochId, long revision, long otherWrites) {
 		if (revision == revision() && otherWrites == 0) {
 			return this;
@@ -247,7 +247,7 @@ public record History(Epochs epochs) {
 			.build());
 	}
 
-	/** Returns the history after a recovery; the same one if another has come before. */
+	/** Applies a recovery. Returns this history if the request is outdated. */
 	public History after(RecoveryRequest recovery) {
 		if (recovery.getPreviousId() != id() || recovery.getRevision() <= revision()) {
 			return this;

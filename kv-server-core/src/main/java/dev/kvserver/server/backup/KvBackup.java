@@ -30,14 +30,14 @@ public interface KvBackup {
 	boolean readOnly();
 
 	/**
-	 * Reads what the location has. Blocks, and can be interrupted.
+	 * Reads the timeline heads at the backup location. Blocks, and can be interrupted.
 	 * @return no head if there is no backup, and several if histories have diverged
 	 * @throws RuntimeException if the location cannot be read
 	 */
 	List<TimelineHead> heads();
 
 	/**
-	 * Asks the owners of the location to show that they run. Blocks.
+	 * Asks the servers that own the backup location to show that they are alive. Blocks.
 	 * @param asking the server that asks
 	 * @throws RuntimeException if the location cannot be written
 	 */

@@ -15,14 +15,14 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
 /**
- * Decides what happens to a key when a part of a running store returns to an earlier
- * state. The restore of a prefix and the console's undo both ask this class. It writes
- * nothing, and blocks only if its arguments do.
+ * Decides what happens to a key when a part of a running store is rolled back. Used by
+ * both the restore of a prefix and the console's undo. It writes nothing, and blocks only
+ * if its arguments do.
  * <p>
- * Clients do not go back in time with the keys. If the key of a holder were deleted, or
- * that of an earlier one returned, a lock would have two holders. The store does not
- * record what a key is for. Queues are recognized by their names, but a lock can also be
- * any single key on a lease. So no key is taken from a lease that a client can renew.
+ * Clients are not rolled back with the keys. Deleting the key of a lock's holder, or
+ * restoring that of an earlier holder, would give the lock two holders. Lock queues are
+ * recognized by their key names, but any single key with a lease can be a lock, too. So a
+ * key is never detached from a lease that a client can renew.
  */
 public final class RestoreRule {
 
@@ -101,7 +101,7 @@ public final class RestoreRule {
 		return key.getKey().endsWith(QueueKeys.key(SLASH, key.getLease())) || isShedLock(key);
 	}
 
-	/** An extended lock keeps the name of its first lease. Its value is its end. */
+	/** Matches a ShedLock key: a lease ID as suffix and an expiration time as value. */
 	private static boolean isShedLock(KeyValue key) {
 		return isRenewable(key.getLease()) && key.getValue().size() < OPAQUE_VALUE_BYTES
 				&& INSTANT.matcher(key.getValue().toStringUtf8()).matches()
@@ -121,7 +121,7 @@ public final class RestoreRule {
 		return leased != null && !this.leaseExists.test(leased);
 	}
 
-	/** The content of a directory of the v2 API ends with it, but is not on its lease. */
+	/** Keys in a v2 directory expire with it, but are not attached to its lease. */
 	private boolean isInExpiredDirectory(ByteString key, Instant now) {
 		int depth = 0;
 		for (int end = 1; end < key.size() && depth < DIRECTORIES_MAX; end++) {

@@ -3,10 +3,10 @@ package dev.kvserver.server.backup;
 /** Why the restore of a prefix, or an undo, leaves a key as it is. */
 public enum SkipReason {
 
-	/** The key is or was that of a client that holds something, or waits for it. */
+	/** The key belongs or belonged to a lock or an election. */
 	LOCK("lock or election"),
 
-	/** The key is on another lease than it was, which its client may renew. */
+	/** The key is now attached to a different lease, which a client may be renewing. */
 	HELD("held by a client"),
 
 	/** The time to live of the earlier value is over. */

@@ -22,7 +22,7 @@ public interface HttpStream {
 	void abandon();
 
 	/**
-	 * Whether the body ends without waiting for anything but its client.
+	 * Whether the body is finite, so that only a slow client can delay its end.
 	 * @return {@code true} to go on if the client has only closed its output, which
 	 * otherwise counts as a disconnection
 	 */

@@ -16,7 +16,8 @@ public interface KvLoginLimit {
 	KvServerInterceptor before();
 
 	/**
-	 * Returns the interceptor that follows them. They must pass on the gRPC context.
+	 * Returns the interceptor that follows those that check credentials, which must
+	 * propagate the gRPC context.
 	 * @return an interceptor after which the call no longer counts
 	 */
 	KvServerInterceptor after();

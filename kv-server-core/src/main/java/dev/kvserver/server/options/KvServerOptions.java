@@ -68,7 +68,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 		Checks.require(backup == null || !backup.restoresIfEmpty() || peers == null || peers.autopilot() != null,
 				"backup", backup, "an automatic restore only for a single server, or with the autopilot");
 		if (backup != null && backup.restoresIfEmpty() && peers == null) {
-			// It must stay alone: without its data, it would not know of other members.
+			// Disable growth: after a data loss, it would restore unaware of its peers.
 			cluster = cluster.withGrowth(null);
 		}
 		Checks.require(memoryBytes > 0, "memoryBytes", memoryBytes, "above 0");

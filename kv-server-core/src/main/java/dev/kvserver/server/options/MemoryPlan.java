@@ -25,7 +25,7 @@ public final class MemoryPlan {
 
 	private static final long DATA_BYTES_MIN = 2 * MEGABYTE;
 
-	/** A put of 1.5 MB with ignore_value and prev_kv counts seven times. */
+	/** A 1.5 MB put with ignore_value and prev_kv is counted at seven times its size. */
 	private static final long RESPONSE_BYTES_MIN = 11 * MEGABYTE;
 
 	private final long totalBytes;

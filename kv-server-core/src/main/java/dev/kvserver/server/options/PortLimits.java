@@ -28,7 +28,7 @@ public record PortLimits(int maxRequestBytes, int maxMetadataBytes, int maxConcu
 	public static final PortLimits DEFAULTS = new PortLimits(1536 * 1024, 64 * 1024, 0, OpenFiles.CONNECTIONS, 10_000,
 			0, 1024 * 1024);
 
-	/** HTTP/2's default, 64 KiB - 1: with less a put would wait. */
+	/** HTTP/2's default window, 64 KiB - 1. A smaller window would delay puts. */
 	private static final int WINDOW_BYTES_MIN = 65_535;
 
 	/**

@@ -28,8 +28,7 @@ final class CertificateNames {
 	static String commonName(X509Certificate certificate) {
 		try {
 			LdapName subject = new LdapName(certificate.getSubjectX500Principal().getName());
-			// The text has the reverse order of the certificate, and LdapName that of the
-			// text.
+			// getName() and LdapName each reverse the order, so this finds the last CN.
 			for (int i = subject.size() - 1; i >= 0; i--) {
 				Attribute names = subject.getRdn(i).toAttributes().get("CN");
 				if (names != null && names.get() instanceof String name) {

@@ -51,7 +51,7 @@ public final class ClusterSecret implements TlsSource {
 
 	private static final int DIFFERENT_CHARACTERS_MIN = 8;
 
-	/** Members share nothing else. Like the iterations, it must never change. */
+	/** Fixed, as members only share the secret. Salt and iterations must not change. */
 	private static final byte[] SALT = "dev.kvserver cluster secret 1".getBytes(StandardCharsets.US_ASCII);
 
 	private static final int ITERATIONS = 100_000;

@@ -114,8 +114,7 @@ public final class TlsContext {
 	}
 
 	/**
-	 * The certificates of other members and of clients are usually issued like the own
-	 * one.
+	 * Checks the local certificate, since peers usually have the same key usage.
 	 */
 	private static void requireSigningUsage(KeyManager... managers) {
 		for (KeyManager manager : managers) {

@@ -76,7 +76,7 @@ public final class AuthParts {
 		}
 	}
 
-	/** Auth can also come from the stored data, or from another member. */
+	/** Warns once if auth was enabled by stored data or through another member. */
 	private void warnOfPeerPort() {
 		if (this.store.state().enabled() && !this.warned.getAndSet(true)) {
 			logger.warn("Authentication is enabled, but {}", OPEN_PEER_PORT);
@@ -107,8 +107,8 @@ public final class AuthParts {
 	}
 
 	/**
-	 * Refuses to enable auth that would protect nothing, and a change that the members
-	 * would undo. Only a root learns of the latter.
+	 * Rejects enabling auth while the peer port is unprotected, and changes that conflict
+	 * with declared users and roles. Only root is told about such a conflict.
 	 */
 	private void change(Engine engine, InternalRaftRequest request, Completion completion) {
 		AuthState state = this.store.state();

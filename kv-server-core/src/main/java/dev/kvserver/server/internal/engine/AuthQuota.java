@@ -14,9 +14,9 @@ import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
- * Refuses further users, roles and permissions if the heap has no room for them. A
- * sixteenth of the limit is always theirs, so that an administrator can work while keys
- * fill the rest. Thread-safe; no method blocks.
+ * Rejects new users, roles and permissions if the heap quota is exhausted. They can
+ * always use a sixteenth of the quota, so that an administrator can work while keys fill
+ * the rest. Thread-safe; no method blocks.
  */
 final class AuthQuota {
 

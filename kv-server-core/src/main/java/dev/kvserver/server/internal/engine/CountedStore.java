@@ -7,12 +7,11 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 
 /**
- * The heap of the store as the {@link HeapQuota} counts it.
+ * The heap usage of the store as the {@link HeapQuota} counts it.
  * <p>
- * As in etcd, a compaction keeps the deletions of its own revision. If that is the
- * current one and their keys fill the quota, only a further write lets the next
- * compaction remove them. So enough of them are not counted for such writes to pass. Any
- * thread.
+ * As in etcd, a compaction keeps the tombstones at its own revision. If that is the
+ * current revision and they fill the quota, another write is needed before a compaction
+ * can remove them. So enough of them are exempted to let such writes pass. Any thread.
  */
 final class CountedStore implements LongSupplier {
 
@@ -42,7 +41,7 @@ final class CountedStore implements LongSupplier {
 		return bytes - Math.min(current.bytes, history.obsoleteHeapBytes());
 	}
 
-	/** What is not counted until the next compaction has ended. */
+	/** Bytes that are exempt from the quota until the next compaction has finished. */
 	private record Allowance(long compactRevision, long bytes) {
 	}
 

@@ -49,7 +49,7 @@ final class DeclaredAuth implements Agent {
 
 	private final Consensus consensus;
 
-	/** Not the clock of the options, which a test may never move. */
+	/** The system clock, since a test may never advance the configured one. */
 	private final Clock clock = Clock.system();
 
 	/** The reads of the start gate that have caught up, and wait for the last step. */
@@ -64,15 +64,15 @@ final class DeclaredAuth implements Agent {
 	/** Whether the state is recent enough to be compared with the declaration. */
 	private volatile boolean caughtUp;
 
-	/** Whether steps are taken; see {@link #beforeClients()}. */
+	/** Whether this member proposes changes; see {@link #beforeClients()}. */
 	private volatile boolean active;
 
 	private long retryAtNanos = this.clock.nanoTime();
 
-	/** Whether the last turn has failed, or has waited for the retry. */
+	/** Whether a step has failed and its retry is not due yet. */
 	private boolean retrying;
 
-	/** When the wait for a majority ends, which begins with a step of this member. */
+	/** The deadline for waiting for a majority, set when this member takes a step. */
 	private long majorityAtNanos = this.clock.nanoTime();
 
 	private boolean awaitingMajority;
@@ -137,7 +137,7 @@ final class DeclaredAuth implements Agent {
 	@Override
 	public int doWork() {
 		this.retrying = this.clock.nanoTime() - this.retryAtNanos < 0;
-		// Later readers may have seen a newer state than the step does.
+		// Count first: readers added later may have seen a newer state than this step.
 		int readers = this.waiting.size();
 		if (!this.caughtUp || this.retrying) {
 			return 0;
@@ -179,7 +179,7 @@ final class DeclaredAuth implements Agent {
 		}
 		AuthState before = this.state.auth().state();
 		List<Long> members = this.state.membership().ids();
-		// Before the hashes, during which the others may store theirs.
+		// Read the clock first: other members can progress during the slow hashing.
 		boolean early = this.clock.nanoTime() - this.majorityAtNanos < 0;
 		DeclarationSteps.Step step = this.steps.next(before, members);
 		if (step == null) {
@@ -209,7 +209,7 @@ final class DeclaredAuth implements Agent {
 			this.changed.add(step.subject());
 		}
 		catch (EtcdException ex) {
-			// Unless another member was faster.
+			// Ignore the failure if the auth state was changed concurrently.
 			if (this.state.auth().state() == before) {
 				throw ex;
 			}

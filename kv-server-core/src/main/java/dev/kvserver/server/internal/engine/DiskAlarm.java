@@ -80,8 +80,8 @@ public final class DiskAlarm {
 	}
 
 	/**
-	 * Whether a failure of the disk was to be expected: with an autopilot, the others go
-	 * on writing until it is full.
+	 * Whether the disk is so full that a write failure is expected. With an autopilot,
+	 * the other members keep accepting writes while this disk fills up.
 	 */
 	public boolean expectsFailure() {
 		return this.piloted && !hasSpaceToOpen();

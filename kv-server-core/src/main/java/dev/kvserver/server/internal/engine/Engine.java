@@ -176,7 +176,7 @@ public final class Engine implements AutoCloseable {
 		loop.onWork(thread::wakeUp);
 		thread.start();
 		if (options.cluster().autopilot() != null) {
-			// The others go on without a failed member, so its watchers have to move.
+			// The cluster outlives a failed member, so its watchers must reconnect.
 			resources.failure().onDown(thread::close);
 		}
 		return loop;
@@ -232,12 +232,12 @@ public final class Engine implements AutoCloseable {
 		return this.state.epochs().published().history();
 	}
 
-	/** Returns why the backup location keeps this engine from serving, or nothing. */
+	/** Returns why the backup location check blocks serving, or an empty string. */
 	public String heldBack() {
 		return this.replication.check().reason();
 	}
 
-	/** Whether that needs a decision of the operator. */
+	/** Whether the backup location check has failed and the operator must decide. */
 	public boolean isRefused() {
 		return this.replication.check().isRefused();
 	}

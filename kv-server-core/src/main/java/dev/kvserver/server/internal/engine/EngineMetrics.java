@@ -241,7 +241,7 @@ public final class EngineMetrics {
 		});
 	}
 
-	/** "Never" must exceed each limit of an alert, and some registries drop infinity. */
+	/** A missing time counts from 1970, since some registries drop infinite values. */
 	private double ageSeconds(@Nullable Instant time) {
 		return seconds(Duration.between((time != null) ? time : Instant.EPOCH, this.engine.clock().now()));
 	}

@@ -27,7 +27,7 @@ record PinnedState(Storage.Pinned pin, StoreView view, SnapshotMember member) im
 
 	private static final long RETRY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-	/** Pins the current state. Tries again if a batch was written between the two. */
+	/** Pins the current state. Retries until storage and view are at the same index. */
 	static PinnedState of(Storage storage, BackupJournal journal, SnapshotMember member) {
 		while (!Thread.currentThread().isInterrupted()) {
 			Storage.Pinned pin = storage.pin();

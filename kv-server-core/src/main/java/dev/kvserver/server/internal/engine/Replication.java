@@ -125,7 +125,7 @@ final class Replication {
 		this.dutiesThread = resources.make("kv-lease", this.duties);
 	}
 
-	/** The consensus needs the handler before the handler can be given the consensus. */
+	/** Breaks the circular dependency between the consensus and its call handler. */
 	private void handle(LeaderCall call, Message request, Completion response) {
 		this.leaderCalls.handle(call, request, response);
 	}
@@ -206,7 +206,7 @@ final class Replication {
 		CompactionPolicy policy = this.options.compaction().policy();
 		if (!(policy instanceof CompactionPolicy.None)) {
 			MvccStore store = this.state.store();
-			// Like etcd, a server without early compactions waits a whole retention.
+			// Without early compaction, a restart resets the retention, as in etcd.
 			CheckpointFile index = this.options.compaction().early() ? this.data.checkpoint() : null;
 			RevisionTimes times = new RevisionTimes(this.options.clock(),
 					(index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.TIMES.fileName()) : null,

@@ -14,7 +14,7 @@ import dev.kvserver.server.options.KvServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps the data of an engine from outgrowing its quota, its heap and its disk.
+ * The limits on the data of an engine: storage quota, heap and disk space.
  *
  * @param quota rejects requests that need space while there is none
  * @param alarm the NOSPACE alarm of this member
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskAlarm) {
 
 	/**
-	 * A single server only reports the alarm while its disk or heap is full. A member of
-	 * a cluster raises it for all. With an autopilot, it only reports it, too, and the
-	 * leader decides for all. If history is compacted early, it makes room for writes, so
-	 * the quota does not count it.
+	 * Creates the limits. A single server reports NOSPACE only while its disk or heap is
+	 * full. A cluster member raises the alarm for the whole cluster, unless it has an
+	 * autopilot, in which case the leader decides. With early compaction, history does
+	 * not count toward the quota, since it is compacted to make room for writes.
 	 */
 	static SpaceLimits of(KvServerOptions options, OpenedData data, long segmentBytes, ReplicatedState state,
 			Consensus consensus, HeapQuota heap) {
@@ -47,7 +47,7 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		}
 		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || piloted) ? noAlarm : alarm, piloted);
 		if (piloted) {
-			// The leader must not count on a member that has not looked yet.
+			// Check now, so that a full disk is never reported to the leader as free.
 			disk.check();
 		}
 		return new SpaceLimits(quota, alarm, disk);

@@ -37,7 +37,7 @@ final class StartCheck implements Agent {
 
 	private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-	/** As long as a linearizable read waits for a leader. */
+	/** Delays a task by the timeout of a linearizable read. */
 	private static final Executor AFTER_TIMEOUT = CompletableFuture.delayedExecutor(7, TimeUnit.SECONDS, Runnable::run);
 
 	private final KvServerOptions options;

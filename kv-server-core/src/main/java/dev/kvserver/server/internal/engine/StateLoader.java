@@ -76,7 +76,7 @@ final class StateLoader {
 		return lessor;
 	}
 
-	/** etcd always does so since version 3.6. */
+	/** Since version 3.6, etcd always persists lease checkpoints. */
 	private boolean keepsCheckpoints() {
 		return this.options.lease().checkpointPersist() || !BEFORE_3_6.matcher(this.options.version()).matches();
 	}

@@ -21,10 +21,10 @@ public final class Workers implements AutoCloseable {
 
 	private static final int THREADS = 2;
 
-	/** Most of them wait for the disk if the data is larger than the memory. */
+	/** Reader threads mostly wait for the disk if the data does not fit in memory. */
 	private static final int READERS = 8;
 
-	/** A waiting read with its call. */
+	/** The estimated memory of a queued read and its gRPC call. */
 	private static final int READ_BYTES = 1_536;
 
 	private static final int SCRAPES_WAITING_MAX = 64;
@@ -67,7 +67,7 @@ public final class Workers implements AutoCloseable {
 		return this.gatewayJobs;
 	}
 
-	/** Creates the page of the metrics. It needs no login, so it must not delay reads. */
+	/** Runs metrics scrapes, which are unauthenticated and must not delay reads. */
 	public Executor scrapes() {
 		return this.scrapes.executor();
 	}
@@ -77,7 +77,7 @@ public final class Workers implements AutoCloseable {
 		return this.inspection.executor();
 	}
 
-	/** Runs the method Overview of that service, which must not wait for the others. */
+	/** Runs Inspect/Overview, which must not queue behind other Inspect calls. */
 	public Executor overviews() {
 		return this.overviews.executor();
 	}

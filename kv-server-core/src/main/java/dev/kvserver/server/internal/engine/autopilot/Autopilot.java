@@ -60,7 +60,7 @@ public final class Autopilot implements AutoCloseable {
 
 	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** While something changes. */
+	/** The polling interval while the cluster is changing. */
 	private static final long SHORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
 	private final Server server;
@@ -88,16 +88,16 @@ public final class Autopilot implements AutoCloseable {
 	/** Whether this member is going to be removed, and another one takes its calls. */
 	private volatile boolean leaving;
 
-	/** Takes the place of the budget of the engine while there is none. */
+	/** The memory budget for responses while this replica has no engine. */
 	private final MemoryBudget responses;
 
-	/** Whether the member that would take the calls of this one has space. */
+	/** Whether the member to which calls would be forwarded has free space. */
 	private volatile boolean spaceElsewhere;
 
 	/** Blocks on the disk. */
 	public Autopilot(Server server, DataOpener opener, ConsensusProvider provider) {
 		PeerOptions peers = requireNonNull(server.options().cluster().peers());
-		// As long as a member takes for a request without a result, and a little more.
+		// Slightly longer than the request timeout of a member.
 		Duration timeout = peers.electionTimeout().multipliedBy(2).plusSeconds(6);
 		this.server = server;
 		KvServerOptions options = server.options();
@@ -118,7 +118,7 @@ public final class Autopilot implements AutoCloseable {
 		this.status = report.status(report.notices(List.of()));
 	}
 
-	/** Returns the service with which other replicas ask this one. */
+	/** Returns the service through which other replicas query this replica's state. */
 	public ServerServiceDefinition service() {
 		return this.own.bindService();
 	}
@@ -154,8 +154,8 @@ public final class Autopilot implements AutoCloseable {
 			this.placement.act(first);
 		}
 		catch (MembershipException ex) {
-			// The cluster that refuses the member can be its own, if that was too slow
-			// for the survey or has changed since.
+			// The rejection may come from this replica's own cluster, if that responded
+			// too late or has changed since the poll.
 			this.surveyor.awaitResponses();
 			if (surveyAtStart().replicas().stream().skip(1).noneMatch(ReplicaState::getHasData)) {
 				throw ex;
@@ -293,7 +293,7 @@ public final class Autopilot implements AutoCloseable {
 
 	}
 
-	/** The work of the thread. */
+	/** The polling loop of the autopilot thread. */
 	private final class Rounds implements Agent {
 
 		private final Notices notices = new Notices();
@@ -331,13 +331,13 @@ public final class Autopilot implements AutoCloseable {
 			return 0;
 		}
 
-		/** Without memory, even logging can fail. */
+		/** Logs a failure. Logging itself can fail if the heap is exhausted. */
 		private static void logFailure(Throwable failure) {
 			try {
 				logger.warn("The autopilot could not check the cluster. This is tried again", failure);
 			}
 			catch (Throwable again) {
-				// There may be memory in the next round.
+				// Ignored, since memory may be available again in the next iteration.
 			}
 		}
 
@@ -346,7 +346,7 @@ public final class Autopilot implements AutoCloseable {
 			return Math.max(1, this.dueNanos - System.nanoTime());
 		}
 
-		/** Asks the others, and publishes what follows from their responses. */
+		/** Polls the other replicas and publishes the resulting cluster status. */
 		Survey survey(boolean withOwnUrls) {
 			ReplicaState self = Autopilot.this.own.get();
 			Survey before = this.last;

@@ -17,9 +17,9 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
 
 /**
  * Keeps clients from starting and cancelling forwarded calls faster than a member
- * processes them. Such calls stay in the queues of the link, which has no limit and does
- * not report when they are gone. So a request is sent after them, and new calls wait
- * while several of these have no response. Thread-safe.
+ * processes them. Cancelled calls stay in the connection's unbounded queues, which do not
+ * report when they drain. So a probe request is sent after them, and new calls wait while
+ * too many probes are unanswered. Thread-safe.
  */
 public final class CancelledCalls {
 
@@ -32,7 +32,7 @@ public final class CancelledCalls {
 	private final AtomicInteger calls = new AtomicInteger();
 
 	/**
-	 * Counts probes instead of bytes. In its queue, a flood does not delay later calls.
+	 * Counts probes, not bytes. Its queue keeps a burst from delaying later calls.
 	 */
 	private final MemoryBudget probes = new MemoryBudget(PROBES_MAX);
 

@@ -19,10 +19,10 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
 import dev.kvserver.server.report.KvClusterStatus.Role;
 
-/** Explains a survey to the operator. */
+/** Builds the cluster status and warnings from the states of the replicas. */
 final class ClusterReport {
 
-	/** For this long, the JVM can remember that a restarting pod had no address. */
+	/** How long the JVM may cache the failed DNS lookup of a restarting pod. */
 	private static final Duration RESTART = Duration.ofSeconds(12);
 
 	private final Survey survey;
@@ -90,7 +90,7 @@ final class ClusterReport {
 				+ ", set " + StartAdmission.discardOption(branch);
 	}
 
-	/** A member that joins is routine. */
+	/** Reports missing members, at INFO level if all of them are just joining. */
 	private Notice missing() {
 		List<Member> absent = this.members.stream()
 			.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))

@@ -47,7 +47,7 @@ final class Contact implements AutoCloseable {
 	/** After this time without a response, the calls on a link are given up. */
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-	/** The name of a Service has the addresses of all its pods. */
+	/** The DNS name of a Kubernetes Service can resolve to all its pods. */
 	private static final int ADDRESSES_MAX = 3;
 
 	private final String url;
@@ -61,7 +61,7 @@ final class Contact implements AutoCloseable {
 	/** Written under the lock of this. */
 	private volatile @Nullable ReplicaLink link;
 
-	/** Whether the replica has taken calls at its last response, and since then. */
+	/** Whether the replica last reported that it serves, and no call has failed since. */
 	private volatile boolean serving;
 
 	private volatile Failure failure = Failure.none();
@@ -146,7 +146,7 @@ final class Contact implements AutoCloseable {
 		}
 	}
 
-	/** Any other failure comes from something that has accepted the connection. */
+	/** Whether a failure means that no connection could be established. */
 	private static boolean isUnconnected(Exception failure) {
 		return Throwables.getCausalChain(failure)
 			.stream()
@@ -191,7 +191,7 @@ final class Contact implements AutoCloseable {
 		return this.serving ? this.link : null;
 	}
 
-	/** Notes that a call has failed, so that others go elsewhere until it responds. */
+	/** Stops routing calls to this replica until it responds to a poll again. */
 	void avoid() {
 		this.serving = false;
 	}

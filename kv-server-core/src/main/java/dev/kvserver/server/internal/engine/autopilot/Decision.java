@@ -31,8 +31,8 @@ import static java.util.Objects.requireNonNull;
 final class Decision {
 
 	/**
-	 * How long spares that are starting get to show that they have data. Longer than the
-	 * JVM remembers that a name has no address.
+	 * How long to wait for starting spare replicas to report whether they have data.
+	 * Longer than the JVM caches a failed DNS lookup.
 	 */
 	private static final Duration SPARES = Duration.ofSeconds(20);
 
@@ -79,7 +79,7 @@ final class Decision {
 		return now.own().open() ? decision.withMember() : decision.withStoredData();
 	}
 
-	/** The name of a branch has no effect unless a replica has another one. */
+	/** A discarded branch only applies if another replica's history has diverged. */
 	private boolean isDiscarded() {
 		List<String> branches = this.now.options().store().discardedBranches();
 		return this.survey.others()
@@ -113,7 +113,7 @@ final class Decision {
 				? ForceDecision.of(this.now, StartAction.NONE) : StartAction.NONE;
 	}
 
-	/** A follower can apply an entry before its leader, but not commit it before. */
+	/** A follower's applied index can exceed the leader's, but not its commit index. */
 	private boolean hasLostWrites(ReplicaState followed) {
 		History theirs = Survey.history(followed);
 		return followed.hasHistory() && !theirs.contains(this.history)
@@ -121,7 +121,7 @@ final class Decision {
 						&& followed.getCommittedIndex() < this.self.getCommittedIndex()));
 	}
 
-	/** A member that waits for a new cluster gives that up if there is an old one. */
+	/** Stops bootstrapping a new cluster if an existing cluster is found. */
 	private StartAction whileForming() {
 		if (this.leader == null) {
 			boolean onSpare = this.now.options().store().restore() == null && this.survey.others()
@@ -146,7 +146,7 @@ final class Decision {
 		}
 		long id = this.self.getMemberId();
 		boolean replaceable = mayReplace(this.leader);
-		// Such a leader would overwrite the log, or reject the member.
+		// A leader that knows this member would overwrite its log or reject it.
 		if (!replaceable && Survey.knows(this.leader, id)) {
 			return keep(this.leader);
 		}
@@ -231,7 +231,7 @@ final class Decision {
 				: admitted(this.now.admission(false), new StartAction.Form(reason));
 	}
 
-	/** Returns an action, unless the backup location stands against it. */
+	/** Returns the action, unless the backup location check is pending or failed. */
 	static StartAction admitted(StartAdmission admission, StartAction action) {
 		if (admission instanceof StartAdmission.Pending pending) {
 			return new StartAction.Wait(pending.reason(), true);

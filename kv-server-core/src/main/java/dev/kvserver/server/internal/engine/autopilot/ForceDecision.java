@@ -17,15 +17,15 @@ final class ForceDecision {
 	static final String OPTION = "'kv.cluster.force-new-cluster' (etcd: --force-new-cluster)";
 
 	/**
-	 * How long the others must be silent. Longer than the JVM remembers that a name has
-	 * no address.
+	 * How long the other members must have been unreachable. Longer than the JVM caches a
+	 * failed DNS lookup.
 	 */
 	private static final Duration SILENCE = Duration.ofSeconds(13);
 
 	private ForceDecision() {
 	}
 
-	/** Returns the other action if no cluster has to be forced here. */
+	/** Returns {@code otherwise} unless this replica is to force a new cluster. */
 	static StartAction of(Situation now, StartAction otherwise) {
 		Survey survey = now.survey();
 		if (!survey.self().getHasData() || !(now.isNamedToForce() || isChosen(survey)) || survey.hasMajority()) {
@@ -68,8 +68,8 @@ final class ForceDecision {
 	}
 
 	/**
-	 * Whether a member must not vote yet, since the named one may begin another history.
-	 * One that stays silent does not stop a majority for long.
+	 * Whether this member must not vote yet, since another member is configured to force
+	 * a new cluster. If that member does not respond, the wait is limited.
 	 */
 	static boolean holdsBack(Situation now) {
 		String named = now.forcedMember();

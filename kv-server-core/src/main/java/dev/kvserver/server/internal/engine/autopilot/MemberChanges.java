@@ -36,7 +36,7 @@ final class MemberChanges {
 	private MemberChanges() {
 	}
 
-	/** Each member ends its own alarm, which one that was removed cannot do. */
+	/** Finds an alarm of a removed member, which can no longer disarm it itself. */
 	static Optional<Plan.Step> orphanedAlarm(Engine engine) {
 		return engine.alarms()
 			.active(AlarmType.NOSPACE)

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the warnings that last, at growing intervals. Short ones are normal during a
- * restart or an election. Not thread-safe.
+ * Logs persistent warnings at increasing intervals. Transient warnings are normal during
+ * a restart or an election. Not thread-safe.
  */
 final class Notices {
 

@@ -57,7 +57,7 @@ final class OwnState extends ReplicaGrpc.ReplicaImplBase {
 			.setPlace(place(options.name(), options.cluster().peerUrls()))
 			.setToken(options.cluster().token())
 			.setProcess(process);
-		// A replica that is in neither list only finds the cluster by them.
+		// A replica that is in neither list uses the lists only for discovery.
 		if (voters.containsKey(options.name()) || spares.containsKey(options.name())) {
 			state.addAllVoters(places(voters)).addAllSpares(places(spares));
 		}

@@ -142,7 +142,7 @@ final class Placement {
 			}
 			found = this.data.read();
 			if (found.kind() == DirectoryState.Kind.RESTORING || found.kind() == DirectoryState.Kind.WAITING) {
-				// The member has promised nothing, and may need other ids.
+				// The member has acknowledged nothing yet, and may need different IDs.
 				this.data.discard(this.clock.now());
 				found = this.data.read();
 			}
@@ -152,7 +152,7 @@ final class Placement {
 	}
 
 	/**
-	 * Takes the next step, unless the survey is older than the last one.
+	 * Takes the next action, unless the replica states predate the previous action.
 	 * @return the step
 	 * @throws RuntimeException if the member cannot be opened for a reason that its
 	 * replacement would not remove
@@ -174,7 +174,7 @@ final class Placement {
 			action = new StartAction.Wait("No replica has data. " + this.backup.state(), true);
 		}
 		else if (action instanceof StartAction.Refuse) {
-			// An owner that runs makes the download outdated.
+			// The download is outdated if the backup's owner is still running.
 			this.backup.cancel();
 		}
 		this.last = action;
@@ -182,7 +182,7 @@ final class Placement {
 		return action;
 	}
 
-	/** Notes what the running member has reached. Returns whether there was anything. */
+	/** Updates the data state of the running member. Returns whether it changed. */
 	private boolean follow(ReplicaState self) {
 		OwnData before = this.own;
 		boolean serving = self.getLeaderId() != 0;
@@ -205,7 +205,7 @@ final class Placement {
 		return forcedMember() != null && !this.own.directory().forceDone().equals(forcedMember());
 	}
 
-	/** The request ends first, so that a crash cannot make it work twice. */
+	/** Marks the force request as done first, so that a crash cannot repeat it. */
 	private void endForce() {
 		requireNonNull(this.data).setForceDone(forcedMember());
 		this.data.endForce();
@@ -286,7 +286,7 @@ final class Placement {
 	}
 
 	/**
-	 * Closes the member if a new one would not have its failure.
+	 * Closes the member if replacing it with a new member would fix the failure.
 	 * @return {@code false} if the failure has another cause
 	 */
 	boolean takes(@Nullable Throwable failure) {
@@ -318,7 +318,7 @@ final class Placement {
 		this.backup.cancel();
 	}
 
-	/** What runs the member. */
+	/** The server that runs the member. */
 	interface Host {
 
 		/** Returns the options as they are configured. */

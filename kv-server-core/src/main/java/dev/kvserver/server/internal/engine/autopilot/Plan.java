@@ -17,26 +17,26 @@ import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Chooses the next change of members on the leader. Replicas do not ask for changes. The
- * leader asks them, at their URLs, so only whoever has the address and the credentials of
- * a member can take its place.
+ * Chooses the next membership change on the leader. Replicas do not request changes. The
+ * leader polls them at their URLs, so only a process with the address and the credentials
+ * of a member can replace it.
  * <p>
- * During a rolling update, replicas have different sizes. A replica is only added if none
- * has it as a spare, and a running member only removed if none has it as a voter. So the
- * size changes when the last pod is updated, and cannot swing back.
+ * During a rolling update, replicas disagree about the cluster size. A replica is only
+ * added if no configuration lists it as a spare, and a running member is only removed if
+ * none lists it as a voter. So the size changes once, when the last pod is updated.
  * <p>
- * Silence never replaces a member, which may only be restarting.
+ * A member is never replaced just because it is unreachable, since it may be restarting.
  */
 final class Plan {
 
-	/** Longer than a pod needs to get its name back after a restart. */
+	/** Longer than it takes for the DNS name of a restarted pod to resolve again. */
 	static final Duration GONE = Duration.ofSeconds(30);
 
 	private final Survey survey;
 
 	private final LongPredicate connected;
 
-	/** The last name first, as a StatefulSet deletes its pods. */
+	/** In descending order of names, in which a StatefulSet deletes its pods. */
 	private final List<Member> members;
 
 	/**
@@ -88,7 +88,7 @@ final class Plan {
 			.or(() -> remove(this::isSurplus, "which is beyond the size of the cluster"));
 	}
 
-	/** Nothing else is changed until a learner votes. */
+	/** No other membership change is made until the learner is promoted or removed. */
 	private Optional<Step> next(Member learner) {
 		if (isLost(learner) || isScaledAway(learner) || isSurplus(learner)) {
 			return Optional.of(new Step(Action.REMOVE, learner, "which cannot become a voting member any more"));
@@ -106,7 +106,7 @@ final class Plan {
 				: Optional.empty();
 	}
 
-	/** A single server can have been started with other URLs, at which none finds it. */
+	/** Updates the peer URLs of a sole member if they differ from the configuration. */
 	private Optional<Step> move() {
 		List<String> urls = this.survey.self().getPlace().getPeerUrlsList();
 		Member self = this.members.get(0);
@@ -136,7 +136,7 @@ final class Plan {
 	}
 
 	private Optional<Step> remove(Predicate<Member> due, String reason) {
-		// The leader is the last, since it has to hand over.
+		// The leader is removed last, since it must transfer its leadership.
 		return this.members.stream()
 			.filter(due)
 			.min(Comparator.comparing((member) -> member.getID() == this.survey.self().getMemberId()))
@@ -167,7 +167,10 @@ final class Plan {
 				&& areOthersCurrent();
 	}
 
-	/** One that is down can be the last pod of a rolling update, with the old size. */
+	/**
+	 * Whether all remaining members are up to date. A member that is down may be the last
+	 * pod of a rolling update, which is still configured with the old cluster size.
+	 */
 	private boolean areOthersCurrent() {
 		List<Member> staying = this.members.stream().filter(this.survey::isWanted).toList();
 		return !staying.isEmpty() && this.survey.unfilled().isEmpty()

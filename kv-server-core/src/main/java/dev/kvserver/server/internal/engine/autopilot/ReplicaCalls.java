@@ -28,7 +28,7 @@ final class ReplicaCalls implements ServerInterceptor {
 
 	private final BooleanSupplier serving;
 
-	/** The running calls that end by themselves. Guarded by this. */
+	/** The number of active calls that a drain waits for. Guarded by this. */
 	private int active;
 
 	private volatile boolean draining;
@@ -78,7 +78,7 @@ final class ReplicaCalls implements ServerInterceptor {
 		}
 	}
 
-	/** Refuses further calls, and waits for those that end by themselves. */
+	/** Rejects new calls and waits for active ones, except for open-ended streams. */
 	synchronized void drain(Duration grace) throws InterruptedException {
 		this.draining = true;
 		long deadline = System.nanoTime() + grace.toNanos();

@@ -22,9 +22,9 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of a replica whose own member cannot serve. A call goes to another member, or
- * else to the own one if that has caught up once, or else waits for either. A write is
- * only sent again if it is certain that it was not executed. Thread-safe.
+ * The store of a replica whose local member cannot serve. A call goes to another member,
+ * falls back to the local member if that has ever caught up, or waits for either. A write
+ * is only retried if it was certainly not executed. Thread-safe.
  */
 final class RoutedKvStore extends ForwardingKvStore {
 
@@ -69,7 +69,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 		};
 	}
 
-	/** Like those of the embedded store, calls do not end with the caller's context. */
+	/** Runs a call in the root gRPC context, so the caller's context cannot cancel it. */
 	private static <T> T detached(Supplier<T> call) {
 		Context before = Context.ROOT.attach();
 		try {

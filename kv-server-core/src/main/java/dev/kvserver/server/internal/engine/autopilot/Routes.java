@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** The other members that take the calls of this replica. Thread-safe; does not block. */
 public final class Routes {
 
-	/** Instead of the id of a member: the best one. */
+	/** A placeholder for a member ID that selects the most preferred member. */
 	public static final long ANY = 0;
 
 	private final Duration patience;
 
-	/** The best one first. */
+	/** In order of preference. */
 	private volatile List<Target> members = List.of();
 
 	/** Completed after the next survey. */
@@ -95,7 +95,7 @@ public final class Routes {
 	record Target(long id, Contact contact) {
 	}
 
-	/** The way to one member. */
+	/** The connection through which calls are forwarded to one member. */
 	public static final class Route {
 
 		private final Contact contact;
@@ -117,7 +117,7 @@ public final class Routes {
 		}
 
 		/**
-		 * Notes that a call has failed, so that others go elsewhere until it responds.
+		 * Stops routing calls to this member until it responds to a poll again.
 		 */
 		public void avoid() {
 			this.contact.avoid();

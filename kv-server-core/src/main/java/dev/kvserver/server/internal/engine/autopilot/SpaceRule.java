@@ -32,7 +32,7 @@ final class SpaceRule {
 
 	private static final AlarmMember ALARM = AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build();
 
-	/** Writes wait during an attempt to hand over, so there is only one in a term. */
+	/** A leadership transfer blocks writes, so it is attempted only once per term. */
 	private long handedOverTerm;
 
 	/**
@@ -108,7 +108,7 @@ final class SpaceRule {
 			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
 	}
 
-	/** If the leader waited for its disk to fail, the writes in progress would, too. */
+	/** Transfers leadership before a full disk can fail the writes in progress. */
 	private void handOver(Survey survey, Engine engine) {
 		ReplicaState next = runningVoters(survey).stream()
 			.filter((each) -> hasSpace(each) && each.getServing())

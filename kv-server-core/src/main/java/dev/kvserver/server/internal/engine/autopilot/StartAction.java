@@ -7,7 +7,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 /** What a replica does next with its member. {@link Decision} chooses it. */
 sealed interface StartAction {
 
-	/** All is as it should be. */
+	/** No action is needed. */
 	StartAction NONE = new Wait("", false);
 
 	/** Returns why, as a text for the operator. */
@@ -35,7 +35,7 @@ sealed interface StartAction {
 	record Form(String reason) implements StartAction {
 	}
 
-	/** Begins alone with the newest backup. Forms a new cluster if there is none. */
+	/** Restores the newest backup as the only member, or else forms a new cluster. */
 	record Restore(String reason) implements StartAction {
 	}
 
@@ -52,7 +52,7 @@ sealed interface StartAction {
 	record Resume(String reason, boolean admitted) implements StartAction {
 	}
 
-	/** Continues alone with the data. */
+	/** Forces a new single-member cluster from the local data. */
 	record Force(String reason) implements StartAction {
 	}
 
@@ -60,7 +60,7 @@ sealed interface StartAction {
 	record Leave(String reason) implements StartAction {
 	}
 
-	/** Asks the other history to replace this one, as the operator has decided. */
+	/** Offers to discard the local history, as the operator has configured. */
 	record Yield(String reason) implements StartAction {
 	}
 

@@ -17,8 +17,8 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.History;
 
 /**
- * What the replicas have responded in one round. All decisions of the autopilot are made
- * from one survey, so none of them needs a state that a new leader would lack.
+ * The states that the replicas have reported in one polling round. The autopilot bases
+ * each decision on one round, so it needs no state that a new leader would lack.
  *
  * @param replicas those that have responded, first this one. Its state is the oldest
  * @param silent the URLs without a response
@@ -52,8 +52,8 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	/**
-	 * A replica with usable data never goes over to another cluster. One that joins has
-	 * no ids until its member is open.
+	 * A replica with usable data never switches to another cluster. A joining replica has
+	 * no cluster ID until its member is open.
 	 */
 	boolean isRelated(ReplicaState other) {
 		return self().getVacant() || !self().getHasData() || self().getClusterId() == 0
@@ -69,7 +69,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 			.orElse(null);
 	}
 
-	/** Whether another replica has all that the callers of this one can have seen. */
+	/** Whether another replica has all writes that local clients may have seen. */
 	boolean mayForwardTo(ReplicaState other) {
 		return self().getReleased() || !other.hasHistory() || history(other).contains(history(self()))
 				|| (self().getLeaderId() != 0 && self().getLeaderId() == other.getLeaderId());
@@ -124,7 +124,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	/**
-	 * Silence proves nothing: only a replica that responds can show a member to be lost.
+	 * A member only counts as lost if its replica reports so, not if it is down.
 	 */
 	boolean isMajorityLost() {
 		ReplicaState newest = newest();
@@ -147,7 +147,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 					|| (hasSameLog(each, candidate) && !isAhead(each, candidate)));
 	}
 
-	/** A configured voter has no id. */
+	/** Matches by member ID, or by peer URL for a configured voter, which has no ID. */
 	private static boolean is(ReplicaState replica, Member voter) {
 		return (voter.getID() != 0) ? replica.getMemberId() == voter.getID() : isAt(voter, replica.getPlace());
 	}
@@ -157,11 +157,10 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	/**
-	 * Whether this member belongs to a cluster that has to give way to another one with
-	 * the same id. The old members of a forced cluster do, since it has removed them. So
-	 * does a member that leads a cluster of its own with outdated data, or with none,
-	 * while the leader of the real one still lists it. None gives way to a cluster that
-	 * lacks its writes.
+	 * Whether this member's cluster is superseded by another one with the same ID. This
+	 * applies to the members that a forced cluster has removed, and to a member that
+	 * leads its own cluster with outdated or no data while the real leader still lists
+	 * it. A member is never superseded by a cluster that lacks its writes.
 	 */
 	boolean isSuperseded() {
 		ReplicaState self = self();
@@ -230,7 +229,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 		return this.replicas.stream().anyMatch((each) -> contains(each.getVotersList(), member));
 	}
 
-	/** Whether the configuration of any replica says that it should not. */
+	/** Whether the configuration of any replica lists a member as a spare. */
 	boolean isSpare(Member member) {
 		return this.replicas.stream().anyMatch((each) -> contains(each.getSparesList(), member));
 	}
@@ -262,7 +261,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	List<Place> unfilled() {
 		List<Member> members = members();
 		ReplicaState leader = leader();
-		// The configuration of another application does not have the size.
+		// A replica without configured voters uses the leader's list.
 		return ((self().getVotersCount() == 0 && leader != null) ? leader : self()).getVotersList()
 			.stream()
 			.filter((place) -> !isSpare(place) && members.stream().noneMatch((each) -> contains(List.of(place), each)))
@@ -276,7 +275,7 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	}
 
 	/**
-	 * The lack of a state.
+	 * Why and for how long a replica has not reported its state.
 	 *
 	 * @param reason the last failure
 	 * @param cause its kind
@@ -297,13 +296,13 @@ record Survey(List<ReplicaState> replicas, Map<String, Silence> silent, boolean 
 	/** Why a replica has not told its state. */
 	enum Cause {
 
-		/** Its name has no address, as that of a deleted pod. */
+		/** The host name does not resolve, for example because the pod was deleted. */
 		UNKNOWN_HOST,
 
 		/** Nothing accepts a connection, or responds in time. */
 		UNREACHABLE,
 
-		/** A server is alive there, but has other credentials or options. */
+		/** A server responds, but has different credentials or options. */
 		REFUSAL
 
 	}

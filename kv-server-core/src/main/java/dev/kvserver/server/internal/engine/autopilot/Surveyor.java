@@ -46,7 +46,7 @@ final class Surveyor implements AutoCloseable {
 	private volatile Map<Long, Contact> responded = Map.of();
 
 	/**
-	 * Creates it.
+	 * Creates an instance.
 	 * @param newContact creates the contact for a URL
 	 * @param patience how long a survey waits for responses
 	 * @param anyToken whether replicas with another token can belong to the cluster
@@ -122,16 +122,16 @@ final class Surveyor implements AutoCloseable {
 		this.requests.remove(url);
 	}
 
-	/** An address that is remembered for a name can belong to another pod by now. */
+	/** Verifies the responder, since a cached address may now belong to another pod. */
 	private String refusal(ReplicaState self, String url, ReplicaState other, boolean withSpares) {
 		boolean sameCluster = self.getHasData() && self.getClusterId() == other.getClusterId();
 		if (!this.anyToken && !sameCluster && !other.getToken().equals(self.getToken())) {
 			return "it has another 'kv.cluster.token' (etcd: --initial-cluster-token)";
 		}
-		// An application that looks for the cluster also asks the name of its Service.
+		// During discovery, the URL can be a Kubernetes Service that leads to any pod.
 		boolean searching = withSpares && self.getVotersCount() == 0 && !other.getVacant();
 		if (!searching && !isAt(other, url)) {
-			// The next request can reach another address.
+			// Drop the connection, so that the next request can reach another address.
 			forget(url);
 			return other.getPlace().getName() + " responds there";
 		}

@@ -113,7 +113,7 @@ public final class EmbeddedWatches {
 
 		@Override
 		public void handled(int requests) {
-			// There is only one request.
+			// No flow control is needed, since the stream has only one request.
 		}
 
 		@Override

@@ -45,14 +45,14 @@ public final class ClusterBootstrap {
 	private static final int JOIN_ATTEMPTS = 10;
 
 	/**
-	 * The same if another member is running. A single server first has to end the calls
-	 * of its clients, and opens its data again.
+	 * The number of attempts if another member is running. A single server first has to
+	 * drain its client calls and reopen its data.
 	 */
 	private static final int JOIN_ATTEMPTS_RUNNING = 120;
 
 	private static final long JOIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-	/** Ids do not fit into the numbers of {@link JsonFormat}. */
+	/** Extracts member IDs, which lose precision as numbers of {@link JsonFormat}. */
 	private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
 
 	private final String name;
@@ -183,7 +183,7 @@ public final class ClusterBootstrap {
 		List<MemberList> foreign = others.stream()
 			.filter((response) -> !response.members.isEmpty() && response.clusterId != self.clusterId())
 			.toList();
-		// If it is only one of several, its own options may be wrong.
+		// A minority with a different cluster ID may itself be misconfigured.
 		if (2 * foreign.size() > others.size()) {
 			throw otherCluster(foreign.get(0));
 		}
@@ -271,7 +271,7 @@ public final class ClusterBootstrap {
 				ListValue.Builder members = ListValue.newBuilder();
 				JsonFormat.parser().merge(ID.matcher(response.body()).replaceAll("\"id\":\"$1\""), members);
 				List<Struct> found = members.getValuesList().stream().map(Value::getStructValue).toList();
-				// Another server than etcd can have responded.
+				// Validate the IDs, since the response may not come from an etcd server.
 				found.forEach(ClusterBootstrap::id);
 				return new MemberList(url, "this member is not in its list", member,
 						Long.parseUnsignedLong(cluster, 16), found);

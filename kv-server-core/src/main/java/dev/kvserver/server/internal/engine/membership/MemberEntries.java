@@ -79,7 +79,7 @@ final class MemberEntries implements Agent {
 		}
 		this.proposed = due;
 		this.retryAtNanos = nowNanos + RETRY_NANOS;
-		// The next turn checks whether they were applied.
+		// The next iteration checks whether the entries were applied.
 		Completion outcome = Completion.of((response) -> {
 		}, (failure) -> logger.debug("An entry about the members was not applied and will be proposed again", failure));
 		due.forEach((request) -> this.proposer.propose(request, outcome));

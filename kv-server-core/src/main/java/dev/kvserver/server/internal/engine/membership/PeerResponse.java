@@ -27,7 +27,7 @@ import dev.kvserver.server.internal.transport.peer.PeerMember;
  */
 record PeerResponse(int statusCode, String memberId, String clusterId, String body) {
 
-	/** Another program may send any amount of data. */
+	/** Limits the response, since an unrelated program may be listening at the URL. */
 	private static final int BODY_BYTES_MAX = 1 << 20;
 
 	/**

@@ -11,7 +11,7 @@ final class TokenTicks implements Agent {
 
 	private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** If a test has moved the clock, it takes several turns to catch up. */
+	/** Bounds the work per iteration if a test advances the clock by a large amount. */
 	private static final int TICKS_PER_TURN = 1_000;
 
 	private final AuthStore auth;

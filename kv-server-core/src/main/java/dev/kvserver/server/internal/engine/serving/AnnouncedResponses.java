@@ -15,10 +15,10 @@ import dev.kvserver.server.internal.support.memory.Holding;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
- * The member's part in the flow control of a {@link ForwardedCall} with one response. The
- * headers announce its size, so that the replica can wait for memory before it reads it.
- * Until then, it stays in the member's budget for clients, which the peer port does not
- * use.
+ * The member's side of the flow control for a {@link ForwardedCall} with one response.
+ * The headers announce the response size, so that the replica can reserve memory before
+ * reading. Until then, the response counts toward the member's budget for clients, not
+ * toward that of the peer port.
  */
 final class AnnouncedResponses implements ServerInterceptor {
 
@@ -49,7 +49,7 @@ final class AnnouncedResponses implements ServerInterceptor {
 
 		@Override
 		public void sendHeaders(Metadata headers) {
-			// They are sent with the message. etcd's services have none of their own.
+			// Headers are sent with the message. etcd's services set none themselves.
 		}
 
 		@Override

@@ -221,8 +221,7 @@ public final class ClientPort implements AutoCloseable {
 	}
 
 	/**
-	 * A multiple of the largest request, for its encoding, and a constant for small
-	 * limits.
+	 * Returns the HTTP body limit: a constant plus a multiple of the request limit.
 	 */
 	private int bodyBytesMax(long factor) {
 		return (int) Math.min(Integer.MAX_VALUE,

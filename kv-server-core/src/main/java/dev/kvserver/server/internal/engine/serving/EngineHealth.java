@@ -33,7 +33,7 @@ final class EngineHealth implements HealthCheck {
 	private final BooleanSupplier starting;
 
 	/**
-	 * Creates it.
+	 * Creates an instance.
 	 * @param engine the engine
 	 * @param starting whether the application is still starting
 	 */

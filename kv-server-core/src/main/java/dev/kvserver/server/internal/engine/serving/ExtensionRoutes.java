@@ -36,7 +36,7 @@ final class ExtensionRoutes {
 
 	private final ExtensionThreads threads;
 
-	/** Counts the requests that handlers have after their clients have left. */
+	/** Counts the requests that handlers still hold after the client disconnected. */
 	private final MemoryBudget retained;
 
 	ExtensionRoutes(List<KvHttpHandler> handlers, Workers workers) {

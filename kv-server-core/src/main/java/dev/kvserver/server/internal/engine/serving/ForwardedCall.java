@@ -50,7 +50,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  */
 final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
-	/** The objects of a call to a member. */
+	/** The estimated memory overhead of a forwarded call. */
 	private static final long CALL_BYTES = 4 << 10;
 
 	/** A response is in memory as bytes, and as objects, which are larger. */
@@ -81,7 +81,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	/** None while a member is being chosen, and after the end. */
 	private @Nullable ClientCall<Q, A> upstream;
 
-	/** The request of a method with a single one. */
+	/** The request of a unary or server-streaming method. */
 	private @Nullable Q request;
 
 	private boolean halfClosed;
@@ -94,7 +94,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private boolean awaitsResponse;
 
-	/* The last messages of streams, which may not have been sent on yet. */
+	/** The sizes of the last streamed messages, which may still be buffered. */
 
 	private long requestBytes;
 
@@ -112,7 +112,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private MemoryBudget.@Nullable Waiter admission;
 
-	/** That of the last call to a member. */
+	/** The route of the most recent upstream call. */
 	private @Nullable Route route;
 
 	private boolean ended;
@@ -170,8 +170,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	}
 
 	/**
-	 * Go's client ends a watch for good at "no leader", which etcd only sends to streams
-	 * that require one. After a timeout, it opens the stream again.
+	 * The Go client ends a watch permanently on "no leader", which etcd only sends to
+	 * streams that require a leader. After a timeout, the client reopens the stream.
 	 */
 	private Status withoutMember(Throwable cause) {
 		boolean noLeader = cause instanceof EtcdException known && known.error() == EtcdError.NO_LEADER;
@@ -194,7 +194,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		}
 	}
 
-	/** Asks for the messages of streams that can be sent on, and counts the others. */
+	/** Requests more messages if their receiver is ready, and counts buffered bytes. */
 	private void pump() {
 		ClientCall<Q, A> member = this.upstream;
 		long bytes = CALL_BYTES + ((this.waiter != null) ? ReplicaLink.WINDOW_BYTES : 0);
@@ -280,7 +280,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private void end() {
 		this.ended = true;
 		this.request = null;
-		// Over HTTP/1, the holding is that of the connection, and outlives the call.
+		// Release explicitly, since HTTP/1 accounts for memory per connection.
 		keep(0);
 		this.onEnd.accept(this);
 
@@ -400,7 +400,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		@Override
 		public void onClose(Status status, Metadata trailers) {
 			run(() -> {
-				// These come from the context of the call, so the member still has it.
+				// These statuses originate locally, so the member may still run the call.
 				if (status.getCode() != Status.Code.CANCELLED && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
 					ForwardedCall.this.upstream = null;
 				}
@@ -412,7 +412,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 					connect();
 				}
 				else {
-					// gRPC's text for a deadline has the address of the member.
+					// gRPC's own message would reveal the address of the member.
 					close((status.getCode() == Status.Code.DEADLINE_EXCEEDED) ? EtcdError.DEADLINE_EXCEEDED.status()
 							: status);
 				}

@@ -51,7 +51,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
-	/** The methods about a member besides those of the service Maintenance. */
+	/** The member-specific methods outside the Maintenance service. */
 	private static final Set<String> OF_MEMBER = Set.of(InspectGrpc.SERVICE_NAME + "/Overview",
 			InspectGrpc.SERVICE_NAME + "/Load");
 
@@ -64,7 +64,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final RemoteAuth auth;
 
-	/** Not those of the application's services, since these can wait for a member. */
+	/** A separate pool, since interceptors here can block while waiting for a member. */
 	private final ExtensionThreads threads = new ExtensionThreads();
 
 	private final boolean hasAuthenticator;
@@ -73,7 +73,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final ServerInterceptor chain;
 
-	/** The calls that do not end by themselves. */
+	/** The open streams, which have to be closed on shutdown. */
 	private final Set<ForwardedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
 
 	private volatile boolean drained;
@@ -81,7 +81,7 @@ public final class Forwarder implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Creates it for one gRPC server.
+	 * Creates an instance for one gRPC server.
 	 * @param options the options
 	 * @param autopilot knows the members
 	 * @param memory returns the budget for the large responses of a call
@@ -127,8 +127,8 @@ public final class Forwarder implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the first interceptor of an engine. Calls about the member itself, such as
-	 * for its status, stay with it.
+	 * Returns the first interceptor of an engine. Member-specific calls, such as Status,
+	 * are not forwarded.
 	 * @param added the interceptors of the application
 	 */
 	ServerInterceptor beforeEngine(List<ServerInterceptor> added) {

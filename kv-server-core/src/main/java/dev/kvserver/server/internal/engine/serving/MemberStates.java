@@ -43,7 +43,7 @@ final class MemberStates {
 		MemberStatus found = find(member.getID(), piloted);
 		MemberStatus leader = find(piloted.leaderId(), piloted);
 		if (found != null) {
-			// The survey calls no member healthy without a leader, nor one that lags.
+			// Any responding member counts as healthy, even if it lags or has no leader.
 			state.setHealthy(found.healthy() || found.appliedIndex() > 0).setRevision(found.revision());
 		}
 		if (found != null && found.appliedIndex() > 0 && leader != null) {

@@ -218,7 +218,7 @@ final class ReplicaBackend implements PortBackend {
 			return !isStalled();
 		}
 
-		/** So a rolling update waits until this replica votes. */
+		/** Reports a future voter as a learner, so that a rolling update waits for it. */
 		@Override
 		public boolean isLearner() {
 			return ReplicaBackend.this.autopilot.status().role() != Role.CLIENT;

@@ -97,16 +97,16 @@ public final class Services {
 	}
 
 	/**
-	 * Creates the services on the peer port, to which other replicas pass calls. Those of
-	 * their applications have all permissions, like the embedded store. Those of their
-	 * clients have passed the first interceptors there ({@link Forwarder}).
+	 * Creates the peer port's services for forwarded calls. Calls from another replica's
+	 * application have all permissions, like the embedded store. Calls from its clients
+	 * have already passed the first interceptors on that replica.
 	 */
 	public static AttachedServices forReplicas(KvServerOptions options, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
 		List<ServiceDescriptor> offered = descriptors(options);
 		offered.add(ReportedCaller.SERVICE);
 		if (options.cluster().autopilot() != null) {
-			// No other server has replicas, and so need not load these classes.
+			// Only needed with an autopilot; other servers avoid loading these classes.
 			offered.add(InspectGrpc.getServiceDescriptor());
 			offered.add(LeaseLookup.SERVICE);
 		}
@@ -123,7 +123,7 @@ public final class Services {
 				List.of(ofEmbedder(engine)));
 	}
 
-	/** Such services are not told when the client port opens. */
+	/** Creates services that are not notified when the client port opens. */
 	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
 		Services services = new Services(options, engine, clientUrls);

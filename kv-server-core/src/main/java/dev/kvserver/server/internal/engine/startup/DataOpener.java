@@ -51,7 +51,7 @@ public final class DataOpener implements AutoCloseable {
 		this.provider = provider;
 	}
 
-	/** Returns the view of a data directory from outside. */
+	/** Returns access to the files of a data directory without opening the store. */
 	public static MemberData files(Disk disk, DataLayout layout) {
 		return new MemberData(disk, layout,
 				(directory) -> ConsensusProvider.find().map((found) -> found.isWaiting(directory)).orElse(false));
@@ -73,9 +73,9 @@ public final class DataOpener implements AutoCloseable {
 		return (next != null) ? next : Launch.of(options);
 	}
 
-	/** Lets further engines simply continue. Any thread. */
+	/** Makes later engines skip the restore and the startup check. Any thread. */
 	public void admitted(KvServerOptions options) {
-		// Without the autopilot, the files keep the option from forcing twice.
+		// Without an autopilot, a marker file prevents forcing a new cluster twice.
 		this.launch = new Launch(null, launch(options).existing(), Launch.of(options).force(), true);
 	}
 

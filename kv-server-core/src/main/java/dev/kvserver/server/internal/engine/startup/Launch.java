@@ -12,8 +12,7 @@ import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
 /**
- * How an engine begins with its data. The autopilot decides that; otherwise the options
- * say it.
+ * How an engine starts from its data, as chosen by the autopilot or else by the options.
  *
  * @param restore the snapshot for an empty directory, {@code null} for none
  * @param existing the peer URLs of the members if this is not one of the first members of

@@ -29,7 +29,7 @@ public final class LocationReader {
 
 	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-	/** A location that takes longer is unreachable. A view that is older is outdated. */
+	/** The timeout for reading the backup location, and the maximum age of a view. */
 	private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
 	private final @Nullable KvBackup backup;
@@ -70,7 +70,7 @@ public final class LocationReader {
 		return this.view;
 	}
 
-	/** Makes the next view one that is read from now on. */
+	/** Discards the cached view, so that the next view comes from a new read. */
 	public synchronized void forget() {
 		this.view = LocationView.PENDING;
 	}
@@ -159,7 +159,7 @@ public final class LocationReader {
 		return presence;
 	}
 
-	/** What the location was seen to have stays true when it fails. */
+	/** Keeps the last known view if the backup location becomes unreachable. */
 	private synchronized LocationView unreachable(String reason) {
 		warnOnce(reason);
 		return this.view.pending() ? LocationView.NONE : this.view;

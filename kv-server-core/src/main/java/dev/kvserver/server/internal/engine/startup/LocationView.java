@@ -33,13 +33,13 @@ public record LocationView(boolean pending, List<Owner> owners) {
 	/** Whether an owner still runs. */
 	public enum Presence {
 
-		/** It was not probed, or still has time to respond. */
+		/** The owner has not been probed, or the probe has not timed out yet. */
 		UNKNOWN,
 
-		/** It has responded. */
+		/** The owner has responded to the probe. */
 		ALIVE,
 
-		/** It has stopped in order, or has not responded in time. */
+		/** The owner has shut down cleanly, or has not responded in time. */
 		GONE
 
 	}

@@ -144,7 +144,7 @@ final class MemberStateMachine implements StateMachine, Agent {
 		});
 	}
 
-	/** Keeps a member from returning with the damage for which it has left. */
+	/** Verifies a store that was found corrupt before the member rejoins its cluster. */
 	void verifyAfterDamage() {
 		if (hasOthers()) {
 			this.storage.verifyAfterDamage();

@@ -26,8 +26,8 @@ record ReceivedState(Path files, long index) {
 	private static final Logger logger = LoggerFactory.getLogger(ReceivedState.class);
 
 	/**
-	 * Throws a {@link StorageException} unless the files are intact and new enough.
-	 * Returns the most that the state can have: its last epoch has no end.
+	 * Throws a {@link StorageException} unless the files are intact and recent enough.
+	 * Returns an upper bound of their history, in which the last epoch is open-ended.
 	 */
 	History verify() {
 		try (Storage saved = RocksStorage.openSaved(this.files)) {

@@ -20,7 +20,7 @@ final class RequestSizes {
 
 	private static final int MEMBER_SHIFT = 48;
 
-	/** The highest bit of the time that is set, in this decade and the next. */
+	/** The highest set bit of the timestamp in a request ID, in the 2020s and 2030s. */
 	private static final long TIME = 1L << 46;
 
 	private RequestSizes() {

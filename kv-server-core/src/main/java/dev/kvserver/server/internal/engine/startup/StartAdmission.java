@@ -8,9 +8,9 @@ import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.server.backup.History;
 
 /**
- * Whether data may be served, given what its backup location has. Every start passes this
- * pure function, wherever its data comes from: a server does not serve less than the
- * location has, and does not take the location from an owner that runs.
+ * The result of checking local data against the backup location, which happens at every
+ * start. A server must not serve data that is older than its backups, nor take over a
+ * location whose owner is still running.
  */
 public sealed interface StartAdmission {
 
@@ -28,7 +28,7 @@ public sealed interface StartAdmission {
 	}
 
 	/**
-	 * Decides.
+	 * Checks the local history against the backup location.
 	 * @param own the writes of the data
 	 * @param recovering whether the data was forced or restored, and needs a recovery
 	 * @param discarded the branches whose loss the operator has accepted
@@ -44,7 +44,7 @@ public sealed interface StartAdmission {
 			return takeOver;
 		}
 		List<History> replaced = histories.stream().filter((each) -> discards(discarded, each, own)).toList();
-		// One of two rivals goes on with its own timeline, and its backups report that.
+		// With competing timelines, containing one suffices. Backups report the conflict.
 		if (!owners.isEmpty() && replaced.isEmpty() && histories.stream().noneMatch(own::contains)) {
 			return behind(own, owners.get(owners.size() - 1));
 		}
@@ -120,7 +120,7 @@ public sealed interface StartAdmission {
 	}
 
 	/**
-	 * The data may be served when its revision is above all that were given out.
+	 * The data may be served once its revision is raised above all known revisions.
 	 *
 	 * @param replaced the histories whose loss was accepted
 	 * @param knownRevision the highest revision of any other history

@@ -188,7 +188,7 @@ public final class CurrentEngine implements AutoCloseable {
 			return open(first);
 		}
 		catch (HistoryException ex) {
-			// Nothing was served, and each remedy expects the directory as it was.
+			// Leave the directory empty again, as the advice in the error assumes.
 			if (empty && files != null) {
 				files.discard(first.clock().now());
 			}
@@ -426,7 +426,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 	}
 
-	/** With an autopilot, the port stays open for the probes. */
+	/** Closes the engine. With an autopilot, the port stays open for health probes. */
 	private void vacate() {
 		synchronized (this.lock) {
 			if (this.closed) {

@@ -65,7 +65,7 @@ final class MetricWarnings implements Agent {
 				check().forEach(logger::warn);
 			}
 			catch (Throwable ex) {
-				// The thread is needed to replace the engine that has caused this.
+				// Keep the thread alive, since it has to replace the failed engine.
 				Supervisor.logFailure(ex);
 			}
 		}
@@ -108,7 +108,7 @@ final class MetricWarnings implements Agent {
 	private record Series(String name, List<String> labels) {
 	}
 
-	/** One look at the metrics. */
+	/** One evaluation of the metrics. */
 	private final class Check {
 
 		private final Map<String, List<Sample>> families = new HashMap<>();
@@ -119,7 +119,7 @@ final class MetricWarnings implements Agent {
 			families.forEach((family) -> this.families.put(family.name(), family.samples()));
 		}
 
-		/** Uses the last bucket within the limit, so no alert is without a warning. */
+		/** Rounds the limit down to a bucket, so that each alert also has a warning. */
 		void latency(String name, String by, double secondsMax, String what) {
 			Map<String, TreeMap<Double, Long>> groups = new TreeMap<>();
 			for (Sample sample : samples(name)) {

@@ -91,13 +91,13 @@ final class Supervisor implements Agent {
 		}
 	}
 
-	/** Without memory, even logging can fail. The next turn tries again. */
+	/** Logs a failure. Logging itself can fail if the heap is exhausted. */
 	static void logFailure(Throwable ex) {
 		try {
 			logger.warn("The KV server could not be checked. This is tried again", ex);
 		}
 		catch (Throwable again) {
-			// There may be memory in the next turn.
+			// Ignored, since memory may be available again in the next iteration.
 		}
 	}
 
@@ -171,7 +171,7 @@ final class Supervisor implements Agent {
 			return;
 		}
 		if (this.action == FailurePolicy.Action.EXIT && isFilledUp(engine)) {
-			// A new process could not start, and this one can pass its calls on.
+			// Do not exit: a restart would fail, and calls can still be forwarded.
 			logger.error("The disk of this member is full. It returns when there is space", failure.cause());
 			this.planned = true;
 			engine.shutDown();

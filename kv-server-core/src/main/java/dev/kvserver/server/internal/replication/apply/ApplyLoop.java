@@ -70,7 +70,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 	private LongConsumer spaceUsed = (bytes) -> {
 	};
 
-	/** What requests without a caller have stored since the last report. */
+	/** The bytes stored since the last report by requests without a local caller. */
 	private long unreportedBytes;
 
 	private CompactionPace pace = CompactionPace.UNPAUSED;
@@ -127,7 +127,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		this.store.onCompacting(wakeUp);
 	}
 
-	/** Sets what follows all writes. Called before the replay. */
+	/** Sets the listener that is notified of all writes. Called before the replay. */
 	public void reportTo(CommitListener listener) {
 		this.commits = listener;
 		this.store.observeBatch(listener::observe);
@@ -213,8 +213,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/**
-	 * Other members, and this one before its start, have admitted entries into the room
-	 * that a compaction had made there. This member may not have removed anything yet.
+	 * Replicated and replayed entries may have been admitted because a compaction had
+	 * freed memory. If this member is short of memory, it first catches up on compaction.
 	 */
 	private void reportStored() {
 		if (this.unreportedBytes > 0) {
@@ -269,7 +269,6 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 	}
 
-	/** Returns the metrics of this loop. */
 	public ApplyMetrics metrics() {
 		return this.metrics;
 	}

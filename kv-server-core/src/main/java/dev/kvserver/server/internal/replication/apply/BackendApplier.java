@@ -142,8 +142,8 @@ final class BackendApplier implements Applier {
 	}
 
 	/**
-	 * Deletes the keys of a lease in one revision. They go first, so that a backup of the
-	 * revision before has the lease, too.
+	 * Deletes the keys of a lease in one revision, and then the lease. In this order, a
+	 * backup of the previous revision still contains the lease.
 	 */
 	private void revoke(long id) {
 		if (!this.lessor.exists(id)) {

@@ -6,7 +6,7 @@ import dev.kvserver.server.internal.store.storage.WriteBatch;
 /** Follows all writes of an {@link ApplyLoop}, also those of the replay. Apply thread. */
 public interface CommitListener {
 
-	/** Returns the batch into which leases, users and the other state write instead. */
+	/** Wraps the batch to which leases, users and other non-key state are written. */
 	WriteBatch observe(WriteBatch batch);
 
 	/** Called before an entry is applied. */
@@ -15,7 +15,7 @@ public interface CommitListener {
 	/** Called before the changes up to an entry are stored; may add to the batch. */
 	void committing(long index);
 
-	/** Called after that, and before a new compaction removes anything. */
+	/** Called after the changes are stored, before a new compaction removes anything. */
 	void committed(StoreView view);
 
 }

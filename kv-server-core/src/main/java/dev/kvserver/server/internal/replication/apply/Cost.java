@@ -9,7 +9,7 @@ import dev.kvserver.server.internal.store.mvcc.RangeSize;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 
 /**
- * What a request takes from the server, as far as the index knows it in advance.
+ * The resources that a request needs, as estimated in advance from the index.
  *
  * @param storedBytes the keys and values in the request, as etcd counts them for the
  * quota (etcd-contract sections 2.5, 2.7 and 2.10)
@@ -76,7 +76,7 @@ public record Cost(long storedBytes, long copies, long copiedBytes, long respons
 
 	private static long rangeSteps(TxnRead state, RangeRequest request, RangeSize size, long stepsMax) {
 		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
-		// The current revision is an earlier one when the transaction is applied.
+		// Even the current revision may be historical by the time the txn is applied.
 		boolean earlier = request.getRevision() > 0;
 		long keys = earlier ? state.countWithDeleted(range, stepsMax / SELECT_STEPS + 1) : size.keys();
 		if (request.getCountOnly()) {

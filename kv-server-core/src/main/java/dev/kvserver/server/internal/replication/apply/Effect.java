@@ -40,13 +40,13 @@ import dev.kvserver.server.internal.store.mvcc.TxnRead;
 public final class Effect {
 
 	/**
-	 * Ends the key that describes a directory of the v2 API. If it has a time to live,
-	 * the server later deletes all keys of the directory with its own permissions.
+	 * The suffix of the metadata key of a v2 directory. If the directory has a TTL, the
+	 * server later deletes all its keys, regardless of the caller's permissions.
 	 */
 	private static final ByteString DIRECTORY_META = ByteString.copyFromUtf8("/\0.meta");
 
 	/**
-	 * Its value without a time to live, as the class {@code Meta} of that API writes it.
+	 * Matches v2 metadata without a TTL, as written by the class {@code Meta}.
 	 */
 	private static final Pattern WITHOUT_TTL = Pattern
 		.compile("\\{\"action\":\"\\w+\",\"time\":\\d+,\"ttl\":-\\d,\"createdIndex\":\\d+,\"refresh\":\\w+}");
@@ -231,7 +231,6 @@ public final class Effect {
 		return this.leases;
 	}
 
-	/** Returns the cost. */
 	public Cost cost() {
 		return this.cost;
 	}

@@ -48,7 +48,7 @@ public final class EpochStore {
 		return this.published;
 	}
 
-	/** Sets what learns of writes before their callers do. Called before the replay. */
+	/** Sets a listener that sees writes before their callers. Called before replay. */
 	public void reportTo(Consumer<EpochPosition> next) {
 		this.listener = next;
 		next.accept(this.published);
@@ -73,7 +73,7 @@ public final class EpochStore {
 		}
 	}
 
-	/** Data of a version without epochs must get the same id on all members. */
+	/** Data written before epochs existed must get the same epoch ID on all members. */
 	private void beginUnrecorded() {
 		if (this.state.equals(EpochState.getDefaultInstance())) {
 			this.state = EpochState.newBuilder().setEnded(History.BLANK.withId(1).then(0, 1, 1).epochs()).build();

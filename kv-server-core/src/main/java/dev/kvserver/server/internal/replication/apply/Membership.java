@@ -307,7 +307,6 @@ public final class Membership {
 		return Collections.unmodifiableSet(this.removed);
 	}
 
-	/** Returns the version of the cluster. */
 	public ClusterVersion version() {
 		return this.version;
 	}

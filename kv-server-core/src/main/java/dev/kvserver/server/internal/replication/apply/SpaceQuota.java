@@ -26,7 +26,7 @@ public final class SpaceQuota {
 
 	private volatile boolean diskFull;
 
-	/** Whether the limit was reached, and no sixteenth of it was free since. */
+	/** Set when the quota is reached, and cleared when a sixteenth of it is free. */
 	private volatile boolean reached;
 
 	/**
@@ -78,7 +78,7 @@ public final class SpaceQuota {
 	}
 
 	/**
-	 * Returns what was lacking at the last check. Fast enough for each call.
+	 * Returns the resource that was exhausted at the last check. Cheap to call.
 	 * @return its name for users, empty if there is space
 	 */
 	public String shortage() {

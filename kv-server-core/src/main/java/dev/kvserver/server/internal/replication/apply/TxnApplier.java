@@ -167,7 +167,7 @@ final class TxnApplier {
 		// Also if the lease is the same: with restored data, the lease can have been
 		// granted after the key was stored, or not exist.
 		if (lease != 0 && this.lessor.exists(lease)) {
-			// The lease shares the array of the index, which is the only one that counts.
+			// Share the index's key array, since a copy would not be accounted for.
 			this.lessor.attach(lease, requireNonNull((replaced != null) ? replaced : txn.find(key)).key());
 		}
 	}

@@ -55,7 +55,7 @@ public final class ChangeTimes implements AutoCloseable {
 
 	private int rows;
 
-	/** Whether the last row is one of new changes, which may be extended. */
+	/** Whether the last row covers live (not replayed) changes and may be extended. */
 	private boolean current;
 
 	/** When the last row began, if it is current. */
@@ -150,7 +150,7 @@ public final class ChangeTimes implements AutoCloseable {
 		}
 	}
 
-	/** One row takes all changes that are repeated. */
+	/** Records replayed changes, which all share one row. */
 	private void addRepeated(long revision) {
 		long nowMillis = this.clock.now().toEpochMilli();
 		if (this.unsaved && !this.current) {

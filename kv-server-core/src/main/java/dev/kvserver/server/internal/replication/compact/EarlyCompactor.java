@@ -39,7 +39,7 @@ public final class EarlyCompactor implements Agent {
 	/** Members with equal limits leave the compaction to the leader. */
 	private static final double FOLLOWER_PRESSURE = 1.25;
 
-	/** History uses two thirds of the room. */
+	/** The pressure at which history uses two thirds of the available space. */
 	private static final double URGENT_PRESSURE = 2;
 
 	private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -113,7 +113,7 @@ public final class EarlyCompactor implements Agent {
 		return pressure(now) >= ((this.mark > now.compactRevision()) ? due : 0.5);
 	}
 
-	/** Whether writes outrun the removal of history. Any thread; does not block. */
+	/** Whether history grows faster than it is removed. Any thread; does not block. */
 	public boolean isUrgent() {
 		return pressure(this.size.get()) >= URGENT_PRESSURE;
 	}
@@ -192,7 +192,7 @@ public final class EarlyCompactor implements Agent {
 		this.proposing = false;
 	}
 
-	/** The heap also gets short without writes, for example by watchers. */
+	/** Polls, since the heap can also fill up without writes, such as with watchers. */
 	@Override
 	public long idleNanos() {
 		return RETRY_NANOS;

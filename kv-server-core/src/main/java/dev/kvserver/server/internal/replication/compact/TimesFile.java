@@ -11,8 +11,8 @@ import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import org.slf4j.Logger;
 
 /**
- * A file with times of revisions: rows of numbers, and a checksum. A server can do
- * without it, so failures are only logged. All methods block on the disk.
+ * A file of revision timestamps: rows of numbers and a checksum. The file is optional, so
+ * failures are only logged. All methods block on the disk.
  *
  * @param disk the disk
  * @param directory the data directory

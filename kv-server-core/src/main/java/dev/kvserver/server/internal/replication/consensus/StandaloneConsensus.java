@@ -146,7 +146,7 @@ public final class StandaloneConsensus implements Consensus {
 
 	@Override
 	public void membersChanged() {
-		// Other members that clients have added are only listed.
+		// A single server lists added members, but does not replicate to them.
 	}
 
 	@Override

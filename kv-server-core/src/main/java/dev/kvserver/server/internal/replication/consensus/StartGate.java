@@ -27,7 +27,7 @@ public final class StartGate {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(StartGate.class));
 
-	/** Clients that keep calling must not hold the thread that opens the gate. */
+	/** Bounds the newly arriving calls that the thread opening the gate has to run. */
 	private static final int LATER_CALLS_MAX = 100;
 
 	private final Leadership leadership;
@@ -41,7 +41,7 @@ public final class StartGate {
 	private boolean opening;
 
 	/**
-	 * The calls that this thread runs until others may overtake them; guarded by this.
+	 * How many more calls run in order before the gate opens; guarded by this.
 	 */
 	private int ordered;
 
@@ -105,7 +105,7 @@ public final class StartGate {
 		add(call);
 	}
 
-	/** Returns whether the call has to wait. Otherwise, it was called. */
+	/** Queues the call and returns true, or completes it at once and returns false. */
 	private boolean add(Reader call) {
 		synchronized (this) {
 			if (!this.open && !this.closed) {

@@ -37,7 +37,7 @@ import dev.kvserver.server.options.MemoryShare;
  */
 public final class BackupJournal implements CommitListener {
 
-	/** Of the entries, which are in the storage. */
+	/** The maximum total size of the journal entries in the storage. */
 	private static final long BYTES_MAX = 32 << 20;
 
 	/** The space of an entry besides its value. */
@@ -139,7 +139,7 @@ public final class BackupJournal implements CommitListener {
 		return new StorePosition(view.appliedIndex(), view.revision());
 	}
 
-	/** Sets what says that changes are new, and not repeated from the log. */
+	/** Sets the condition that distinguishes live changes from replayed ones. */
 	public void liveWhile(BooleanSupplier condition) {
 		this.live = condition;
 	}
@@ -168,8 +168,7 @@ public final class BackupJournal implements CommitListener {
 		StorePosition end = times.get(times.size() - 1).position();
 		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
 		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
-		// These two change before anything is deleted, and the scans see no later
-		// deletion.
+		// Read the bounds after opening the scans: they advance before any deletion.
 		CompactedChanges copies = this.compacted;
 		boolean complete = after.index() >= this.floor.index() && after.revision() >= copies.from();
 		BackupSource.Changes changes = new BackupSource.Changes() {

@@ -38,8 +38,8 @@ final class Moments {
 	}
 
 	/**
-	 * Notes a batch with changes. {@code bytes} is the size of all since the start. A
-	 * batch is live unless the member repeats its log.
+	 * Records a batch with changes. {@code bytes} is the total size of all changes since
+	 * startup. A batch is live unless the member is replaying its log.
 	 */
 	synchronized void add(StorePosition position, long bytes, boolean live) {
 		long nowNanos = this.clock.nanoTime();
@@ -59,7 +59,7 @@ final class Moments {
 	private void thin() {
 		List<Row> kept = new ArrayList<>();
 		for (int i = 0; i < this.rows.size(); i++) {
-			// The second row has the time of the oldest change that waits.
+			// Keep the second row, which has the time of the oldest unarchived change.
 			if (i < 2 || i % 2 == 1 || i >= ROWS_MAX / 2) {
 				Row row = this.rows.get(i);
 				kept.add((i < 2 || i >= ROWS_MAX / 2) ? row

@@ -24,7 +24,7 @@ final class Admission {
 			return null;
 		}
 		Proposal proposal = new Proposal(request, completion, this.metrics);
-		// The limit is for clients. One entry of the server revokes many leases.
+		// The limit only applies to clients, not to batches of expired leases.
 		if (proposal.sizeBytes() > this.limits.requestBytesMax() && !request.hasLeaseExpire()) {
 			proposal.tooLarge(EtcdError.REQUEST_TOO_LARGE.exception());
 			return null;

@@ -63,7 +63,7 @@ record Frame(long position, int chain, FrameKind kind, int bodyLength, int count
 
 	static final int CHAIN_AT = 8;
 
-	/** The first byte that the chain includes. */
+	/** The offset of the first byte that the chained checksum covers. */
 	static final int CHAINED_FROM = 12;
 
 	static final int HEAD = 48;

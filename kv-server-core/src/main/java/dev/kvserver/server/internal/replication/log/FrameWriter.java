@@ -39,7 +39,6 @@ final class FrameWriter {
 		this.unsynced = unsynced;
 	}
 
-	/** The length of a body of entries. */
 	static long bodyLength(List<? extends LogRecord> entries) {
 		long length = 0;
 		for (int i = 0; i < entries.size(); i++) {

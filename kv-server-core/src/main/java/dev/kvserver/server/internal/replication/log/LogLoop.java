@@ -96,7 +96,6 @@ public final class LogLoop implements Agent, Proposer {
 		}
 	}
 
-	/** The metrics of proposals. */
 	public ProposalMetrics metrics() {
 		return this.metrics;
 	}
@@ -120,7 +119,7 @@ public final class LogLoop implements Agent, Proposer {
 	}
 
 	private List<LogEntry> takeBatch(Proposal first) {
-		// Memory may run out here. Then onClose() rejects all of them.
+		// Set first, so that onClose() rejects the proposals if an allocation fails.
 		this.backlog = first;
 		long index = this.log.lastIndex();
 		long term = this.log.term();

@@ -14,7 +14,6 @@ public interface LogRecord {
 	/** The term it was appended in. */
 	long term();
 
-	/** The content. */
 	MessageLite content();
 
 }

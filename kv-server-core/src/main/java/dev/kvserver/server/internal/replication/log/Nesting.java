@@ -99,7 +99,7 @@ public final class Nesting {
 		return true;
 	}
 
-	/** Whether there is a level left. Of unknown fields, only groups need more. */
+	/** Checks the nesting depth of unknown fields, of which only groups can nest. */
 	private static boolean fits(UnknownFieldSet unknown, int levels) {
 		if (levels < 0) {
 			return false;

@@ -60,7 +60,7 @@ public final class PendingProposals implements Agent, Proposer {
 
 	private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
 
-	/** Their memory. The clients that have sent them may have disconnected. */
+	/** The memory of the pending proposals, whose clients may have disconnected. */
 	private final AtomicLong pendingBytes = new AtomicLong();
 
 	private volatile boolean stopped;
@@ -68,14 +68,14 @@ public final class PendingProposals implements Agent, Proposer {
 	/** Whether there are proposals to be sent again. */
 	private volatile boolean retrying;
 
-	/** Whether there may be a new leader that accepts them. */
+	/** Whether there may be a new leader that accepts the proposals to be retried. */
 	private volatile boolean leaderChanged;
 
 	/** When proposals were sent again. Only used by the agent's thread. */
 	private long retriedNanos;
 
 	/**
-	 * Creates it without proposals.
+	 * Creates an instance without proposals.
 	 * @param memberId the id of this member
 	 * @param startMillis when this member was started, in milliseconds since 1970, so
 	 * that ids are never reused
@@ -226,7 +226,6 @@ public final class PendingProposals implements Agent, Proposer {
 		return removed;
 	}
 
-	/** What is counted here. */
 	public ProposalMetrics metrics() {
 		return this.metrics;
 	}

@@ -56,7 +56,6 @@ final class Proposal implements Completion {
 		return this.request;
 	}
 
-	/** Counts it as pending. */
 	void pending() {
 		this.metrics.pending().increment();
 	}

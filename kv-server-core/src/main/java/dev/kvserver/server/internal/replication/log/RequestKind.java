@@ -73,7 +73,6 @@ public enum RequestKind {
 		this.fits = fits;
 	}
 
-	/** The kind of a request. */
 	public static RequestKind of(InternalRaftRequest request) {
 		for (RequestKind kind : ALL) {
 			if (kind.fits.test(request)) {

@@ -81,7 +81,7 @@ public final class SegmentLog implements Log {
 
 	private DiskFile file;
 
-	/** Where the next frame goes, and the chain it continues. */
+	/** The position of the next frame, and the chained checksum that it continues. */
 	private long position;
 
 	private int chain;

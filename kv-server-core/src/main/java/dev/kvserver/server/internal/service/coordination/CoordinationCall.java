@@ -60,7 +60,7 @@ abstract class CoordinationCall<T> {
 		return store.leaseGrant(grant).thenApply((granted) -> granted.getID());
 	}
 
-	/** Waits for the turn, until the call is cancelled or the server stops. */
+	/** Waits to be first in the queue, unless the call is cancelled or drained. */
 	final CompletableFuture<Void> await(Turn waiting) {
 		this.turn = waiting;
 		CompletableFuture<Void> outcome = waiting.await();
@@ -85,8 +85,8 @@ abstract class CoordinationCall<T> {
 	}
 
 	/**
-	 * Returns the outcome after a cleanup, if that is needed. CoordinationStatuses of the
-	 * cleanup are ignored.
+	 * Returns the outcome after a cleanup, if one is needed. Failures of the cleanup are
+	 * ignored.
 	 */
 	static <T> CompletableFuture<T> undoing(CompletableFuture<T> outcome, Predicate<@Nullable Throwable> needed,
 			Supplier<CompletableFuture<?>> undo) {

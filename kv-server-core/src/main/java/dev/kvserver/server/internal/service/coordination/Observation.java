@@ -234,7 +234,7 @@ final class Observation {
 
 	}
 
-	/** There is no leader: the first candidate becomes it. */
+	/** Waits for the first candidate, which becomes the leader. */
 	private final class FirstCandidate extends Step {
 
 		@Override
@@ -247,7 +247,7 @@ final class Observation {
 
 	}
 
-	/** There is a leader until its key is deleted. */
+	/** Watches the key of the current leader until it is deleted. */
 	private final class Leader extends Step {
 
 		@Override

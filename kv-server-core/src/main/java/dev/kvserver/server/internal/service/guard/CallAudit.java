@@ -94,7 +94,7 @@ public final class CallAudit implements KvServerInterceptor {
 	private static TxnRequest executed(TxnRequest request, TxnResponse response) {
 		List<RequestOp> ops = response.getSucceeded() ? request.getSuccessList() : request.getFailureList();
 		if (ops.size() != response.getResponsesCount()) {
-			// A later interceptor has changed one of the two.
+			// A later interceptor has modified the request or the response.
 			return request;
 		}
 		TxnRequest.Builder executed = TxnRequest.newBuilder().addAllSuccess(ops);
@@ -107,7 +107,7 @@ public final class CallAudit implements KvServerInterceptor {
 		return executed.build();
 	}
 
-	/** Such a call has written nothing, so one line is enough for any request. */
+	/** Whether the call was rejected without a write, so that one log line suffices. */
 	private static boolean isRefusal(Status status) {
 		return REFUSALS.contains(status.getCode()) || EtcdError.NO_SPACE.text().equals(status.getDescription());
 	}
@@ -136,7 +136,7 @@ public final class CallAudit implements KvServerInterceptor {
 		}
 
 		/**
-		 * Notes what the request can invalidate: its token, and the keys of its lease.
+		 * Captures the user and the lease's keys before the request can change them.
 		 * @return {@code false} if the keys are unknown, which ends the call
 		 */
 		boolean begin() {

@@ -37,7 +37,7 @@ final class CallEffects {
 
 	private final Metadata headers;
 
-	/** Receives the keys by which a revocation is judged; none if it is only logged. */
+	/** Records the keys for which a revocation was checked; null when only auditing. */
 	private final @Nullable RevocationCondition condition;
 
 	CallEffects(ServerCall<?, ?> call, Metadata headers, @Nullable RevocationCondition condition) {
@@ -67,7 +67,7 @@ final class CallEffects {
 		return new RequestEffect(MethodEffects.kind(method(), request), MethodEffects.effect(method(), request));
 	}
 
-	/** As for roles, the frequent renewals and puts do not wait for the leader. */
+	/** As in RBAC checks, renewals and puts look up the keys without a read index. */
 	private List<KvKeyRange> keysOf(Effect.LeaseAccess access) {
 		LeaseKeys found = requireNonNull(this.leases, "an interceptor has dropped the context").read(access.id(),
 				access.operation() != Operation.USE_LEASE);

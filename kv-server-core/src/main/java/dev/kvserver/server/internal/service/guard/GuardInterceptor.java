@@ -27,7 +27,7 @@ import dev.kvserver.server.internal.service.watch.WatchRequests;
 /** Refuses requests by their effect, with etcd's "permission denied". Thread-safe. */
 public final class GuardInterceptor implements KvServerInterceptor {
 
-	/** The method whose denial also denies an operation, by whichever method. */
+	/** Denying one of these methods also denies its operation in all other methods. */
 	private static final Map<Operation, MethodDescriptor<?, ?>> METHODS = Map.of(Operation.READ,
 			KVGrpc.getRangeMethod(), Operation.PUT, KVGrpc.getPutMethod(), Operation.DELETE,
 			KVGrpc.getDeleteRangeMethod(), Operation.ATTACH, KVGrpc.getDeleteRangeMethod());
@@ -84,8 +84,8 @@ public final class GuardInterceptor implements KvServerInterceptor {
 	}
 
 	/**
-	 * Judges a single request when the client has half-closed, right before its service
-	 * runs. Otherwise a client could have it judged while a lease has no keys, and
+	 * Checks a unary request when the client half-closes, right before the service runs.
+	 * Otherwise a client could have the request checked while a lease has no keys, and
 	 * executed at any later time.
 	 */
 	private final class Guarded<Q> extends SimpleForwardingServerCallListener<Q> {

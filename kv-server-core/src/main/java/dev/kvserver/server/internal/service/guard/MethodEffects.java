@@ -46,7 +46,7 @@ public final class MethodEffects {
 
 	private static final KvKeyRange ALL_KEYS = KvKeyRange.ofPrefix(ByteString.EMPTY);
 
-	/** A key with this suffix follows the companions that the v2 API keeps for it. */
+	/** A key with this suffix sorts after the key's companion keys of the v2 API. */
 	private static final ByteString AFTER_COMPANIONS = ByteString.copyFrom(new byte[] { 1 });
 
 	static {

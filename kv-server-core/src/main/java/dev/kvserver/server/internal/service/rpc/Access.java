@@ -211,7 +211,7 @@ public final class Access {
 	 */
 	public void propose(Proposer proposer, Credentials credentials, InternalRaftRequest.Builder request,
 			Completion completion) {
-		// The application must not fail if auth is enabled before its request is applied.
+		// Always identify the application: auth may be enabled before this is applied.
 		AuthInfo info = credentials.isEmbedder() ? AuthInfo.EMBEDDER : identify(credentials);
 		if (!info.isAnonymous()) {
 			request.mergeHeader(info.header());

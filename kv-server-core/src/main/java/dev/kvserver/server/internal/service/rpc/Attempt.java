@@ -54,9 +54,9 @@ final class Attempt {
 	}
 
 	/**
-	 * Runs the step that proposes a write if the caller is permitted, so that strangers
-	 * add nothing to the log. This member may not have applied the latest change of users
-	 * yet, so the check is repeated after the read barrier before the caller is refused.
+	 * Proposes a write only if the caller is permitted, so that unauthorized callers add
+	 * nothing to the log. This member may lag behind the latest auth change, so a failed
+	 * check is repeated after the read barrier before the caller is rejected.
 	 */
 	static void ifPermitted(ReadBarrier barrier, Completion completion, Supplier<AuthInfo> check,
 			Consumer<AuthInfo> step) {
@@ -92,8 +92,8 @@ final class Attempt {
 	}
 
 	/**
-	 * The same for reads that etcd writes to its log, so that they fail like writes if
-	 * there is no leader.
+	 * Like {@link #afterBarrier}, for reads that etcd sends through its log. They fail
+	 * like writes if there is no leader.
 	 */
 	static ReadBarrier.Reader afterLoggedRead(Completion completion, Runnable step) {
 		return afterBarrier(Completion.of(completion::done, (failure) -> completion

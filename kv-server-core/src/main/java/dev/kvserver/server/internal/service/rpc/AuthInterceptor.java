@@ -99,7 +99,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 		return (guarded && rule.isCheckedByInterceptor()) ? new Guard<>(call, listener, credentials, rule) : listener;
 	}
 
-	/** Calls of users may keep more memory than those of strangers. */
+	/** Marks the call as authenticated, which allows it to use more memory. */
 	private void noteLogin(Credentials credentials) {
 		ResponseHolder holder = this.auth.state().enabled() ? ResponseHolder.CURRENT.get() : null;
 		if (holder == null || holder.holding().isLoggedIn()) {

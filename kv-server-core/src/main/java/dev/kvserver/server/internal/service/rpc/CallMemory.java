@@ -12,7 +12,7 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
 public interface CallMemory {
 
 	/**
-	 * The memory of smaller calls is limited by the number of threads that can have one.
+	 * Smaller calls are not counted; the number of threads bounds their memory.
 	 */
 	int SMALL_BYTES = 16 << 10;
 
@@ -23,7 +23,7 @@ public interface CallMemory {
 	long messageBytes();
 
 	/**
-	 * The budget without which the transport delivers no large request of this caller.
+	 * The budget from which large requests reserve memory before they are delivered.
 	 */
 	MemoryBudget requests();
 
@@ -36,7 +36,7 @@ public interface CallMemory {
 	void onProcessed();
 
 	/**
-	 * Counts a call that has ended.
+	 * Counts the memory of a call that has ended but is still referenced.
 	 * @param streamBytes the memory of the requests of its stream that still exist
 	 * @return the memory, which the caller has to release
 	 */

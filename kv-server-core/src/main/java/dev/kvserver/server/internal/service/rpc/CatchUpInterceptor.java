@@ -33,13 +33,13 @@ import dev.kvserver.server.internal.store.auth.SimpleTokens;
  */
 public final class CatchUpInterceptor implements ServerInterceptor {
 
-	/** Needed to find out why a member does not catch up. */
+	/** Methods that may bypass the gate, to diagnose a member that does not catch up. */
 	private static final Set<String> STATUS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
 			InspectGrpc.SERVICE_NAME + "/Overview");
 
 	/**
-	 * Clients also take the revision from the status, and a member usually catches up
-	 * soon.
+	 * Status calls wait briefly for the member to catch up, since clients also use the
+	 * revision in the response.
 	 */
 	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
 			Runnable::run);
@@ -97,7 +97,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
 	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		if (this.auth.isMissing()) {
-			// Another member has disabled it, and this one is about to enable it again.
+			// Another member has disabled auth, and this member is about to re-enable it.
 			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		String token = this.auth.state().enabled() ? CredentialsReader.token(headers) : null;

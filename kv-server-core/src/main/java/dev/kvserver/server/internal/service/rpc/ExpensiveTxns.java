@@ -27,7 +27,7 @@ final class ExpensiveTxns {
 
 	private static final int OPS_MIN = 128;
 
-	/** As many as etcd lets wait to be applied. */
+	/** The same as etcd's limit for committed entries that are not applied yet. */
 	private static final int WAITING_MAX = 5_000;
 
 	private final Executor readers;
@@ -37,7 +37,7 @@ final class ExpensiveTxns {
 	/** The first one is being executed. Guarded by itself. */
 	private final Queue<Waiting> queue = new ArrayDeque<>();
 
-	/** Prevents a deep recursion if all fail at once. */
+	/** Prevents deep recursion if all queued transactions fail at once. */
 	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
 
 	ExpensiveTxns(Executor readers, int maxTxnOps) {

@@ -98,7 +98,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		return events;
 	}
 
-	/** An interceptor that drops the context has chosen the threads itself. */
+	/** Moves responses to these threads, unless an interceptor dropped the context. */
 	private static <Q, A> ServerCall.Listener<Q> leave(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		Events<?> events = EVENTS.get();
@@ -279,7 +279,7 @@ public final class ExtensionThreads implements AutoCloseable {
 
 	}
 
-	/** The transport does not know of the messages that wait for the application. */
+	/** Accounts for responses that are still queued for application interceptors. */
 	private record DelayedHolder(ResponseHolder holder, AtomicInteger messages) implements ResponseHolder {
 
 		@Override
@@ -321,8 +321,9 @@ public final class ExtensionThreads implements AutoCloseable {
 		}
 
 		/**
-		 * A single response that is made at once needs no task. Streams can send while
-		 * they have a lock for which a thread of the server waits.
+		 * Sends a unary response inline if possible. Streaming responses are always
+		 * queued, since their sender may hold a lock for which a server thread is
+		 * waiting.
 		 */
 		private void perform(Runnable operation) {
 			if (Thread.currentThread().equals(this.events.thread) && this.operations.get() == 0
@@ -366,7 +367,7 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 		}
 
-		/** A single response has reserved its memory, but only until the call ends. */
+		/** Counts a queued response; a unary one only after its call has ended. */
 		private @Nullable RequestMemory count(A message) {
 			ResponseHolder port = this.events.holder;
 			long bytes = size(message);

@@ -45,7 +45,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
 	private final Credentials credentials;
 
-	/** Whether a request was requested from the client and has no response yet. */
+	/** Whether a message was requested from the client and is not answered yet. */
 	private boolean busy;
 
 	private boolean responding;

@@ -176,8 +176,8 @@ public final class KvRequests {
 			completeRange(found, info, begin, completion);
 		}
 		else {
-			// A single value can be large, too. Thousands of such reads must wait for
-			// memory, and not in front of the small ones.
+			// A single value can also be large. Such reads wait for memory, so that they
+			// do not fill the reader queue ahead of small reads.
 			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().size(request) : size).bytes();
 			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
 		}

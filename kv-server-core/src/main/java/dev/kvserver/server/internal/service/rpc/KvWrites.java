@@ -88,7 +88,7 @@ final class KvWrites {
 		Effect effect = Effect.of(request);
 		this.quota.require(effect.cost().storedBytes());
 		this.checks.check(request);
-		// Only then is the index read, which takes time and reveals the size of data.
+		// Authorize first: reading the index takes time and reveals data sizes.
 		Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkWrite(caller, effect), (user) -> {
 			Cost cost = effect.cost();
 			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
@@ -113,7 +113,7 @@ final class KvWrites {
 		this.expensive.add(completion, (inTurn) -> {
 			Cost whole = effect(this.store, request, this.expensive.stepsMax()).cost();
 			if (whole.steps() > this.expensive.stepsMax()) {
-				// If both apply, the other error is more helpful.
+				// If the response is also too large, report that more helpful error.
 				this.large.requireFit(whole.responseBytes());
 				throw EtcdError.TOO_MANY_OPS.exception();
 			}
@@ -136,7 +136,7 @@ final class KvWrites {
 		}
 	}
 
-	/** A value that is copied can be replaced by the largest one before that happens. */
+	/** Reserves for the worst case, since a value can grow before it is copied. */
 	private void awaitRoom(InternalRaftRequest request, Cost cost, Completion completion) {
 		long copiedAtMost = Math.min(cost.copies() * this.valueBytesMax,
 				Math.max(this.copiedBytesMax, this.valueBytesMax));

@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  */
 final class LargeResponses {
 
-	/** A response can be one large value, which leaves a part of the heap unused. */
+	/** The allowance for heap regions that a single large value leaves partly unused. */
 	private static final long UNUSED_BYTES_MAX = 2 << 20;
 
 	private final MemoryBudget budget;

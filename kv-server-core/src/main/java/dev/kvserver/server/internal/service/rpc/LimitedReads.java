@@ -77,7 +77,7 @@ public final class LimitedReads {
 		this.unfinished.computeIfPresent(user, (same, count) -> (count > 1) ? count - 1 : null);
 	}
 
-	/** Makes room for the user's next read before it passes the outcome on. */
+	/** Releases the user's concurrency slot before it forwards the outcome. */
 	private final class Admitted implements Completion {
 
 		private final String user;
@@ -91,7 +91,7 @@ public final class LimitedReads {
 			this.call = call;
 		}
 
-		/** Sending a response can fail, which is a second outcome. */
+		/** Releases the slot only once, since a failed send completes the call again. */
 		private Completion finished() {
 			if (this.finished.compareAndSet(false, true)) {
 				finish(this.user);

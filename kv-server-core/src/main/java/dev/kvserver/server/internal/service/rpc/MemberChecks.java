@@ -63,7 +63,7 @@ final class MemberChecks {
 	}
 
 	/**
-	 * A second voter may always be added, since the first one may have lost all others.
+	 * A one-voter cluster may always add a second voter, which recovery requires.
 	 */
 	private void checkStarted(boolean learner) {
 		List<Member> voters = voters();

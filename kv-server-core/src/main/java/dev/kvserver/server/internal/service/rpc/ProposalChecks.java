@@ -31,7 +31,7 @@ public final class ProposalChecks {
 	public static void check(InternalRaftRequest request) {
 		require(Nesting.fits(request), "is nested too deeply");
 		if (request.hasMemberAdd() || request.hasMemberRemove() || request.hasMemberUpdate()) {
-			// Raft would change its voters, but only the other request would be applied.
+			// With two requests, Raft would change its voters but the store would not.
 			require(request.getAllFields().keySet().stream().filter(ProposalChecks::isRequest).count() == 1,
 					"has several requests");
 			require(!request.hasMemberAdd() || request.getMemberAdd().getID() != 0, "adds a member without an id");
@@ -39,7 +39,7 @@ public final class ProposalChecks {
 		}
 		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery(), "has no known request");
 		request.getRecovery().getReplacedList().forEach(History::decode);
-		// The limit of operations is that of the member that has received it.
+		// The member that received the request has already limited its operations.
 		new RequestChecks(Integer.MAX_VALUE).check(request);
 		require(!request.hasLeaseGrant() || request.getLeaseGrant().getID() != 0, "grants a lease without an id");
 		require(request.getAlarm().getAlarm() != AlarmType.UNRECOGNIZED, "has an unknown alarm");

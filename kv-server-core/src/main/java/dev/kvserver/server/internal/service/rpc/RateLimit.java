@@ -22,7 +22,7 @@ import io.grpc.Status;
  */
 public final class RateLimit implements KvServerInterceptor {
 
-	/** Beyond that, those that have been silent for the longest time are forgotten. */
+	/** Above this number, the least recently seen callers are evicted. */
 	private static final int CALLERS_MAX = 20_000;
 
 	private static final String RENEWAL = LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();

@@ -33,7 +33,7 @@ public final class RemoteAuth {
 
 	private static final int CALLERS_MAX = 1_000;
 
-	/** Anyone can make up tokens, and the calls that check them cannot be evicted. */
+	/** Limits pending lookups, which anyone can trigger and which cannot be evicted. */
 	private static final int UNANSWERED_MAX = 256;
 
 	private static final int REMEMBERED_SECONDS = 2;
@@ -54,7 +54,7 @@ public final class RemoteAuth {
 	private volatile boolean enabled;
 
 	/**
-	 * Creates it.
+	 * Creates an instance.
 	 * @param commonName as for an {@link AuthInterceptor}
 	 * @param user as for {@link AuthInterceptor#withUsers}
 	 * @param member calls {@link ReportedCaller#IDENTIFY}; must not block
@@ -137,8 +137,8 @@ public final class RemoteAuth {
 		return caller;
 	}
 
-	/** Calls of users may keep more memory than those of strangers. */
-	@SuppressWarnings("FutureReturnValueIgnored") // without a user, it stays a stranger
+	/** Marks the call as authenticated, which allows it to use more memory. */
+	@SuppressWarnings("FutureReturnValueIgnored") // on failure, it stays anonymous
 	private void noteLogin(ReportedCaller caller) {
 		ResponseHolder holder = ResponseHolder.CURRENT.get();
 		if (holder == null || holder.holding().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)

@@ -41,7 +41,7 @@ public final class RequestText {
 		return of(request, Set.of());
 	}
 
-	/** The same without the keys that the request reads and writes. */
+	/** Formats a request without the keys that it reads and writes. */
 	public static String withoutKeys(Message request) {
 		return of(request, (request instanceof AuthRoleRevokePermissionRequest) ? Set.of() : KEYS);
 	}

@@ -72,7 +72,7 @@ public final class RevocationCondition {
 		this.hash = expected;
 	}
 
-	/** Adds it to the metadata of a forwarded call. */
+	/** Adds this condition to the metadata of a forwarded call. */
 	public void addTo(Metadata headers) {
 		if (this.hash != 0) {
 			headers.put(HEADER, Long.toString(this.hash));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStream {
 
-	/** With one blob at a time, reading and sending would wait for each other. */
+	/** Buffers several blobs, so that reading and sending overlap. */
 	static final int READY_BYTES = 512 << 10;
 
 	private static final Status STALLED = Status.ABORTED

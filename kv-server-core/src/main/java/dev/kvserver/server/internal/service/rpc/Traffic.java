@@ -27,7 +27,7 @@ public final class Traffic {
 
 	private final Clock clock;
 
-	/** None while nobody looks. Written under the lock. */
+	/** Null while sampling is off. Written under the lock. */
 	private volatile @Nullable TrafficRing ring;
 
 	/** When the sampling ends. Written under the lock. */

@@ -35,7 +35,7 @@ final class WriteWindow {
 	/** The approximate memory of a request and its call, without keys and values. */
 	private static final long OBJECT_BYTES = 1_024;
 
-	/** Only deletions can wait in this further room, since they free space. */
+	/** Extra queue capacity that is reserved for deletions, since they free space. */
 	private static final long DELETIONS_BYTES = 256 << 10;
 
 	private final SpaceQuota quota;
@@ -130,7 +130,7 @@ final class WriteWindow {
 
 		private final int timeoutsBefore = WriteWindow.this.timeouts.get();
 
-		/** Sending a response can fail, which is a second outcome on the same thread. */
+		/** Guards against a second completion if sending the response fails. */
 		private boolean ended;
 
 		Write(Message request, long bytes, Completion completion, Consumer<Completion> propose) {

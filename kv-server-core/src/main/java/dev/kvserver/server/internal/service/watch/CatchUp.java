@@ -120,7 +120,7 @@ final class CatchUp {
 			}
 		}
 		stream.setLarge(null);
-		// Its requests have waited.
+		// Resume the stream's requests, which were paused during the large revision.
 		stream.signal();
 	}
 

@@ -63,7 +63,7 @@ final class Delivery {
 			else if (event.sizeBytes() <= SMALL_EVENT_BYTES && !watcher.wantsPrevious()
 					&& watcher.stream().large() == null && watcher.stream().sink().isDrained()) {
 				this.writer.event(watcher, event, event.revision(), view);
-				// At once, since a stream with a batch accepts responses of any size.
+				// Flush now: an open batch would accept responses of any size.
 				this.outbox.send(watcher.stream());
 			}
 			else {

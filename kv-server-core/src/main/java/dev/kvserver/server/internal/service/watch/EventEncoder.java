@@ -15,7 +15,7 @@ final class EventEncoder {
 
 	private final long bytesMax;
 
-	/** The events that keep such an encoding, the oldest first. */
+	/** The events with an evictable cached encoding, the oldest first. */
 	private final Deque<WatchEvent> keeping = new ArrayDeque<>();
 
 	private long bytes;
@@ -45,7 +45,7 @@ final class EventEncoder {
 		}
 	}
 
-	/** The number of events that keep such an encoding. */
+	/** The number of events with an evictable cached encoding. */
 	int keeping() {
 		return this.keeping.size();
 	}

@@ -153,7 +153,7 @@ final class ResponseWriter {
 		watcher.noteSent();
 	}
 
-	/** The size from which on a {@link ResponsePart} gets no further event. */
+	/** The size at which a {@link ResponsePart} is full. */
 	int partBytes() {
 		return this.options.batchBytesMax();
 	}

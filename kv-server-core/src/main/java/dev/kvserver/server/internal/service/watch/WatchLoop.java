@@ -459,7 +459,7 @@ public final class WatchLoop implements Agent, EventSink {
 		this.catchUp.enqueue(watcher.stream());
 	}
 
-	/** The same for the revision at the cursor of a watcher that is behind. */
+	/** Sends the revision at the cursor of an unsynced watcher in steps. */
 	void sendInSteps(Watcher watcher, long headerRevision, StoreView view) {
 		watcher.stream().setLarge(new LargeRevision(watcher, headerRevision, this, this.writer, view));
 		this.inLarge.add(watcher.stream());

@@ -39,7 +39,7 @@ final class Watcher {
 
 	private final boolean progress;
 
-	/** The first revision to deliver when it is new; unreachable while behind. */
+	/** The first revision to deliver live; {@code NEVER} while the watcher is behind. */
 	private long liveFrom;
 
 	/** The next revision to deliver; undefined while synced. */
@@ -156,7 +156,7 @@ final class Watcher {
 		this.liveFrom = fromRevision;
 	}
 
-	/** The first revision to deliver when it is new. Only while synced. */
+	/** The first revision to deliver live. Only valid while the watcher is synced. */
 	long liveFrom() {
 		return this.liveFrom;
 	}

@@ -29,8 +29,8 @@ public final class AuthState {
 	private static final long ELEMENT_BYTES = 320;
 
 	/**
-	 * A key is also the end of two intervals. A change of its role creates these again,
-	 * and encodes the role for the storage and for the backups.
+	 * How often a permission's key can be in memory: it also bounds two intervals, and a
+	 * change of the role rebuilds them and encodes the role for storage and backups.
 	 */
 	private static final long COPIES = 8;
 
@@ -255,7 +255,7 @@ public final class AuthState {
 		return ELEMENT_BYTES * elements + COPIES * encodedBytes;
 	}
 
-	/** The same for all users and roles. Visits each of them. */
+	/** Estimates the memory of all users and roles by visiting each of them. */
 	long heapBytes() {
 		long bytes = 0;
 		for (ResolvedUser each : this.users.values()) {

@@ -11,7 +11,7 @@ public final class Credentials {
 	/** No credentials. */
 	public static final Credentials NONE = new Credentials(null, null, false);
 
-	/** Those of the application that embeds the server, which has all permissions. */
+	/** The credentials of the embedding application, which has all permissions. */
 	public static final Credentials EMBEDDER = new Credentials(null, null, true);
 
 	private final @Nullable String token;

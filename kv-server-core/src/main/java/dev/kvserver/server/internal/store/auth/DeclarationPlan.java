@@ -164,7 +164,7 @@ final class DeclarationPlan {
 			addUser(name, user);
 		}
 		else if (stored.getOptions().getNoPassword()) {
-			// Such a user can only get a password by being added again.
+			// A user with the no-password option must be recreated to get a password.
 			if (user.canLogIn() && !(name.equals(ROOT) && this.state.enabled())) {
 				deleteUser(name);
 			}
@@ -183,7 +183,7 @@ final class DeclarationPlan {
 		}
 	}
 
-	/** A root without a password gets an empty hash, since it cannot be added again. */
+	/** Root never gets the no-password option, since it cannot be recreated later. */
 	private void addUser(String name, DeclaredUser user) {
 		add("user '" + name + "'",
 				request().setAuthUserAdd(AuthUserAddRequest.newBuilder()
@@ -286,7 +286,7 @@ final class DeclarationPlan {
 		if (prefix.isEmpty()) {
 			return Permission.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
 		}
-		// No byte of UTF-8 is 0xff.
+		// The increment cannot overflow, since UTF-8 never contains the byte 0xff.
 		byte[] end = Names.bytes(prefix);
 		end[end.length - 1]++;
 		return Permission.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFrom(end));

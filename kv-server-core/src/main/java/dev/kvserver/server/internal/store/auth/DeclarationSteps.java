@@ -62,7 +62,7 @@ public final class DeclarationSteps {
 		});
 	}
 
-	/** Short enough for bcrypt. It never leaves the memory, since it is a fast hash. */
+	/** Hashes the declaration to fit bcrypt's input limit. The result is never stored. */
 	private static String digest(AuthDeclaration declaration) {
 		Hasher hasher = Hashing.sha256().newHasher().putInt(declaration.users().size());
 		declaration.users().forEach((name, user) -> {
@@ -118,7 +118,7 @@ public final class DeclarationSteps {
 			if (hasMajority(notes)) {
 				plan.reach(this.declaration);
 			}
-			// Also without a majority, since this member serves no client until then.
+			// Enable auth even without a majority, since no client is served before.
 			plan.enable();
 		}
 		return plan.first();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeclaredSecret {
 
-	/** More than a cluster has members. */
+	/** The size of the cache, which exceeds the number of members of any cluster. */
 	private static final int CHECKED_MAX = 100;
 
 	private final String text;

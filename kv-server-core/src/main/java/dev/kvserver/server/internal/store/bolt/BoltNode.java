@@ -36,7 +36,7 @@ final class BoltNode {
 		return new BoltNode(BoltFormat.FLAG_BRANCH, 0);
 	}
 
-	/** Whether another element fits into the last page, or too much of that is empty. */
+	/** Whether an element fits, or a leaf should overflow to avoid wasting space. */
 	boolean fits(byte[] key, int valueBytes) {
 		long free = (long) pages() * BoltFormat.PAGE_BYTES - this.sizeBytes;
 		return BoltFormat.ELEMENT_BYTES + key.length + (long) valueBytes <= free

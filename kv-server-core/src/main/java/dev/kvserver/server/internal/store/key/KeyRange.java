@@ -49,7 +49,6 @@ public final class KeyRange {
 		return new KeyRange(start, open ? null : Bytes.of(rangeEnd), false);
 	}
 
-	/** Creates the range of a single key. */
 	public static KeyRange single(byte[] key) {
 		return new KeyRange(key, null, true);
 	}
@@ -78,7 +77,6 @@ public final class KeyRange {
 		return between(prefix, end);
 	}
 
-	/** Returns the range of all keys. */
 	public static KeyRange all() {
 		return ALL;
 	}

@@ -30,8 +30,8 @@ public final class Lease {
 	private static final long EXPIRED = 1;
 
 	/**
-	 * Set in every deadline, to distinguish it from the special values; changes it by 2
-	 * ns.
+	 * A bit that is set in every deadline to distinguish it from the sentinel values. It
+	 * shifts the deadline by at most 2 ns.
 	 */
 	private static final long REAL = 2;
 
@@ -139,7 +139,7 @@ public final class Lease {
 		return this.keys.describe();
 	}
 
-	/** Identifies such a description by a number that is never 0. */
+	/** Hashes the result of {@link #describeKeys()}. The hash is never 0. */
 	public static long hash(LeaseKeys keys) {
 		Hasher hasher = Hashing.sha256().newHasher().putBoolean(keys.getAbridged());
 		for (ByteString key : keys.getKeysList()) {
@@ -298,8 +298,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Stops the time, even if the lease has expired, since another member is responsible
-	 * now.
+	 * Clears the deadline, even if the lease has expired, since another member is now
+	 * responsible for expiry.
 	 */
 	void stop() {
 		this.deadlineNanos = NOT_STARTED;

@@ -98,7 +98,7 @@ public final class LeaseExpiry implements Agent {
 	}
 
 	/**
-	 * Stops the time of all leases, since another member lets them expire. Until
+	 * Clears the deadlines of all leases, since another member now expires them. Until
 	 * {@link #lead} is called, the agent only tracks which leases exist. Called by the
 	 * thread that runs this agent.
 	 */
@@ -106,7 +106,7 @@ public final class LeaseExpiry implements Agent {
 		this.leading = false;
 		this.underWay.clear();
 		while (takeChanges() > 0) {
-			// Pending changes could start leases again.
+			// Drain the pending changes, which could otherwise restart lease timers.
 		}
 		this.deadlines.clear();
 		this.lessor.leases().forEach(Lease::stop);
@@ -157,7 +157,7 @@ public final class LeaseExpiry implements Agent {
 		List<Lease> granted = changes.granted();
 		for (int i = 0; i < granted.size() && this.leading; i++) {
 			granted.get(i).start(nowNanos);
-			// It is contained if it was granted when this member began to lead.
+			// The lease is already queued if it was granted during a leader change.
 			this.deadlines.remove(granted.get(i));
 			this.deadlines.add(granted.get(i), nowNanos);
 		}
@@ -219,8 +219,8 @@ public final class LeaseExpiry implements Agent {
 		private final List<Lease> leases;
 
 		/**
-		 * All leases before it are removed. It never decreases, so the checks take linear
-		 * time overall.
+		 * All leases before this index are removed. It never decreases, so the checks
+		 * take linear time overall.
 		 */
 		private int firstLeft;
 

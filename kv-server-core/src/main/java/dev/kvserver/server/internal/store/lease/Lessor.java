@@ -358,7 +358,6 @@ public final class Lessor {
 		return ids;
 	}
 
-	/** The metrics of leases. */
 	public LeaseMetrics metrics() {
 		return this.metrics;
 	}

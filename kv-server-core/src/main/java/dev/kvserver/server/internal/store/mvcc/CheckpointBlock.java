@@ -59,7 +59,6 @@ final class CheckpointBlock {
 		return this.position >= FULL_BYTES;
 	}
 
-	/** Adds a key. */
 	void add(KeyIndex index) {
 		byte[] key = index.key();
 		ensure(key.length + 9 * VARINT_BYTES_MAX);

@@ -23,7 +23,6 @@ public record CheckpointFile(Disk disk, Path path, int changesMin) {
 		return this.path.resolveSibling(this.path.getFileName() + ".tmp");
 	}
 
-	/** Returns the directory of the file. */
 	public Path directory() {
 		Path parent = this.path.toAbsolutePath().getParent();
 		return (parent != null) ? parent : this.path;

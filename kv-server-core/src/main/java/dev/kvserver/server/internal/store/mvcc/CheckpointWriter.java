@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointWriter {
 
-	/** A sync of the log waits for that of another file on its disk. */
+	/** Syncs in small steps, since a large sync would delay the syncs of the log. */
 	private static final int BYTES_PER_SYNC = 2 << 20;
 
 	private final CheckpointFile file;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class FullState extends KeyIndex {
 
 	/**
-	 * A longer history counts with the larger copy that a further put can need, since one
-	 * batch can cause that for thousands of keys.
+	 * The memory estimate of a longer history includes the larger array that the next put
+	 * may allocate, since one batch can grow the arrays of thousands of keys.
 	 */
 	private static final int LONG_HISTORY_BYTES = 2 << 10;
 
@@ -64,7 +64,7 @@ final class FullState extends KeyIndex {
 		this.olderCount = olderCount;
 	}
 
-	/** The pairs for the next state, which include the latest change of this one. */
+	/** Returns the revision history for the next state, including the latest change. */
 	long[] appended() {
 		int at = 2 * this.olderCount;
 		long[] pairs = this.older;

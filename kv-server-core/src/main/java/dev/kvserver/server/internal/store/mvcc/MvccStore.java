@@ -94,7 +94,7 @@ public final class MvccStore implements AutoCloseable {
 	/** The size of all changes that are not removed, including the staged ones. */
 	private long stagedHistoryBytes;
 
-	/** The parts of these two sizes that no compaction frees. */
+	/** The parts of the index size and the history size that no compaction frees. */
 	private long liveIndexBytes;
 
 	private long liveStoredBytes;
@@ -514,7 +514,6 @@ public final class MvccStore implements AutoCloseable {
 		this.jobs.close();
 	}
 
-	/** The metrics of the store. */
 	public StoreMetrics metrics() {
 		return this.metrics;
 	}

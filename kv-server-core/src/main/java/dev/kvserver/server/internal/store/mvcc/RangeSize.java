@@ -15,7 +15,6 @@ public record RangeSize(long keys, long bytes) {
 	/** No keys. */
 	public static final RangeSize NONE = new RangeSize(0, 0);
 
-	/** The size of a range request. */
 	static RangeSize of(TreeIndex index, long currentRevision, RangeRequest request) {
 		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
 		boolean current = request.getRevision() <= 0 || request.getRevision() == currentRevision;

@@ -64,7 +64,7 @@ public final class StoreView {
 		return this.appliedIndex;
 	}
 
-	/** The term of that entry. */
+	/** The term of the last applied entry. */
 	public long appliedTerm() {
 		return this.appliedTerm;
 	}

@@ -20,7 +20,7 @@ final class ValueCache {
 
 	private static final int KEYS_PER_COMMIT = 2_000;
 
-	/** A batch may add more values than can be dropped among that many keys. */
+	/** Extra keys to sweep per change, so that eviction keeps up with large batches. */
 	private static final int KEYS_PER_CHANGE = 4;
 
 	private static final int KEYS_PER_MISS = 32;
@@ -36,7 +36,7 @@ final class ValueCache {
 
 	private final AtomicLong bytes = new AtomicLong();
 
-	/** Held by the thread that moves the hand. */
+	/** Held by the thread that advances the hand of the CLOCK eviction algorithm. */
 	private final AtomicBoolean sweeping = new AtomicBoolean();
 
 	private byte[] hand = {};
@@ -101,7 +101,7 @@ final class ValueCache {
 		}
 	}
 
-	/** Moves the hand, unless another thread is doing it. */
+	/** Runs a CLOCK eviction sweep, unless another thread is running one. */
 	private void sweep(int keysMax) {
 		if (!this.sweeping.compareAndSet(false, true)) {
 			return;
@@ -110,7 +110,7 @@ final class ValueCache {
 			moveHand(keysMax);
 		}
 		finally {
-			// Also without memory, since the cache would never be swept again.
+			// Reset even after an OutOfMemoryError, or eviction would stop forever.
 			this.sweeping.set(false);
 		}
 	}

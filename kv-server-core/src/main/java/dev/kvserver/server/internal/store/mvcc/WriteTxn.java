@@ -18,7 +18,7 @@ public final class WriteTxn extends TxnRead {
 
 	private final long beginRevision;
 
-	/** {@code null} if the batch has become too large to keep them. */
+	/** The events, or {@code null} if the batch has become too large to keep them. */
 	private @Nullable List<StoreEvent> events = new ArrayList<>(1);
 
 	private int changes;

@@ -12,7 +12,7 @@ import com.google.common.hash.Hashing;
  */
 final class LastChanges {
 
-	/** Such keys are dropped, since a queue can have had any number of them. */
+	/** Marks a deleted key. Such keys are dropped, since their number is unbounded. */
 	static final long DELETED = -1;
 
 	/** Two halves of the hash, and the number of the change; 0 for a free slot. */

@@ -46,7 +46,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class SnapshotMerge {
 
-	/** etcd's tools need a member, and a restore ignores it. */
+	/** A placeholder member, which etcd's tools require and a restore ignores. */
 	private static final SnapshotMember MEMBER = new SnapshotMember(1, "default", List.of("http://localhost:2380"),
 			List.of(), "3.6.0");
 

@@ -11,13 +11,13 @@ public final class Damage {
 
 	private static final String OF_SERVER = "Restore the data directory from a backup, or empty it to start afresh";
 
-	/** A member with a backup or without data would vote against its own promises. */
+	/** Restarting a member from a backup or without data would violate Raft's safety. */
 	private static final String OF_MEMBER = "Replace this member: run 'etcdctl member remove' for it. "
 			+ MembershipException.JOIN + ". If too few members are left for that, force a new cluster on the one "
 			+ "with the highest Raft index in 'etcdctl endpoint status' "
 			+ "('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
 
-	/** The store does not know whether it belongs to a member. */
+	/** The advice if it is unknown whether the store belongs to a cluster member. */
 	private static final String OF_STORE = "If this server is a member of a cluster, remove it from the cluster and "
 			+ "add it again with an empty data directory. If no other member has the data, restore a backup";
 

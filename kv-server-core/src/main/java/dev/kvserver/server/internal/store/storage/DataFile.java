@@ -27,7 +27,7 @@ public enum DataFile {
 	/** The snapshots that members send to each other. */
 	SNAPSHOT("snapshot", true),
 
-	/** What a member has promised, see {@link ProgressFiles}. The store has a copy. */
+	/** A member's vote and log end, see {@link ProgressFiles}. The store has a copy. */
 	PROGRESS("progress", true),
 
 	/** The writes that a member has applied, see {@link HistoryFile}. */
@@ -36,10 +36,10 @@ public enum DataFile {
 	/** Exists while data is being restored, and if that was interrupted. */
 	RESTORE("restore", true),
 
-	/** The ids of the members without which a cluster is being forced. */
+	/** The IDs of the members that are being dropped by forcing a new cluster. */
 	FORCED("forced", true),
 
-	/** The name in a request to force a cluster that has been dealt with. */
+	/** The member name of the last completed request to force a new cluster. */
 	FORCE_DONE("force-done", false),
 
 	/** The data of former members, each in a directory that is named after the time. */

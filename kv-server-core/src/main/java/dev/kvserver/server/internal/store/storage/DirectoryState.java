@@ -44,7 +44,7 @@ public record DirectoryState(Kind kind, @Nullable MemberIdentity identity, @Null
 		/** A restore was interrupted. */
 		RESTORING,
 
-		/** A member waits for the others of a new cluster, and has promised nothing. */
+		/** A member is waiting for a new cluster to form, and has never voted. */
 		WAITING,
 
 		/** A single server has used it. */

@@ -71,7 +71,7 @@ public final class FileDisk implements Disk {
 		}
 	}
 
-	/** Creates them one by one, since each must be made durable in its parent. */
+	/** Creates the directories one by one, syncing the parent of each. */
 	@Override
 	public void createDirectories(Path directory) {
 		if (Files.isDirectory(directory)) {

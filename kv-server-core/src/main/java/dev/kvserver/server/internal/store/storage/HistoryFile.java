@@ -36,7 +36,7 @@ public final class HistoryFile implements AutoCloseable {
 
 	private volatile Content content;
 
-	/** None until the member has passed what the file had at its start. */
+	/** Null until the member applies a write that the file lacked at startup. */
 	private @Nullable DiskFile file;
 
 	private int stateChecksum;
@@ -48,7 +48,7 @@ public final class HistoryFile implements AutoCloseable {
 		this.content = read(disk, path);
 	}
 
-	/** A file that is missing or damaged proves no write. */
+	/** Reads the file. A missing or corrupt file counts as an empty history. */
 	static Content read(Disk disk, Path path) {
 		if (!disk.exists(path)) {
 			return Content.NONE;
@@ -73,7 +73,7 @@ public final class HistoryFile implements AutoCloseable {
 		return this.content.position.history();
 	}
 
-	/** Notes a position, unless the member only repeats its log. */
+	/** Records a position, unless the member is only replaying its log. */
 	public void write(EpochPosition position) {
 		EpochPosition last = this.content.position;
 		if ((this.file == null) ? history().contains(position.history())

@@ -18,8 +18,8 @@ import dev.kvserver.server.failure.StorageException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The files of a server from outside: reads their {@link DirectoryState}, notes forced
- * clusters, and sets data aside. All methods block on the disk.
+ * Accesses a data directory without opening it: reads its {@link DirectoryState}, records
+ * forced clusters, and sets data aside. All methods block on the disk.
  */
 public final class MemberData {
 
@@ -33,7 +33,7 @@ public final class MemberData {
 	private final Predicate<Path> neverVoted;
 
 	/**
-	 * Creates it.
+	 * Creates an instance.
 	 * @param disk the disk
 	 * @param layout the directories, which may not exist
 	 * @param neverVoted whether the directory of the consensus is before its first term
@@ -62,7 +62,7 @@ public final class MemberData {
 		return disk.exists(meta) ? unlessDamaged(() -> MetaFile.read(disk, meta).identity()) : null;
 	}
 
-	/** Returns what a member has promised, {@code null} if that is missing or damaged. */
+	/** Returns a member's Raft progress, {@code null} if it is missing or damaged. */
 	public @Nullable MemberProgress progress(MemberIdentity identity) {
 		return unlessDamaged(() -> ProgressFiles.read(this.disk, this.layout.progress(), identity));
 	}
@@ -72,7 +72,7 @@ public final class MemberData {
 			return DirectoryState.Kind.RESTORING;
 		}
 		Path consensus = this.layout.consensus();
-		// A single server that was killed while it became a member has both.
+		// Both logs exist if a single server crashed while it was becoming a member.
 		if (this.disk.exists(consensus) && !hasOwnLog()) {
 			boolean waiting = Boolean.TRUE
 				.equals(unlessDamaged(() -> !ProgressFiles.hasTerm(this.disk, this.layout.progress())
@@ -173,7 +173,7 @@ public final class MemberData {
 		return target;
 	}
 
-	/** Deletes data that contains nothing of value. A crash leaves it aside. */
+	/** Deletes unneeded data. After a crash, it may remain in {@code set-aside}. */
 	public void discard(Instant now) {
 		for (Path place : setAside(now)) {
 			this.disk.deleteTree(place);

@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.store.storage;
 import java.security.SecureRandom;
 
 /**
- * What a member of a cluster has promised to the others. Its log and its vote must not be
- * behind this.
+ * The Raft state that a member has acknowledged to other members. Its log and its vote
+ * must never be older than this state.
  *
  * @param owner a random number of the data directory, which its log contains, too
  * @param history the history to which the data belongs

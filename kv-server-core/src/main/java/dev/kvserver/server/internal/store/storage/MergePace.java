@@ -14,7 +14,7 @@ import dev.kvserver.api.Clock;
  */
 final class MergePace {
 
-	/** Bytes a second. */
+	/** The throttled rate in bytes per second. */
 	static final long SLOW = 48 << 20;
 
 	static final long UNLIMITED = 1L << 36;

@@ -41,7 +41,7 @@ public final class ProgressFiles implements AutoCloseable {
 	private final List<DiskFile> files = new ArrayList<>();
 
 	/**
-	 * Creates it, without opening the files.
+	 * Creates an instance, without opening the files.
 	 * @param paths the copies, in existing directories
 	 * @param identity the ids of the member
 	 * @param expected the copies that must exist; none if the member has not completed

@@ -77,7 +77,7 @@ public final class RocksStorage implements Storage {
 
 	private final Set<RocksPin> pins = Collections.newSetFromMap(new ConcurrentHashMap<>());
 
-	/** A failed engine does not clear its batch. */
+	/** Tracked to be freed on close, since a failed engine does not clear its batch. */
 	private final Set<org.rocksdb.WriteBatch> nativeBatches = ConcurrentHashMap.newKeySet();
 
 	private boolean closed;
@@ -302,7 +302,7 @@ public final class RocksStorage implements Storage {
 	public void save(Path target) {
 		long written = checkpoint(target);
 		try (RocksFiles saved = RocksFiles.openVerified(target)) {
-			// RocksDB takes some damage of its MANIFEST for the end of that file.
+			// RocksDB mistakes some corruption of its MANIFEST for the end of the file.
 			if (saved.db().getLatestSequenceNumber() < written) {
 				throw this.damage.found("the MANIFEST in " + this.directory + " lacks the last writes", null);
 			}
@@ -370,7 +370,7 @@ public final class RocksStorage implements Storage {
 		}
 	}
 
-	/** Without files that are only kept for open iterators, such as those of a backup. */
+	/** Excludes files that are only kept for open iterators, such as a backup's. */
 	@Override
 	public long sizeBytes() {
 		return sizeBytes(this.keyFamily) + sizeBytes(this.metaFamily);

@@ -26,7 +26,7 @@ public final class SavedDatabase {
 	private final Path previous;
 
 	/**
-	 * Creates it for a database.
+	 * Creates an instance for a database.
 	 * @param disk the disk
 	 * @param database the directory of the database, which is closed
 	 */

@@ -12,13 +12,13 @@ import dev.kvserver.api.Clock;
  */
 final class ScanPace {
 
-	/** A shorter scan is over within a second. */
+	/** Scans up to this size finish within a second and are not throttled. */
 	static final int UNPAUSED_BYTES = 256 << 20;
 
-	/** Takes about a millisecond. */
+	/** The size of a step, which takes about a millisecond to read. */
 	static final int STEP_BYTES = 256 << 10;
 
-	/** The caller may have waited for its client during a step. */
+	/** Caps the pause, since a step can include time spent waiting for a client. */
 	static final long PAUSE_NANOS_MAX = 10_000_000;
 
 	private final LongSupplier writes;

@@ -27,7 +27,7 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 
 	private static final Disk DISK = new FileDisk();
 
-	/** Returns the data that was set aside here, by the time of that. */
+	/** Returns the data that was set aside here, by the time it was set aside. */
 	public SortedMap<Instant, StoppedFiles> listSetAside() {
 		SortedMap<Instant, StoppedFiles> found = new TreeMap<>();
 		for (Path data : list(DataFile.SET_ASIDE.in(this.directory))) {
@@ -87,7 +87,7 @@ public record StoppedFiles(Path directory, @Nullable Path walDirectory) {
 		}
 	}
 
-	/** Data that was set aside has no such file, and a volume can be read-only. */
+	/** Locks the directory, unless the lock file is missing or read-only. */
 	private Disk.Lock lock() {
 		Path file = DataFile.LOCK.in(this.directory);
 		Disk.Lock lock = Files.isWritable(file) ? DISK.tryLock(file) : () -> {

@@ -185,8 +185,8 @@ public interface Storage extends AutoCloseable {
 		byte[] value();
 
 		/**
-		 * The current value, for a scan of the whole store in the background. It needs no
-		 * array of its own, since collections pause all calls. May pause in favor of
+		 * Returns the current value for a background scan of the whole store. It may
+		 * reuse a buffer to avoid garbage collection pauses, and may pause in favor of
 		 * writes.
 		 * @return a buffer over the beginning of an array; only valid until
 		 * {@link #next()}, and its bytes must not be changed

@@ -1,8 +1,9 @@
 package dev.kvserver.server.internal.support.loop;
 
 /**
- * Work of one thread, divided into short turns. A {@link LoopThread} runs the turns.
- * Simulations call them directly, which tests the same code without threads.
+ * The work of one thread, divided into short iterations called turns. A
+ * {@link LoopThread} runs them. Simulations call them directly, which tests the same code
+ * without threads.
  */
 public interface Agent {
 

@@ -13,13 +13,12 @@ import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs code of the application, which may block, so that no thread of the server does.
+ * Runs application code, which may block, so that server threads never do.
  * <p>
- * A fixed number of threads can all be blocked, perhaps by waiting for the tasks behind
- * them. A thread for each task would be thousands of threads for one batch of writes. So
- * tasks wait in a queue, and while it is not empty, one more thread is on its way to it.
- * Short tasks are done by a few threads before the next one arrives, and a task that
- * blocks only keeps its own thread. Thread-safe.
+ * A fixed pool could deadlock if all its threads wait for queued tasks, and a thread per
+ * task would mean thousands of threads for one batch of writes. So while the queue is not
+ * empty, threads are added one at a time. A few threads drain short tasks before the next
+ * one has started, and a blocking task only occupies its own thread. Thread-safe.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
@@ -33,7 +32,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 
 	private final AtomicInteger waiting = new AtomicInteger();
 
-	/** Includes the thread that is on its way. */
+	/** The number of active threads, including one that is still starting. */
 	private final AtomicInteger working = new AtomicInteger();
 
 	private final AtomicBoolean arriving = new AtomicBoolean();
@@ -41,7 +40,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Creates it without threads.
+	 * Creates an instance without threads.
 	 * @param name the name of the threads
 	 * @param threadsMax the number of tasks that can run at the same time, above 0
 	 */
@@ -121,7 +120,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 		endIfDone();
 	}
 
-	/** A task that is running may wait for one of those behind it. */
+	/** Shuts down only with an empty queue, since a task may wait for a queued task. */
 	private void endIfDone() {
 		if (this.closed && this.tasks.isEmpty()) {
 			this.threads.shutdown();

@@ -45,9 +45,6 @@ public final class LoopThread implements AutoCloseable {
 		this.thread.setDaemon(true);
 	}
 
-	/**
-	 * Starts the thread.
-	 */
 	public void start() {
 		this.thread.start();
 	}

@@ -19,7 +19,7 @@ public final class Progress {
 	private volatile long beginNanos = IDLE;
 
 	/**
-	 * Creates it without work in progress.
+	 * Creates an instance without work in progress.
 	 * @param work what the thread does, for messages, as in "writing the log"
 	 */
 	public Progress(String work) {
@@ -31,7 +31,7 @@ public final class Progress {
 		this.beginNanos = System.nanoTime();
 	}
 
-	/** Called after it, also if it has failed. */
+	/** Called after a piece of work, even if it has failed. */
 	public void end() {
 		this.beginNanos = IDLE;
 	}

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * A connection or a stream that may be evicted, as it was at one moment.
+ * A snapshot of a connection or a stream that may be evicted.
  * <p>
- * Evicting the largest is not enough: an ordinary client is larger than each of ten
- * thousand small holders. So the choice is among all of about the size that takes most of
- * the memory. Their older half is spared, so that a flood does not displace those that
- * were there before. Of the others, those that have been silent for the longest time come
- * first, so that new clients are served during a flood.
+ * Evicting the largest is not enough: an ordinary client uses more memory than each of
+ * ten thousand small connections. So victims come from the size class that uses most of
+ * the memory. Its older half is spared, so that a flood does not displace established
+ * clients. Of the rest, the longest idle are evicted first, so that new clients are still
+ * served during a flood.
  *
  * @param holding its holding
  * @param bytes the memory that its eviction releases

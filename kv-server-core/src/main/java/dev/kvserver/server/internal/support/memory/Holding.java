@@ -18,7 +18,7 @@ import static java.util.Objects.requireNonNull;
  */
 public final class Holding {
 
-	/** From this size on, an array can be alone in regions of the heap. */
+	/** From this size on, G1 may allocate an array as a humongous object. */
 	private static final int LARGE_ARRAY_BYTES = 512 << 10;
 
 	private final Holdings.Loop loop;
@@ -50,7 +50,7 @@ public final class Holding {
 	private long allBytes;
 
 	/**
-	 * Kept or in transit for this holding and its streams, as far as they have no login.
+	 * The retained and in-transit bytes of unauthenticated calls, including streams.
 	 */
 	private long strangerBytes;
 
@@ -115,8 +115,8 @@ public final class Holding {
 	}
 
 	/**
-	 * Notes memory that the {@link MemoryBudget} counts. Without a login, it is also part
-	 * of the share of strangers.
+	 * Records memory that the {@link MemoryBudget} counts. If the caller is not
+	 * authenticated, it also counts toward the limit for unauthenticated callers.
 	 * @param bytes the additional memory, negative if some was released
 	 */
 	public void inTransit(long bytes) {
@@ -137,8 +137,8 @@ public final class Holding {
 	}
 
 	/**
-	 * Notes that the caller has a valid login. Its connection is then that of a user,
-	 * too, but other streams of that connection are not. Any thread.
+	 * Marks the caller as authenticated. This also applies to its connection, but not to
+	 * the other streams of that connection. Any thread.
 	 */
 	public void logIn() {
 		if (!this.loop.isOwnThread()) {
@@ -231,7 +231,7 @@ public final class Holding {
 		this.next = null;
 	}
 
-	/** The memory of this holding and its streams: all of it, or that of strangers. */
+	/** The memory including all streams, optionally only of unauthenticated callers. */
 	long bytes(boolean strangers) {
 		return strangers ? this.strangerBytes : this.allBytes;
 	}
@@ -279,7 +279,7 @@ public final class Holding {
 	@FunctionalInterface
 	public interface Holder {
 
-		/** Ends it at once, and releases its memory. Called on its event loop. */
+		/** Closes the connection or stream and releases its memory, on its event loop. */
 		void evict();
 
 	}

@@ -81,7 +81,7 @@ public final class Holdings {
 	}
 
 	/**
-	 * Returns what all holders keep.
+	 * Returns the memory that all connections and streams retain.
 	 * @return bytes; each event loop may be ahead by a thousandth of the limit
 	 */
 	public long bytes() {
@@ -174,8 +174,8 @@ public final class Holdings {
 	}
 
 	/**
-	 * Memory that a busy loop is about to release is no reason to evict others. That of
-	 * strangers is part of both sums.
+	 * Schedules an eviction, and counts its bytes as pending so that no one else is
+	 * evicted for them. Bytes of unauthenticated callers count toward both limits.
 	 */
 	private void order(Loop loop, long bytes, Share share, Runnable eviction) {
 		List<Share> shares = share.ofStrangers ? List.of(share, this.all) : List.of(share);
@@ -267,7 +267,7 @@ public final class Holdings {
 			}
 			this.evicting = true;
 			try {
-				// Strangers first, so that no user is evicted for them.
+				// Evict unauthenticated callers first, so that they never displace users.
 				evict(Holdings.this.strangers);
 				evict(Holdings.this.all);
 			}

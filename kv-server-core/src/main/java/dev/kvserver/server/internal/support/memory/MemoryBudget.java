@@ -37,8 +37,7 @@ public final class MemoryBudget {
 	private long lastNumber;
 
 	/**
-	 * Taken by newer waiters since the oldest one has had its turn. Guarded by the
-	 * waiters.
+	 * Bytes granted ahead of the oldest waiter. Guarded by {@code waiters}.
 	 */
 	private long overtakenBytes;
 
@@ -78,7 +77,6 @@ public final class MemoryBudget {
 		return this.bytes.get();
 	}
 
-	/** Whether the budget is used up. */
 	public boolean isUsedUp() {
 		return bytes() >= this.bytesMax;
 	}
@@ -89,8 +87,8 @@ public final class MemoryBudget {
 	}
 
 	/**
-	 * Decides whether the response of a client that does not read has to be discarded.
-	 * After the first one, the others get less time, until nobody waits any more.
+	 * Decides whether to discard the response of a stalled client. After the first stall,
+	 * a shorter timeout applies until no caller is waiting for memory.
 	 * @param stalledSeconds for how long the client has hardly read
 	 * @return {@code true} if others need its memory now
 	 */
@@ -196,7 +194,7 @@ public final class MemoryBudget {
 		}
 	}
 
-	/** The oldest waiter is overtaken by the size of the budget at most. */
+	/** Newer waiters may overtake the oldest by at most one budget's worth of bytes. */
 	private @Nullable Waiter takeNext() {
 		synchronized (this.waiters) {
 			if (this.waiters.isEmpty()) {

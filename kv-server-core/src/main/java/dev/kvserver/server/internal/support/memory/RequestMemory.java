@@ -16,7 +16,7 @@ public final class RequestMemory {
 	/** Smaller requests are counted with their streams, which needs no shared counter. */
 	public static final int SMALL_BYTES = 4 << 10;
 
-	/** An interceptor may drop the response to a cancelled call. */
+	/** Delays the fallback release for responses that an interceptor has dropped. */
 	private static final Executor AFTER_LONGEST_REQUEST = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES,
 			Runnable::run);
 
@@ -33,7 +33,7 @@ public final class RequestMemory {
 
 	private MemoryBudget.@Nullable Waiter waiter;
 
-	/** Creates it without taking memory. */
+	/** Creates an instance without taking memory. */
 	public RequestMemory(MemoryBudget budget, long requestBytes) {
 		this.budget = budget;
 		this.requestBytes = requestBytes;

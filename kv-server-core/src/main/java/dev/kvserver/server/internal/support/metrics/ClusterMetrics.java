@@ -36,7 +36,6 @@ public final class ClusterMetrics {
 
 	private final Histogram downloads = Histogram.ofSeconds(.1, 10);
 
-	/** Creates the metrics. */
 	public ClusterMetrics(long memberId) {
 		this.memberId = memberId;
 		this.self = Long.toHexString(memberId);
@@ -62,7 +61,7 @@ public final class ClusterMetrics {
 		return this.slowReads;
 	}
 
-	/** The number of those requests that have failed, as after a change of the leader. */
+	/** The number of failed read index requests, for example after a leader change. */
 	public Counter failedReads() {
 		return this.failedReads;
 	}

@@ -13,7 +13,7 @@ final class Durations {
 		return Histogram.ofSeconds(.001, 14);
 	}
 
-	/** The same for requests by name and outcome. */
+	/** From 1 ms to 8 s, for requests by name and outcome. */
 	static OutcomeHistograms ofRequests(List<String> names) {
 		return new OutcomeHistograms(names, Durations::ofDisk);
 	}

@@ -16,7 +16,7 @@ public final class Histogram {
 
 	private final double[] bounds;
 
-	/** The same in the small unit. */
+	/** The bucket bounds in the unit of the recorded values. */
 	private final long[] rawBounds;
 
 	private final double unit;

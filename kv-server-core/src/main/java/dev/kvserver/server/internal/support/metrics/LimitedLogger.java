@@ -26,7 +26,7 @@ public final class LimitedLogger extends LegacyAbstractLogger {
 
 	private static final long serialVersionUID = 1L;
 
-	/** Further messages share one limit. */
+	/** The number of distinct messages with their own rate limit. The rest share one. */
 	private static final int MESSAGES_MAX = 256;
 
 	private static final int CHARS_MAX = 1_000;

@@ -31,7 +31,6 @@ public final class MemberMetrics {
 		this.promotionsRefused.computeIfAbsent(reason, (text) -> new Counter()).increment();
 	}
 
-	/** Registers the metrics. */
 	public void register(MetricRegistry registry) {
 		registry.counter("etcd_server_learner_promote_successes",
 				"The total number of successful learner promotions while this member is leader.", this.promoted);

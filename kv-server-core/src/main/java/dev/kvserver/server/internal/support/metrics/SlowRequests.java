@@ -41,7 +41,7 @@ public final class SlowRequests {
 	private volatile long limitNanos = LIMIT_NANOS_DEFAULT;
 
 	/**
-	 * Creates it without requests.
+	 * Creates an instance without requests.
 	 * @param title the beginning of the log message, before the description of the
 	 * request
 	 */

@@ -39,11 +39,11 @@ import dev.kvserver.server.internal.transport.http.HeldBody;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Calls of the gateway, one after the other, with messages in place of JSON.
+ * Sequential gateway calls that exchange protobuf messages instead of JSON.
  * <p>
- * The budget counts the last response until the body that is made of it was sent. What
- * else the API may keep for that time is counted in the holding of the connection. In the
- * budget, requests could wait for each other's earlier responses.
+ * The last response counts toward the memory budget until its HTTP body has been sent.
+ * Earlier responses that the API still holds count toward the connection's eviction limit
+ * instead, since requests could otherwise deadlock on the budget.
  */
 final class ApiCalls implements ServiceCalls {
 
@@ -65,7 +65,7 @@ final class ApiCalls implements ServiceCalls {
 
 	private final HttpQuery query;
 
-	/** Those of the query, which the next call reads. */
+	/** The request headers, which each call converts to its metadata. */
 	private final Map<String, List<String>> headers;
 
 	private final int requestBytes;
@@ -100,7 +100,7 @@ final class ApiCalls implements ServiceCalls {
 	@Override
 	@SuppressWarnings("unchecked") // the service has sent it for this method
 	public <Q extends Message, A> A call(MethodDescriptor<Q, A> method, Q request) {
-		// Otherwise calls that wait for memory could keep all threads.
+		// Without a timeout, calls that wait for memory could occupy all threads.
 		this.headers.put("grpc-timeout", List.of("10S"));
 		Unary<?, ?> call = new Unary<>(find(method));
 		await(call, request, call::disconnect);
@@ -203,7 +203,7 @@ final class ApiCalls implements ServiceCalls {
 		});
 	}
 
-	/** One response alone must not overdraw the budget, which stops all streams. */
+	/** Capped at the budget, since exceeding the budget would stall all streams. */
 	private long heapBytes(Message response) {
 		long more = keys(response)
 			.mapToLong((each) -> KEY_BYTES + 2L * each.getKey().size() + Holding.arrayBytes(each.getValue().size())

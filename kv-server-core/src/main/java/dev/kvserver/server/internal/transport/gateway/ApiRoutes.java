@@ -30,17 +30,17 @@ import static java.util.Objects.requireNonNull;
 public final class ApiRoutes implements HttpTree, AutoCloseable {
 
 	/**
-	 * Each takes a thread. Further ones wait in the queue of the budget, where a flood
-	 * does not delay later ones.
+	 * The limit for concurrent requests, each of which occupies a thread. Further
+	 * requests wait in the budget's queue, where a burst does not delay later requests.
 	 */
 	private static final int REQUESTS_MAX = 512;
 
-	/** The others send bodies, which release the memory that requests wait for. */
+	/** The extra threads send bodies, which frees the memory that requests wait for. */
 	private static final int THREADS_MAX = REQUESTS_MAX + 16;
 
 	private static final int REQUEST_BYTES = 16 << 10;
 
-	/** A request as it was received, decoded, as a message, and in the response. */
+	/** A request is in memory as raw bytes, decoded, as a message, and in the reply. */
 	private static final long COPIES = 4;
 
 	private final KvHttpApi api;
@@ -56,8 +56,8 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 	private final MemoryBudget responses;
 
 	/**
-	 * Counts the requests that the threads have, even if their clients have left. With
-	 * the budget of the responses, they could all wait for each other.
+	 * Counts the requests in progress, even if their clients have disconnected. Sharing
+	 * the budget for responses could cause a deadlock.
 	 */
 	private final MemoryBudget requests;
 

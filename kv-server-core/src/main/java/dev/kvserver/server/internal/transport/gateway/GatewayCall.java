@@ -85,7 +85,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	/** The size of the body so far, if the method has a single request. */
 	private long requestBytes;
 
-	/** The request of a method with a single one, until it is delivered. */
+	/** The request of a unary or server-streaming method, until it is delivered. */
 	private @Nullable Message one;
 
 	/** The number of requests that the service is ready to receive. */
@@ -297,7 +297,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private void deliver() {
 		if (isCancelled() || this.ended.isDone()) {
-			// The listener may have been notified, after which it expects no request.
+			// The listener must not receive a request after the end of the call.
 			return;
 		}
 		ServerCall.Listener<Q> target = requireNonNull(this.listener);

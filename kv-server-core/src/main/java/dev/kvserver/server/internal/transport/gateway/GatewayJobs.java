@@ -23,7 +23,7 @@ public final class GatewayJobs {
 
 	private static final int STREAM_BYTES = 4 << 10;
 
-	/** Each has a budget for abandoned requests, and the other services share one. */
+	/** The services with their own budget for abandoned requests. The rest share one. */
 	private static final List<String> OWN_BUDGETS = List.of("KV", "Auth");
 
 	private static final int LARGE_MAX = 1_000;
@@ -74,7 +74,7 @@ public final class GatewayJobs {
 		this.abandoned = first.abandoned;
 	}
 
-	/** Logins, which wait longest, must not affect the requests of other services. */
+	/** Returns a service's budget, so that slow logins cannot starve other services. */
 	MemoryBudget abandoned(String service) {
 		return this.abandoned.get(OWN_BUDGETS.indexOf(service) + 1);
 	}

@@ -85,7 +85,7 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		return this.waitingBytes.get() < WAITING_BYTES_MAX && (current == null || current.isWritable()) && hasMemory();
 	}
 
-	/** Many streams can get a large message at once. */
+	/** Applies backpressure, since many streams can get a large message at once. */
 	private boolean hasMemory() {
 		MemoryBudget budget = jobs().memory();
 		if (!budget.isOverdrawn() || isCancelled()) {

@@ -18,7 +18,7 @@ final class JsonSplitter {
 	/** What follows the next object. */
 	private ByteString rest = ByteString.EMPTY;
 
-	/** The size of the array that contains it. */
+	/** The size of the array that backs {@link #rest}. */
 	private int restArrayBytes;
 
 	/** Whether these are the last bytes. */

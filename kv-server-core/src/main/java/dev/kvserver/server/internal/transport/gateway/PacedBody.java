@@ -18,9 +18,9 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 
 /**
- * A body whose text is only created when the client has read that before it. So the
- * memory that it needs is that of its source, however large the text is. The connection
- * does not know of that memory, so a client that hardly reads is evicted here.
+ * A response body whose next chunk is only generated when the client has read the
+ * previous one, so it only needs the memory of its source. The connection does not count
+ * that memory, so this class evicts stalled clients itself.
  * <p>
  * Thread-safe. The fields are only changed by tasks of the executor.
  */

@@ -86,9 +86,9 @@ final class AccessCheck {
 	}
 
 	/**
-	 * Some browsers let a page replace the user agent, but they always add the languages.
-	 * So does {@code fetch} of Node.js. It also states a mode, which browsers leave out
-	 * for a host name without TLS, and which a page cannot set.
+	 * Detects a browser by its user agent or, since a page can override that, by
+	 * {@code Accept-Language} without {@code Sec-Fetch-Mode}. Node.js sends both headers,
+	 * whereas browsers omit the mode for a host name without TLS.
 	 */
 	private static boolean isOfBrowser(HttpRequest head) {
 		return head.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/")
@@ -115,9 +115,9 @@ final class AccessCheck {
 	}
 
 	/**
-	 * The origin of a request, {@code null} if it is unknown. Without TLS, a browser says
-	 * nothing about a GET for a host name. The pages are then refused at once, with a
-	 * message that the user sees, instead of their calls later.
+	 * Returns the origin of a request, {@code null} if it is unknown. Without TLS, a
+	 * browser's GET has no origin, so for web pages it is derived from the host. The user
+	 * then sees the rejection when the page loads, instead of failing API calls later.
 	 */
 	private @Nullable String origin(HttpRequest head, boolean secure) {
 		String origin = head.headers().get(HttpHeaderNames.ORIGIN);

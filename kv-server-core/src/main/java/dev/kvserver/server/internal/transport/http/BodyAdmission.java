@@ -17,10 +17,10 @@ import dev.kvserver.server.internal.support.memory.RequestMemory;
  */
 final class BodyAdmission {
 
-	/** Then the body is read without a reservation, so that a flood cannot starve it. */
+	/** After this wait, the body is read without a reservation to avoid starvation. */
 	private static final int WAIT_SECONDS_MAX = 20;
 
-	/** Less progress in a second counts as none. */
+	/** A client that sends fewer bytes per second counts as stalled. */
 	private static final int PROGRESS_BYTES_MIN = 64 << 10;
 
 	private final ScheduledExecutorService loop;

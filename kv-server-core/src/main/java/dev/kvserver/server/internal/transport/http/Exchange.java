@@ -67,10 +67,10 @@ public final class Exchange {
 	/** Whether the client no longer waits for the response. */
 	private boolean abandoned;
 
-	/** Tells the handler or its stream about that. */
+	/** Notifies the handler or its stream that the client no longer waits. */
 	private @Nullable Runnable onAbandoned;
 
-	/** Whether that is left out for a client that has only closed its output. */
+	/** Whether the response continues if the client has only half-closed. */
 	private boolean finite;
 
 	/**

@@ -85,7 +85,7 @@ public final class HttpRoutes {
 		return routes;
 	}
 
-	/** Such a table has no gateway, for which alone authentication matters here. */
+	/** Creates a table without a gateway, so the state of auth is irrelevant. */
 	private static HttpRoutes withoutBrowsers(List<HttpRoute> routes) {
 		BooleanSupplier authEnabled = () -> false;
 		return new HttpRoutes(routes, List.of(), authEnabled, false, null);

@@ -22,7 +22,7 @@ public final class PendingReply extends CompletableFuture<HttpReply> {
 		this(onAbandoned, false);
 	}
 
-	/** A finite one is not abandoned if the client has only closed its output. */
+	/** A finite reply is not abandoned if the client has only half-closed. */
 	public PendingReply(Runnable onAbandoned, boolean finite) {
 		this.onAbandoned = onAbandoned;
 		this.finite = finite;

@@ -43,7 +43,7 @@ public final class ProfileRoutes {
 	private static final long RECORDING_BYTES_MAX = 64L << 20;
 
 	/**
-	 * They contain command lines, also of other processes, and all environment variables.
+	 * Events that expose environment variables and the command lines of processes.
 	 */
 	private static final List<String> EVENTS_WITH_SECRETS = List.of("jdk.JVMInformation", "jdk.InitialSystemProperty",
 			"jdk.InitialEnvironmentVariable", "jdk.SystemProcess", "jdk.StringFlag");

@@ -25,7 +25,7 @@ final class RequestBody {
 	/** A body that is declared to be larger waits for memory before it is collected. */
 	private static final int SMALL_BYTES = 64 << 10;
 
-	/** One of unknown length waits after this, before HTTP/2 extends its window. */
+	/** The threshold for a body of unknown length, before HTTP/2 extends its window. */
 	private static final int UNDECLARED_SMALL_BYTES = 16 << 10;
 
 	private final Channel channel;

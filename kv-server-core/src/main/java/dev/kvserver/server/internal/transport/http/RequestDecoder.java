@@ -23,17 +23,17 @@ final class RequestDecoder extends HttpRequestDecoder {
 
 	private static final int MAX_LINE_BYTES = 8 * 1024;
 
-	/** A header of three bytes needs a hundred. */
+	/** Limits the header count: a 3-byte header takes about 100 bytes of heap. */
 	private static final int HEADERS_MAX = 500;
 
 	private static final int HEADER_BYTES = 128;
 
-	/* Of the head or the trailers that are being decoded. */
+	/** The number of fields in the headers or trailers that are being decoded. */
 	private int headers;
 
 	private int headBytes;
 
-	/** The buffer for a line keeps its size. */
+	/** The size of the largest head so far, since Netty's line buffer never shrinks. */
 	private int headBytesMax;
 
 	RequestDecoder(int maxHeadBytes) {

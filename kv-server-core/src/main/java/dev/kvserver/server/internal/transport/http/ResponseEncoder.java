@@ -106,7 +106,7 @@ final class ResponseEncoder {
 		FullHttpResponse response = new DefaultFullHttpResponse(version(request),
 				HttpResponseStatus.valueOf(reply.status()), body);
 		addHeaders(response.headers(), origin, reply);
-		// With this status, the length would be that of the body that the client has.
+		// In a 304 response, the length would describe the client's cached body.
 		if (reply.status() != HttpResponseStatus.NOT_MODIFIED.code() && reply.stream() == null) {
 			response.headers().setInt(CONTENT_LENGTH, reply.body().size());
 		}

@@ -31,7 +31,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	/** A larger piece has waited for the budget before it was created. */
 	private static final int EXCESS_BYTES_MAX = 4 << 20;
 
-	/** Less progress in a second counts as none. */
+	/** A client that reads fewer bytes per second counts as stalled. */
 	private static final int PROGRESS_BYTES_MIN = 1024;
 
 	private final MemoryBudget memory;
@@ -55,8 +55,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 		int bytes = (message instanceof ByteBuf part) ? part.readableBytes() : 0;
 		this.offeredBytes += bytes;
 		int counted = (bytes > SMALL_BYTES) ? bytes : 0;
-		// What has not waited for the budget and does not fit into it is limited by
-		// eviction.
+		// Bytes outside the budget count toward the connection's eviction limit.
 		int kept = PIECE_BYTES + ((counted == 0 || this.memory.isOverdrawn()) ? Math.min(bytes, EXCESS_BYTES_MAX) : 0);
 		count(counted, kept);
 		context.write(message, promise.unvoid().addListener((written) -> count(-counted, -kept)));

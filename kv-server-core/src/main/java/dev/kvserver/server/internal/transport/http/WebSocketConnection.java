@@ -83,7 +83,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** The size of the message and of the lines. */
 	private long receivedBytes;
 
-	/** Memory taken for them, and for an incomplete frame. */
+	/** The memory counted for the received data and for an incomplete frame. */
 	private long takenBytes;
 
 	/** When memory was taken first, or the last line was passed to the handler. */

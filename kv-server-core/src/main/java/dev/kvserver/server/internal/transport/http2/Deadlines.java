@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Deadlines {
 
 	/**
-	 * The timer visits all streams, so it waits at least this long for each of them.
-	 * Otherwise every request with a short timeout would cause that work.
+	 * The minimum timer delay per open stream. The timer visits all streams, and would
+	 * otherwise do so for every request with a short timeout.
 	 */
 	private static final long STREAM_NANOS = 2_000;
 

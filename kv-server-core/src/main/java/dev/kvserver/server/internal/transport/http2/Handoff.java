@@ -13,7 +13,6 @@ public abstract class Handoff {
 	/** Counted in the memory budget until the task has run. */
 	int countedBytes;
 
-	/** For subclasses. */
 	protected Handoff() {
 	}
 

@@ -8,7 +8,7 @@ public final class HeaderField {
 	/** The overhead per field that RFC 7541 defines. */
 	private static final int OVERHEAD_BYTES = 32;
 
-	/** Changes from request to request, while the other fields usually stay the same. */
+	/** The field that changes with each request, while the others usually repeat. */
 	private static final String PER_REQUEST = "grpc-timeout";
 
 	private static final boolean[] NAME_CHARACTERS = nameCharacters();

@@ -33,7 +33,7 @@ final class HeldMemory {
 			this.budget.take(more);
 		}
 		else if (more < -STEP_BYTES || (more < 0 && this.held <= FREE_BYTES / 2)) {
-			// First, since a caller that waits for memory may run now.
+			// Update the field first, since the release can run a waiting caller inline.
 			this.taken = needed;
 			this.budget.release(-more);
 		}

@@ -247,7 +247,7 @@ final class Http2Output {
 		while (this.first != null && this.window > 0 && isWritable()) {
 			Http2Stream stream = this.first;
 			unqueue(stream);
-			// A setting can have taken its window.
+			// A SETTINGS frame may have shrunk the stream's window since it was queued.
 			if (stream.firstPayload != null && stream.sendWindow > 0) {
 				sendNext(stream);
 			}

@@ -41,7 +41,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	/** The memory of the response, counted by the connection's memory. */
 	int responseBytes;
 
-	/** The part of it that has not fitted into the budget, and counts as kept. */
+	/** The response bytes that exceed the budget and count toward the eviction limit. */
 	private int excessBytes;
 
 	/** Bytes of the response that were sent since the last check. */
@@ -349,7 +349,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 		this.connection.deadlines().add(this.deadlineNanos);
 	}
 
-	/** What neither waits for the budget nor fits into it is limited by eviction. */
+	/** Counts response bytes. Those outside the budget can cause an eviction. */
 	final void holdResponse(int bytes) {
 		this.responseBytes += bytes;
 		this.holding.inTransit(bytes);

@@ -26,7 +26,7 @@ public final class Http2Worker {
 
 	private static final int CHUNKS_KEPT = 8;
 
-	/** Each connection with unsent output has a buffer. */
+	/** Limits the connections with unflushed output, since each holds a buffer. */
 	private static final int UNSENT_MAX = 32;
 
 	/** Smaller tasks are not counted in the memory budget. */
@@ -177,7 +177,7 @@ public final class Http2Worker {
 		}
 	}
 
-	/** Without memory, even handling the failure can fail. */
+	/** Aborts a task. This can itself fail if the heap is exhausted. */
 	private static void abort(Handoff task, Throwable failure) {
 		try {
 			task.abort(failure);

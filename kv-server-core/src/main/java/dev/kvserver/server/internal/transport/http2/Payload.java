@@ -14,7 +14,6 @@ public abstract class Payload {
 	/** The memory that was counted for this payload. */
 	int heldBytes;
 
-	/** For subclasses. */
 	protected Payload() {
 	}
 

@@ -71,7 +71,7 @@ final class ReceiveWindow {
 		return (left - cut > this.streamBytes / 2) ? 0 : Math.max(this.bytesMax, Frames.FIRST_WINDOW + cut) - left;
 	}
 
-	/** A frame is smaller than half of the window, so it cannot exceed it. */
+	/** Needs no overflow check, since a frame is smaller than half of the window. */
 	void receive(int received) {
 		this.unreturned += received;
 		if (this.unreturned >= this.bytes / 2) {

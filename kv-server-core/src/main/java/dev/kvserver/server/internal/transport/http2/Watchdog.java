@@ -28,11 +28,11 @@ final class Watchdog {
 	/** How long a request may be incomplete while others wait for its memory. */
 	private static final int INCOMPLETE_SECONDS_MAX = 5;
 
-	/** Less progress in a second counts as none. */
+	/** A client that reads fewer bytes per second counts as stalled. */
 	private static final int PROGRESS_BYTES_MIN = 1024;
 
 	/**
-	 * The same as a fraction of the memory that is used for the client, up to a limit.
+	 * Each second, a client must also read 1/64 of its buffered bytes, up to a cap.
 	 */
 	private static final int PROGRESS_PART_MIN = 64;
 

@@ -41,15 +41,15 @@ public final class PeerPort implements AutoCloseable {
 
 	private static final int WINDOW_BYTES_MIN = 64 << 10;
 
-	/** So many streams can keep a whole window unread before one is evicted. */
+	/** The number of streams that can buffer a full window before one is evicted. */
 	private static final int WINDOWS = 6;
 
 	/** Members that lack processor time need long for their first TLS handshakes. */
 	private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMinutes(1);
 
 	/**
-	 * The forwarded calls of a replica that has vanished keep memory and places in
-	 * queues.
+	 * Pings detect dead replicas, whose forwarded calls would otherwise hold memory and
+	 * queue slots.
 	 */
 	private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
 
@@ -104,7 +104,7 @@ public final class PeerPort implements AutoCloseable {
 		this.port.complete(KvPort.intercept(services, List.<ServerInterceptor>of(PeerPort::noteAcceptance)));
 	}
 
-	/** A service sends headers if it accepts a member, which is then no stranger. */
+	/** Marks a caller as authenticated when a service accepts it by sending headers. */
 	private static <Q, A> ServerCall.Listener<Q> noteAcceptance(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		Holding holding = ResponseHolder.CURRENT.get().holding();

@@ -58,7 +58,7 @@ class CountedCall<Q, S> extends ForwardingServerCall.SimpleForwardingServerCall<
 
 	private final CallMetrics.ClientVersion version;
 
-	@SuppressWarnings("unused") // by its handle
+	@SuppressWarnings("unused") // accessed through STATE
 	private volatile int state = NEW;
 
 	private long begin;

@@ -27,7 +27,7 @@ public final class GrpcHealth extends HealthGrpc.HealthImplBase {
 	/** The error of Check, as in grpc-go; Watch reports SERVICE_UNKNOWN instead. */
 	private static final Status UNKNOWN_SERVICE = Status.NOT_FOUND.withDescription("unknown service");
 
-	/** A thread that hangs cannot report that, so it is checked for watchers. */
+	/** Polls for watchers, since a hanging thread cannot report its own state. */
 	private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
 	private final BooleanSupplier hanging;

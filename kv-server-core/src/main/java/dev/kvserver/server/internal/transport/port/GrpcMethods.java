@@ -59,7 +59,7 @@ final class GrpcMethods {
 	Status missing(String path) {
 		Status status = path.startsWith("/") ? this.services.missing(path.substring(1))
 				: Status.UNIMPLEMENTED.withDescription("malformed method name: " + HeaderText.quoted(path));
-		// It may have been added since the lookup.
+		// The method may have been added since the lookup.
 		return this.byPath.containsKey(path) ? KnownServices.STARTING : status;
 	}
 

@@ -117,9 +117,8 @@ public final class KvPort implements AutoCloseable {
 	}
 
 	/**
-	 * Creates a port for other members without opening it. Its calls and its memory are
-	 * not counted with those of clients. Callers are strangers until a service accepts
-	 * them.
+	 * Creates the peer port without opening it. Its calls and memory are counted
+	 * separately. Callers count as unauthenticated until a service accepts them.
 	 * @param options the addresses and the limits
 	 * @param routes the HTTP routes
 	 * @param plan the memory of the server
@@ -127,7 +126,7 @@ public final class KvPort implements AutoCloseable {
 	 */
 	public static KvPort forPeers(PortOptions options, HttpRoutes routes, MemoryPlan plan) {
 		int connections = options.limits().maxConnections();
-		// Both ports together must leave files for the store.
+		// Both ports together must leave enough file descriptors for the store.
 		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
 		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
 				new Holdings(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
@@ -241,7 +240,7 @@ public final class KvPort implements AutoCloseable {
 
 	private @Nullable PortTls tls() {
 		TlsOptions wanted = this.options.tls();
-		// The keys of a member may only be for its connections to others.
+		// A member may have TLS keys only for its outbound connections.
 		boolean unused = this.use == PortUse.PEERS
 				&& this.options.listenAddresses().stream().noneMatch(this.options::speaksTls);
 		return (wanted != null && !unused) ? new PortTls(wanted, this.options.handshakeTimeout().toNanos(), this.use)

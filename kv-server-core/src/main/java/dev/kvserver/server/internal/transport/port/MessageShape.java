@@ -11,9 +11,9 @@ import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the memory of a request before it is parsed. Two bytes can be an object of
- * sixty, and an unknown field needs even more, so the size alone says little. Immutable
- * after its creation.
+ * Estimates the memory of a request before it is parsed. Its encoded size says little,
+ * since two bytes can become a 60-byte object, and an unknown field needs even more.
+ * Immutable after its creation.
  */
 final class MessageShape {
 

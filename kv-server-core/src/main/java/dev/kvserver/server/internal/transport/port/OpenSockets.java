@@ -11,8 +11,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
  * Counts the sockets that a port has accepted, and stops accepting while there are too
- * many. Each is a file from that moment, but only its event loop admits it and closes
- * others. If that loop is busy, a flood would take the files that the log needs.
+ * many. A socket uses a file descriptor before its event loop applies the connection
+ * limit, so a flood on a busy loop could exhaust the descriptors that the log needs.
  * <p>
  * The handler of all listening sockets of a port. Thread-safe.
  */
@@ -41,7 +41,7 @@ final class OpenSockets extends ChannelInboundHandlerAdapter {
 		if (this.count.incrementAndGet() > this.connectionsMax && context.channel().config().isAutoRead()) {
 			context.channel().config().setAutoRead(false);
 			this.paused.add(context.channel());
-			// Others may have been closed before it was in the queue.
+			// Check again: connections may have closed before the listener was queued.
 			resumeIfRoom(this.count.get());
 		}
 		((Channel) accepted).closeFuture().addListener((closed) -> resumeIfRoom(this.count.decrementAndGet()));

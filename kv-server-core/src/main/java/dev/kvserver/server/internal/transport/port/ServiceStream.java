@@ -50,7 +50,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	private static final Status OUT_OF_MEMORY = Status.RESOURCE_EXHAUSTED
 		.withDescription("the server is out of memory");
 
-	/** Clients of etcd repeat a call after this code. */
+	/** Uses UNAVAILABLE, since etcd's clients retry a call after that code. */
 	private static final Status EVICTED = Status.UNAVAILABLE
 		.withDescription("kvserver: open connections, calls and watchers take too much memory");
 
@@ -285,7 +285,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		if (this.end == End.NONE) {
 			this.end = how;
 			if (holding().isLoggedIn()) {
-				// With an interceptor of the application, this is not known at the start.
+				// Recorded at the end, since an interceptor can authenticate later.
 				head().setLoggedIn();
 			}
 			releaseRequest();
@@ -456,8 +456,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		}
 		finally {
 			if (reserved != null) {
-				// After the eviction that the message may have caused. Otherwise one task
-				// of the event loop could decompress any number of messages.
+				// Release only after any eviction that the message has triggered.
+				// Otherwise one event loop task could decompress unlimited messages.
 				holding().afterSubmitted(reserved::release);
 			}
 		}
@@ -475,8 +475,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/**
-	 * The messages of Raft are plain bytes, and the requests that have memory wait for
-	 * them.
+	 * Raft messages, which are raw bytes, must not wait for memory: the requests that
+	 * hold the memory are waiting for them.
 	 */
 	private boolean mayWait() {
 		return this.method.shape() != null || head().isCompressed();
@@ -492,8 +492,9 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/**
-	 * Calls that can wait for other clients must not hold memory that those wait for, and
-	 * count as kept instead. Whoever keeps the requests of a stream counts them.
+	 * Calls that can wait for other clients, such as locks, count toward the eviction
+	 * limit, since holding the request budget could deadlock. Streamed requests are
+	 * counted by the code that retains them.
 	 * @return the memory that is only reserved for the delivery, {@code null} for none
 	 */
 	private @Nullable RequestMemory countRequest(long objectBytes) {

@@ -16,7 +16,7 @@ final class SingleResponseCall<Q, S> extends ServiceCall<Q, S> {
 
 	private static final Status NO_RESPONSE = Status.INTERNAL.withDescription("Completed without a response");
 
-	/* What waits for the status. */
+	/** The response headers, buffered until the status is sent. */
 
 	private @Nullable Metadata headers;
 
@@ -64,7 +64,7 @@ final class SingleResponseCall<Q, S> extends ServiceCall<Q, S> {
 
 	@Override
 	void onSent(int bytes) {
-		// No further message waits for that.
+		// A single response needs no flow control.
 	}
 
 }

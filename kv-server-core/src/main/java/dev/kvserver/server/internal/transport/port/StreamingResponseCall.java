@@ -71,9 +71,9 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	}
 
 	/**
-	 * Services that want more to be on its way can send large messages on many streams at
-	 * once. If memory is short, they have to wait until the last message was sent, and
-	 * otherwise until there is memory.
+	 * Limits services with a raised ready threshold, which can send large messages on
+	 * many streams at once. If memory is short, a stream is only ready when its previous
+	 * messages have been sent and the budget has room.
 	 */
 	private boolean hasMemory(int unsentBytes) {
 		MemoryBudget budget = stream().responses();
@@ -82,7 +82,7 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 		}
 		if (unsentBytes > 0) {
 			this.unsentRefused = true;
-			// It may have been sent before the flag was set.
+			// The last message may have been sent before the flag was set.
 			return this.unsent.get() == 0 && hasMemory(0);
 		}
 		// Clients that read are not held up by those that do not.
