@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.DaemonThreads;
+
 /**
  * A thread that repeats a task. A failure is logged and reported as a problem, and the
  * task is tried again after a pause that doubles. Nothing reaches the server.
@@ -51,8 +53,7 @@ final class BackupLoop {
 		this.task = task;
 		this.tickNanos = tick.toNanos();
 		this.pauseMaxNanos = pauseMax.toNanos();
-		this.thread = new Thread(this::run, name);
-		this.thread.setDaemon(true);
+		this.thread = DaemonThreads.create(name, this::run);
 	}
 
 	void start() {

@@ -77,7 +77,7 @@ final class JRaftNode {
 	JRaftNode(MemberIdentity identity, PeerNodeOptions options, MemberFiles files, EntryMemory memory,
 			Function<RaftServerService, HistoryGuard> guard) {
 		String group = MemberNames.group(identity.clusterId());
-		JRaftThreads.register(group);
+		JRaftThreads.configure(group, options);
 		this.name = MemberNames.of(identity.memberId());
 		this.options = options;
 		this.log = files.log();

@@ -39,8 +39,6 @@ final class JRaftOptions {
 	 */
 	private static final int READ_LAG = 10_000;
 
-	private static final int RESPONSE_THREADS = 6;
-
 	private JRaftOptions() {
 	}
 
@@ -66,17 +64,10 @@ final class JRaftOptions {
 		node.setSnapshotUri("snapshot");
 		node.setSnapshotIntervalSecs(0);
 		node.setApplyTaskMode(ApplyTaskMode.NonBlocking);
-		node.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
 		node.setRpcConnectTimeoutMs(electionMillis);
 		node.setDisableCli(true);
 		// Disable SOFAJRaft's check: this module decides when a member has caught up.
 		node.setCatchupMargin(Integer.MAX_VALUE);
-		// Timers that are not shared wake up a thousand times per second each.
-		node.setSharedElectionTimer(true);
-		node.setSharedVoteTimer(true);
-		node.setSharedStepDownTimer(true);
-		node.setSharedSnapshotTimer(true);
-		node.setSharedTimerPool(true);
 		node.setRaftOptions(raft(options, peers, electionMillis));
 		return node;
 	}

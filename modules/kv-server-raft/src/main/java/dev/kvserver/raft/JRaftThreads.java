@@ -1,43 +1,57 @@
 package dev.kvserver.raft;
 
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroup;
+import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
+import com.alipay.sofa.jraft.util.timer.DefaultTimer;
+import com.alipay.sofa.jraft.util.timer.Timer;
+
+import dev.kvserver.api.internal.DaemonThreads;
 
 /**
- * The thread pool of SOFAJRaft for asynchronous work. SOFAJRaft's own pool rejects tasks
- * when it is full, which stops the replication to a member for ever; this one has no
- * limit. SOFAJRaft keeps one pool for each cluster as long as the JVM runs, so idle
- * threads end.
+ * The pools and timers of SOFAJRaft, which finds this class with
+ * {@link java.util.ServiceLoader}. Each of its shared timers would have a thread per
+ * core, and each of its other timers would wake up a thousand times per second.
  */
-final class JRaftThreads {
+@SPI(name = "kvserver", priority = 100)
+public final class JRaftThreads extends DefaultRaftTimerFactory {
 
 	private static final int THREADS = 8;
 
-	private static final long IDLE_SECONDS = 10;
+	/**
+	 * A heartbeat waits while entries for its member are read from the disk. This leaves
+	 * a thread for the majority if three of seven members are behind.
+	 */
+	private static final int HEARTBEAT_THREADS = 4;
+
+	private static final int RESPONSE_THREADS = 6;
 
 	private static final Set<String> GROUPS = ConcurrentHashMap.newKeySet();
 
-	private JRaftThreads() {
+	@Override
+	public Timer createTimer(String name) {
+		return new DefaultTimer(1, name);
 	}
 
-	static void register(String group) {
+	/** Sets the pools of a node. They need no shutdown, since their idle threads end. */
+	static void configure(String group, NodeOptions options) {
+		options.setTimerPoolSize(HEARTBEAT_THREADS);
+		options.setRpcProcessorThreadPoolSize(RESPONSE_THREADS);
+		ExecutorService[] senders = new ExecutorService[THREADS];
+		Arrays.setAll(senders, (any) -> DaemonThreads.pool("kv-raft-send", 1));
+		options.setAppendEntriesExecutors(new DefaultFixedThreadsExecutorGroup(senders));
 		if (GROUPS.add(group)) {
-			ThreadPoolExecutor threads = new ThreadPoolExecutor(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS,
-					new LinkedBlockingQueue<>(), (task) -> daemon(task, "kv-raft-" + group));
-			threads.allowCoreThreadTimeOut(true);
-			ThreadPoolsFactory.registerThreadPool(group, threads);
+			// The default pool rejects tasks when it is full, which stops the
+			// replication.
+			ThreadPoolsFactory.registerThreadPool(group, DaemonThreads.pool("kv-raft-" + group, THREADS));
 		}
-	}
-
-	static Thread daemon(Runnable task, String name) {
-		Thread thread = new Thread(task, name);
-		thread.setDaemon(true);
-		return thread;
 	}
 
 }

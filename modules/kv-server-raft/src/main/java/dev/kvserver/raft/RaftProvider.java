@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.raft.peer.GrpcReplicaLink;
 import dev.kvserver.raft.peer.PeerReceiver;
 import dev.kvserver.raft.peer.PeerService;
@@ -31,15 +31,17 @@ import org.jspecify.annotations.Nullable;
 public final class RaftProvider implements ConsensusProvider {
 
 	static {
-		// Each thread would keep buffers of up to 4 MB. The name is relocated,
-		// so this only affects the copy of SOFAJRaft in this module.
+		// Each thread would keep buffers of up to 4 MB. The names are relocated,
+		// so they only affect the copy of SOFAJRaft in this module.
 		System.setProperty("jraft.max_collector_size_per_thread", "0");
+		// These pools grow on demand, but would keep an idle thread for each core.
+		System.setProperty("jraft.rpc.closure.threadpool.size.min", "0");
+		System.setProperty("jraft.internal.closure.threadpool.size.min", "0");
 		ProtobufWarnings.suppress();
 	}
 
 	/** For blocking work: has as many threads as there are tasks. */
-	private final Executor blocking = Executors
-		.newCachedThreadPool((task) -> JRaftThreads.daemon(task, "kv-raft-blocking"));
+	private final Executor blocking = DaemonThreads.cachedPool("kv-raft-blocking");
 
 	private volatile @Nullable PeerReceiver current;
 

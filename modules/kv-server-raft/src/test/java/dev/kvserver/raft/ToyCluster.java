@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +16,7 @@ import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -31,7 +31,7 @@ import static dev.kvserver.testing.Waiting.await;
 final class ToyCluster implements AutoCloseable {
 
 	/** The threads of test clients. */
-	static final ExecutorService THREADS = Executors.newCachedThreadPool((task) -> JRaftThreads.daemon(task, "client"));
+	static final ExecutorService THREADS = DaemonThreads.cachedPool("client");
 
 	private final long clusterId = ThreadLocalRandom.current().nextLong();
 

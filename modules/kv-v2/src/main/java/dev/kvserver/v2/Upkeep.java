@@ -2,12 +2,10 @@ package dev.kvserver.v2;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +15,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -50,9 +49,7 @@ final class Upkeep implements AutoCloseable {
 
 	private final KvStore store;
 
-	private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1,
-			new ThreadFactoryBuilder().setNameFormat("kv-v2").setDaemon(true).build(),
-			new ThreadPoolExecutor.DiscardPolicy());
+	private final ScheduledExecutorService thread = DaemonThreads.timer("kv-v2");
 
 	/** Guarded by this. */
 	private KvStore.@Nullable Watch watch;
@@ -65,9 +62,15 @@ final class Upkeep implements AutoCloseable {
 		this.store = store;
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // the task handles its failures
 	void start() {
-		this.thread.scheduleWithFixedDelay(() -> attempt(this::watchIfLost), 0, 1, TimeUnit.SECONDS);
+		this.thread.execute(() -> attempt(this::watchIfLost));
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // the task handles its failures
+	private void watchLater() {
+		if (!this.lost.getAndSet(true)) {
+			this.thread.schedule(() -> attempt(this::watchIfLost), 1, TimeUnit.SECONDS);
+		}
 	}
 
 	/** Reads a directory without its children, at a revision or with 0 now. Blocks. */
@@ -134,7 +137,7 @@ final class Upkeep implements AutoCloseable {
 		}
 		catch (RuntimeException ex) {
 			logger.debug("Expired directories cannot be deleted now", ex);
-			this.lost.set(true);
+			watchLater();
 		}
 	}
 
@@ -195,7 +198,7 @@ final class Upkeep implements AutoCloseable {
 		@Override
 		public void onResponse(WatchResponse response) {
 			if (response.getCanceled()) {
-				Upkeep.this.lost.set(true);
+				watchLater();
 			}
 			else if (response.getCreated()) {
 				attempt(Upkeep.this::scan);
@@ -205,7 +208,7 @@ final class Upkeep implements AutoCloseable {
 
 		@Override
 		public void onEnded(RuntimeException cause) {
-			Upkeep.this.lost.set(true);
+			watchLater();
 		}
 
 	}

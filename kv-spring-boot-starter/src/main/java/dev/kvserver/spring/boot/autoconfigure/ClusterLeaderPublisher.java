@@ -1,11 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
@@ -25,8 +23,6 @@ import org.springframework.context.SmartLifecycle;
 final class ClusterLeaderPublisher implements SmartLifecycle {
 
 	private static final Logger logger = LoggerFactory.getLogger(ClusterLeaderPublisher.class);
-
-	private static final long IDLE_SECONDS = 10;
 
 	private static final long NAME_RETRY_MILLIS = 100;
 
@@ -64,12 +60,7 @@ final class ClusterLeaderPublisher implements SmartLifecycle {
 	private final class Running {
 
 		/** Has no thread while there is nothing to publish. */
-		private final ExecutorService executor = new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(), (task) -> {
-					Thread thread = new Thread(task, "kv-cluster-events");
-					thread.setDaemon(true);
-					return thread;
-				}, new ThreadPoolExecutor.DiscardPolicy());
+		private final ScheduledExecutorService executor = DaemonThreads.timer("kv-cluster-events");
 
 		private final Runnable forget = ClusterLeaderPublisher.this.server
 			.onLeaderChange(() -> this.executor.execute(this::publish));
@@ -81,12 +72,12 @@ final class ClusterLeaderPublisher implements SmartLifecycle {
 			this.executor.execute(this::publish);
 		}
 
+		@SuppressWarnings("FutureReturnValueIgnored") // it logs its failures
 		private void publish() {
 			KvClusterLeaderEvent event = event();
 			if (event.leaderId() != 0 && event.leaderName().isEmpty()) {
 				// Members add their names to a new cluster after they have joined it.
-				CompletableFuture.delayedExecutor(NAME_RETRY_MILLIS, TimeUnit.MILLISECONDS, this.executor)
-					.execute(this::publish);
+				this.executor.schedule(this::publish, NAME_RETRY_MILLIS, TimeUnit.MILLISECONDS);
 				return;
 			}
 			KvClusterLeaderEvent before = this.last;
@@ -95,7 +86,7 @@ final class ClusterLeaderPublisher implements SmartLifecycle {
 				try {
 					ClusterLeaderPublisher.this.events.publishEvent(event);
 				}
-				catch (RuntimeException ex) {
+				catch (Throwable ex) {
 					logger.error("A listener for {} has failed", event, ex);
 				}
 			}

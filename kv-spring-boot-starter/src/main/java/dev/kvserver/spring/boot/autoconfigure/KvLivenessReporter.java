@@ -1,11 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-
-import dev.kvserver.server.KvServer;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
@@ -14,6 +9,9 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.KvServer;
 
 /**
  * Publishes the liveness state of the application: broken when the server has been down
@@ -27,12 +25,7 @@ final class KvLivenessReporter implements ApplicationListener<ApplicationReadyEv
 	private final ApplicationContext context;
 
 	/** Publishes one state after the other. The thread ends when it is idle. */
-	private final Executor publisher = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-			(task) -> {
-				Thread thread = new Thread(task, "kv-liveness");
-				thread.setDaemon(true);
-				return thread;
-			});
+	private final Executor publisher = DaemonThreads.pool("kv-liveness", 1);
 
 	private Runnable unsubscribe = () -> {
 	};

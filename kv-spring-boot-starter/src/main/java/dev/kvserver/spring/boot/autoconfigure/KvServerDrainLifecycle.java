@@ -1,9 +1,9 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
@@ -67,9 +67,7 @@ final class KvServerDrainLifecycle implements SmartLifecycle {
 	/** Does not block, so that web servers can drain at the same time. */
 	@Override
 	public void stop(Runnable callback) {
-		Thread thread = new Thread(() -> stopAndReport(callback), "kv-server-drain");
-		thread.setDaemon(true);
-		thread.start();
+		DaemonThreads.create("kv-server-drain", () -> stopAndReport(callback)).start();
 	}
 
 	private void stopAndReport(Runnable callback) {

@@ -2,11 +2,11 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.concurrent.atomic.AtomicReference;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.NativeDetector;
@@ -32,8 +32,7 @@ final class ServerPreloading implements ApplicationListener<ApplicationEnvironme
 			return;
 		}
 		boolean durable = StringUtils.hasText(environment.getProperty("kv.server.store.data-dir"));
-		Thread thread = new Thread(() -> preload(durable), "kv-preload");
-		thread.setDaemon(true);
+		Thread thread = DaemonThreads.create("kv-preload", () -> preload(durable));
 		if (THREAD.compareAndSet(null, thread)) {
 			thread.start();
 		}

@@ -2,6 +2,7 @@ package dev.kvserver.raft.peer;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -10,7 +11,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.PendingProposals;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import io.netty.channel.EventLoopGroup;
 
 /**
  * Sends the committed index of the leader to the other members. The next entries and
@@ -27,7 +27,7 @@ final class CommitNotices {
 
 	private final MemberIdentity self;
 
-	private final EventLoopGroup thread;
+	private final ScheduledExecutorService thread;
 
 	private final Map<Long, PeerLink> links;
 
@@ -49,7 +49,8 @@ final class CommitNotices {
 	 * @param links the connections by the ids of the members
 	 * @param heartbeatNanos the time between two heartbeats
 	 */
-	CommitNotices(MemberIdentity self, EventLoopGroup thread, Map<Long, PeerLink> links, long heartbeatNanos) {
+	CommitNotices(MemberIdentity self, ScheduledExecutorService thread, Map<Long, PeerLink> links,
+			long heartbeatNanos) {
 		this.self = self;
 		this.thread = thread;
 		this.links = links;

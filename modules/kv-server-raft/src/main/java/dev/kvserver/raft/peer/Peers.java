@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -14,15 +15,10 @@ import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.protobuf.Message;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -69,10 +65,9 @@ public final class Peers implements Agent, AutoCloseable {
 	private final BiConsumer<Long, String> refusals;
 
 	/**
-	 * Sends notices later. It is not one of gRPC's shared threads, which the application
-	 * may block.
+	 * Writes late notices to the sockets while this member leads.
 	 */
-	private final EventLoopGroup thread;
+	private final ScheduledExecutorService thread = DaemonThreads.timer("kv-commit-notices");
 
 	private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
 
@@ -143,8 +138,6 @@ public final class Peers implements Agent, AutoCloseable {
 		this.metrics = metrics;
 		this.notTaken = notTaken;
 		this.refusals = refusals;
-		this.thread = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kv-peer-client", true),
-				Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 		this.notices = new CommitNotices(this.self, this.thread, this.links,
 				this.options.heartbeatInterval().toNanos());
 	}
@@ -385,11 +378,10 @@ public final class Peers implements Agent, AutoCloseable {
 
 	/** Closes all connections. */
 	@Override
-	@SuppressWarnings("FutureReturnValueIgnored") // the thread ends by itself
 	public void close() {
 		this.closed = true;
 		this.links.values().forEach(PeerLink::close);
-		this.thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+		this.thread.shutdown();
 	}
 
 }

@@ -4,15 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Notices to the members 1 and 2, which have no addresses. */
 class CommitNoticesTests {
 
-	private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+	private final ScheduledExecutorService thread = DaemonThreads.timer("notices");
 
 	/** The ids of members to which something was to be sent. */
 	private final BlockingQueue<Long> notified = new LinkedBlockingQueue<>();
@@ -41,7 +40,7 @@ class CommitNoticesTests {
 
 	@AfterEach
 	void stop() {
-		this.thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+		this.thread.shutdown();
 	}
 
 	private void commit(long index, long proposer) {

@@ -9,11 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,7 @@ final class Surveyor implements AutoCloseable {
 
 	private final boolean anyToken;
 
-	private final ExecutorService threads = Executors
-		.newCachedThreadPool(new ThreadFactoryBuilder().setDaemon(true).setNameFormat("kv-survey").build());
+	private final ExecutorService threads = DaemonThreads.cachedPool("kv-survey");
 
 	private final Map<String, Contact> contacts = new HashMap<>();
 

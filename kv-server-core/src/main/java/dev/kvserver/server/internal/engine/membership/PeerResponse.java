@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.transport.peer.PeerMember;
 
 /**
@@ -37,16 +38,14 @@ record PeerResponse(int statusCode, String memberId, String clusterId, String bo
 	 */
 	static CompletableFuture<PeerResponse> request(String url, SSLSocketFactory sockets, Duration timeout) {
 		CompletableFuture<PeerResponse> response = new CompletableFuture<>();
-		Thread thread = new Thread(() -> {
+		DaemonThreads.create("kv-bootstrap", () -> {
 			try {
 				response.complete(get(url, sockets, (int) timeout.toMillis()));
 			}
 			catch (IOException | RuntimeException ex) {
 				response.completeExceptionally(ex);
 			}
-		}, "kv-bootstrap");
-		thread.setDaemon(true);
-		thread.start();
+		}).start();
 		return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 

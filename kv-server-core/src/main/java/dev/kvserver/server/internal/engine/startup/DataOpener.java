@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
@@ -28,11 +29,7 @@ import dev.kvserver.server.options.RestoreOptions;
 public final class DataOpener implements AutoCloseable {
 
 	/** Gives each read of the backup location its own thread, since it can hang. */
-	public static final Executor FETCHING = (task) -> {
-		Thread thread = new Thread(task, "kv-backup-fetch");
-		thread.setDaemon(true);
-		thread.start();
-	};
+	public static final Executor FETCHING = (task) -> DaemonThreads.create("kv-backup-fetch", task).start();
 
 	private final DiskOptions disk;
 

@@ -4,11 +4,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.slf4j.LoggerFactory;
 
@@ -46,11 +46,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
 	 */
 	public CallbackThreads(String name, int threadsMax) {
 		this.threadsMax = threadsMax;
-		this.threads = Executors.newCachedThreadPool((task) -> {
-			Thread thread = new Thread(task, name);
-			thread.setDaemon(true);
-			return thread;
-		});
+		this.threads = DaemonThreads.cachedPool(name);
 	}
 
 	/** Never rejects a task. After {@link #close()}, the caller runs it. */

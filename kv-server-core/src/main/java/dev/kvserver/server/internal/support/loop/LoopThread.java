@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 
+import dev.kvserver.api.internal.DaemonThreads;
+
 /**
  * A thread that runs an {@link Agent} and sleeps while there is nothing to do. Other
  * threads add work to a queue of the agent and then call {@link #wakeUp()}, which only
@@ -41,8 +43,7 @@ public final class LoopThread implements AutoCloseable {
 	public LoopThread(String name, Agent agent, Consumer<Throwable> onFailure) {
 		this.agent = agent;
 		this.onFailure = onFailure;
-		this.thread = new Thread(this::run, name);
-		this.thread.setDaemon(true);
+		this.thread = DaemonThreads.create(name, this::run);
 	}
 
 	public void start() {

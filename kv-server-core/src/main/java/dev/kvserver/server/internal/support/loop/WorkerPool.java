@@ -3,20 +3,18 @@ package dev.kvserver.server.internal.support.loop;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.DaemonThreads;
 
 /** A pool of threads for long tasks. Idle threads end after a while. */
 public final class WorkerPool implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(WorkerPool.class);
-
-	private static final int IDLE_SECONDS = 10;
 
 	private final String name;
 
@@ -24,9 +22,7 @@ public final class WorkerPool implements AutoCloseable {
 
 	public WorkerPool(String name, int threads, int waitingMax) {
 		this.name = name;
-		this.executor = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
-				new LinkedBlockingQueue<>(waitingMax), this::newThread);
-		this.executor.allowCoreThreadTimeOut(true);
+		this.executor = DaemonThreads.pool(name, threads, waitingMax);
 	}
 
 	/**
@@ -41,12 +37,6 @@ public final class WorkerPool implements AutoCloseable {
 			task.run();
 		});
 		return this;
-	}
-
-	private Thread newThread(Runnable task) {
-		Thread thread = new Thread(task, this.name);
-		thread.setDaemon(true);
-		return thread;
 	}
 
 	public Executor executor() {

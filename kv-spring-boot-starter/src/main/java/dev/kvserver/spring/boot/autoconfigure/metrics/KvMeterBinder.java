@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.MetricFamily;
@@ -35,11 +35,7 @@ final class KvMeterBinder implements MeterBinder, AutoCloseable {
 	/** Strong references: registries keep weak ones, and publish again on close. */
 	private final List<FamilyMeters> bound = new CopyOnWriteArrayList<>();
 
-	private final ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor((task) -> {
-		Thread thread = new Thread(task, "kv-meters");
-		thread.setDaemon(true);
-		return thread;
-	});
+	private final ScheduledExecutorService poller = DaemonThreads.timer("kv-meters");
 
 	KvMeterBinder(KvServer server) {
 		this.server = server;

@@ -1,0 +1,55 @@
+package dev.kvserver.api.internal;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Creates named daemon threads, and pools whose threads end when they are idle. */
+public final class DaemonThreads {
+
+	private static final long IDLE_SECONDS = 10;
+
+	private DaemonThreads() {
+	}
+
+	/** Returns a thread that is not started yet. */
+	public static Thread create(String name, Runnable task) {
+		Thread thread = new Thread(task, name);
+		thread.setDaemon(true);
+		return thread;
+	}
+
+	/** Returns a pool that has a thread for each running task. */
+	public static ExecutorService cachedPool(String name) {
+		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
+				(task) -> create(name, task));
+	}
+
+	/** Returns a pool with up to so many threads, and a queue without a limit. */
+	public static ThreadPoolExecutor pool(String name, int threads) {
+		return pool(name, threads, Integer.MAX_VALUE);
+	}
+
+	/** Returns a pool that rejects tasks while {@code waitingMax} are in its queue. */
+	public static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
+		ThreadPoolExecutor pool = new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS,
+				new LinkedBlockingQueue<>(waitingMax), (task) -> create(name, task));
+		pool.allowCoreThreadTimeOut(true);
+		return pool;
+	}
+
+	/** Returns a timer with up to one thread. It discards tasks after its shutdown. */
+	public static ScheduledExecutorService timer(String name) {
+		ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, (task) -> create(name, task),
+				new ThreadPoolExecutor.DiscardPolicy());
+		timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+		timer.allowCoreThreadTimeOut(true);
+		timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+		return timer;
+	}
+
+}
