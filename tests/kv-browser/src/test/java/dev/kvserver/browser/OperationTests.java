@@ -40,6 +40,8 @@ class OperationTests {
 
 	@Test
 	void thePageExplainsAStoppedLeaderAndRecovers() {
+		// Starting Chromium beside the cluster could cause an election.
+		new Tab("http://localhost/").close();
 		try (KvTestCluster cluster = KvTestCluster.start(3)) {
 			int leader = cluster.leader();
 			int follower = (leader + 1) % 3;
