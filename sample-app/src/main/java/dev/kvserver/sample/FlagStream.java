@@ -3,17 +3,16 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.client.KvCache;
 import dev.kvserver.client.KvClient;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Sinks;
-
+import dev.kvserver.client.KvMirror;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.MediaType;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 
 /**
  * Sends the flags to browsers. All browsers share one copy of the flags.
@@ -21,12 +20,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class FlagStream {
 
-	private final KvCache flags;
+	private final KvMirror flags;
 
 	private final Sinks.Many<Boolean> changes = Sinks.many().replay().latestOrDefault(true);
 
 	FlagStream(KvClient client) {
-		this.flags = KvCache.open(client, Flags.PREFIX, (events) -> send());
+		this.flags = KvMirror.open(client, Flags.PREFIX, (events) -> send());
 	}
 
 	/** A browser that is too slow for all changes receives the latest one. */

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvTxn;
-import dev.kvserver.client.KvValue;
+import dev.kvserver.client.KvTypedEntry;
 import dev.kvserver.client.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
 import dev.kvserver.spring.boot.data.KvTemplate;
@@ -52,7 +52,7 @@ class Flags {
 
 	/** Returns a flag, or {@code null} if it does not exist. */
 	@Nullable Flag find(String name) {
-		KvValue<String> flag = this.values.entry(name);
+		KvTypedEntry<String> flag = this.values.entry(name);
 		return (flag != null) ? Flag.of(flag.entry()) : null;
 	}
 
@@ -72,7 +72,7 @@ class Flags {
 	 */
 	boolean setAll(Map<String, @Nullable String> flags) {
 		flags.forEach(this::check);
-		try (KvHold lock = this.locks.tryAcquire("import")) {
+		try (KvOwnership lock = this.locks.tryAcquire("import")) {
 			if (lock == null) {
 				return false;
 			}

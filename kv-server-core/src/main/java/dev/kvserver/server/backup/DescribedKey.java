@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.DeadlineLeases;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
@@ -100,10 +100,10 @@ record DescribedKey(@Nullable KeyValue stored, @Nullable KeyValue meta, @Nullabl
 
 	private static void replace(@Nullable KeyValue found, @Nullable KeyValue wanted, List<RequestOp> operations) {
 		if (wanted != null) {
-			operations.add(QueueKeys.put(wanted.getKey(), wanted.getValue(), wanted.getLease()));
+			operations.add(LockKeys.put(wanted.getKey(), wanted.getValue(), wanted.getLease()));
 		}
 		else if (found != null) {
-			operations.add(QueueKeys.delete(found.getKey()));
+			operations.add(LockKeys.delete(found.getKey()));
 		}
 	}
 

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.DeadlineLeases;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
@@ -98,7 +98,7 @@ public final class RestoreRule {
 		if (key == null || key.getLease() == 0) {
 			return false;
 		}
-		return key.getKey().endsWith(QueueKeys.key(SLASH, key.getLease())) || isShedLock(key);
+		return key.getKey().endsWith(LockKeys.key(SLASH, key.getLease())) || isShedLock(key);
 	}
 
 	/** Matches a ShedLock key: a lease ID as suffix and an expiration time as value. */

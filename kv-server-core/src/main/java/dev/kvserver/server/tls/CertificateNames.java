@@ -11,7 +11,7 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 
-import dev.kvserver.api.tls.ServerTrust;
+import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.netty.util.NetUtil;
 
 /** Reads the names in a certificate. */
@@ -59,7 +59,7 @@ final class CertificateNames {
 		for (List<?> name : names) {
 			int type = (Integer) name.get(0);
 			boolean matches = (address != null) ? type == IP_ADDRESS && isAddress(address, (String) name.get(1))
-					: type == DNS_NAME && ServerTrust.matches((String) name.get(1), host);
+					: type == DNS_NAME && ServerTrustManager.matches((String) name.get(1), host);
 			if (matches) {
 				return true;
 			}

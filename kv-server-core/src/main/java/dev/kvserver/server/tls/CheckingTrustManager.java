@@ -1,6 +1,5 @@
 package dev.kvserver.server.tls;
 
-import dev.kvserver.api.tls.SigningCertificate;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -8,6 +7,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+
+import dev.kvserver.api.internal.tls.SigningCertificate;
 
 /**
  * Adds the checks of {@link ClientCertificates} to another trust manager. Thread-safe.

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 
-import dev.kvserver.api.tls.ServerTrust;
+import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +120,7 @@ public record TlsOptions(TlsSource source, TlsProvider provider, ClientAuthentic
 		}
 		try {
 			SSLContext context = SSLContext.getInstance("TLS");
-			context.init(keys, ServerTrust.of((trust != null) ? trust.getTrustManagers() : null), null);
+			context.init(keys, ServerTrustManager.of((trust != null) ? trust.getTrustManagers() : null), null);
 			return context;
 		}
 		catch (GeneralSecurityException ex) {

@@ -20,7 +20,7 @@ import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -97,14 +97,14 @@ final class PrefixRestore {
 		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists, this.onlyMissing);
 		KvSnapshotFiles.readKeys(file, (key) -> {
 			if (key.getKey().startsWith(this.prefix)) {
-				follow(rule, key.getKey(), QueueKeys.put(key.getKey(), key.getValue(), key.getLease()));
+				follow(rule, key.getKey(), LockKeys.put(key.getKey(), key.getValue(), key.getLease()));
 			}
 		});
 		this.current.keySet()
 			.stream()
 			.filter((key) -> !this.earlier.containsKey(key))
 			.sorted(ByteString.unsignedLexicographicalComparator())
-			.forEach((key) -> follow(rule, key, QueueKeys.delete(key)));
+			.forEach((key) -> follow(rule, key, LockKeys.delete(key)));
 		awaitUntil(0);
 		return new RestoredPrefix(state, this.written, this.deleted, this.unchanged, this.skipped);
 	}
@@ -157,8 +157,8 @@ final class PrefixRestore {
 	 */
 	private boolean probeLease(KeyValue key) {
 		TxnRequest probe = TxnRequest.newBuilder()
-			.addSuccess(QueueKeys.put(key.getKey(), ByteString.EMPTY, key.getLease()))
-			.addSuccess(QueueKeys.get(QueueKeys.one(key.getKey()).toBuilder().setRevision(Long.MAX_VALUE).build()))
+			.addSuccess(LockKeys.put(key.getKey(), ByteString.EMPTY, key.getLease()))
+			.addSuccess(LockKeys.get(LockKeys.one(key.getKey()).toBuilder().setRevision(Long.MAX_VALUE).build()))
 			.build();
 		try {
 			BlockingCall.await(this.store.txn(probe), TIMEOUT);

@@ -12,29 +12,29 @@ final class Backoff {
 
 	private static final int DOUBLINGS_MAX = 20;
 
-	private final long first;
+	private final long initial;
 
-	private final long longest;
+	private final long max;
 
 	private final SplittableRandom random;
 
 	private int attempts;
 
-	Backoff(Duration first, Duration longest, long seed) {
-		this.first = first.toNanos();
-		this.longest = longest.toNanos();
+	Backoff(Duration initial, Duration max, long seed) {
+		this.initial = initial.toNanos();
+		this.max = max.toNanos();
 		this.random = new SplittableRandom(seed);
 	}
 
 	/** Returns the delay after a failed attempt. */
 	Duration next() {
 		int doublings = Math.min(this.attempts++, DOUBLINGS_MAX);
-		double full = Math.min((double) this.longest, (double) this.first * (1L << doublings));
+		double full = Math.min((double) this.max, (double) this.initial * (1L << doublings));
 		return Duration.ofNanos((long) (full * (1 - this.random.nextDouble() / 2)));
 	}
 
 	/** Whether no attempt has failed since the last success. */
-	boolean isFresh() {
+	boolean isFirstAttempt() {
 		return this.attempts == 0;
 	}
 

@@ -25,7 +25,7 @@ final class CallFailures {
 		.collect(Collectors.toMap(EtcdError::text, (error) -> error));
 
 	/** Transient failures: a retry may succeed later or on another server. */
-	private static final Set<Status.Code> PASSING = EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL,
+	private static final Set<Status.Code> TRANSIENT = EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL,
 			Status.Code.UNKNOWN, Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED, Status.Code.DEADLINE_EXCEEDED,
 			Status.Code.ABORTED, Status.Code.DATA_LOSS);
 
@@ -67,9 +67,9 @@ final class CallFailures {
 				return error.exception();
 			}
 		}
-		boolean passing = reason.isEmpty() || reason.contains("no leader") || reason.contains("code = Unavailable")
+		boolean retryable = reason.isEmpty() || reason.contains("no leader") || reason.contains("code = Unavailable")
 				|| reason.contains("would take too much memory");
-		Status status = passing ? Status.UNAVAILABLE : Status.FAILED_PRECONDITION;
+		Status status = retryable ? Status.UNAVAILABLE : Status.FAILED_PRECONDITION;
 		return of(status.withDescription(reason));
 	}
 
@@ -88,16 +88,16 @@ final class CallFailures {
 	 * Whether the same call may succeed later, or on another server. A full store stays
 	 * full until somebody deletes something, so the caller has to learn of it.
 	 */
-	static boolean isPassing(RuntimeException failure) {
-		if (isAboutToken(failure) || is(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+	static boolean isTransient(RuntimeException failure) {
+		if (isTokenRejection(failure) || is(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			return true;
 		}
 		return !(failure instanceof KvException known)
-				|| (PASSING.contains(known.code()) && !is(failure, EtcdError.NO_SPACE));
+				|| (TRANSIENT.contains(known.code()) && !is(failure, EtcdError.NO_SPACE));
 	}
 
 	/** Whether the server has rejected the token, and not the user. */
-	static boolean isAboutToken(RuntimeException failure) {
+	static boolean isTokenRejection(RuntimeException failure) {
 		EtcdError error = error(failure);
 		return error != null && TOKEN.contains(error);
 	}

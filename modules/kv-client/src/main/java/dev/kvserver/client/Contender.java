@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.coordination.QueueKeys;
-import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -38,9 +38,9 @@ final class Contender {
 
 	private final KvClient client;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
-	private final Target target;
+	private final LockSpec spec;
 
 	private final boolean waits;
 
@@ -48,7 +48,7 @@ final class Contender {
 
 	private final Backoff backoff;
 
-	private final CompletableFuture<KvHold> outcome;
+	private final CompletableFuture<KvOwnership> outcome;
 
 	private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
@@ -56,10 +56,10 @@ final class Contender {
 	private boolean started;
 
 	/** Whether the wait time is zero or has elapsed. Guarded by this. */
-	private boolean late;
+	private boolean expired;
 
 	/** Set while waiting for older keys. Guarded by this. */
-	private @Nullable Turn turn;
+	private @Nullable PredecessorWait predecessors;
 
 	/** The last failure, set until the next attempt. Guarded by this. */
 	private @Nullable RuntimeException failure;
@@ -68,24 +68,24 @@ final class Contender {
 	 * Creates a contender, which does not start yet.
 	 * @param client the client
 	 * @param sessions provides the leases
-	 * @param target what to acquire
+	 * @param spec what to acquire
 	 * @param waits whether to wait for older keys
 	 * @param onEnd called, possibly more than once, when there is no key and none is
 	 * needed
 	 */
-	Contender(KvClient client, Sessions sessions, Target target, boolean waits, Consumer<Contender> onEnd) {
-		this.outcome = client.beginWait(target.name(), target.kind() == Target.Kind.ELECTION);
+	Contender(KvClient client, SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
+		this.outcome = client.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
 		this.client = client.within(this.outcome);
 		this.sessions = sessions;
-		this.target = target;
+		this.spec = spec;
 		this.waits = waits;
-		this.late = !waits;
+		this.expired = !waits;
 		this.onEnd = onEnd;
 		KvClient.Parts parts = client.parts();
-		this.backoff = new Backoff(parts.firstBackoff(), parts.longestBackoff(), parts.timer().nanoTime());
-		Responses.onDone(this.outcome, (hold, reason) -> {
-			if (hold == null) {
-				giveUp();
+		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
+		RequestTimeout.onDone(this.outcome, (ownership, reason) -> {
+			if (ownership == null) {
+				abort();
 			}
 		});
 		if (!waits) {
@@ -93,8 +93,8 @@ final class Contender {
 		}
 	}
 
-	Target target() {
-		return this.target;
+	LockSpec spec() {
+		return this.spec;
 	}
 
 	boolean waits() {
@@ -102,30 +102,31 @@ final class Contender {
 	}
 
 	/**
-	 * Completes just before the outcome gets its hold. The outcome's dependent stages may
-	 * block as long as they hold it.
+	 * Completes just before the outcome gets its ownership. The outcome's dependent
+	 * stages may block as long as they hold it.
 	 */
 	CompletableFuture<Void> admitted() {
 		return this.admitted;
 	}
 
 	/**
-	 * Completes with the hold, or fails with a {@link TimeoutException} if it was not
-	 * free in time. Cancelling it leaves the queue.
+	 * Completes with the ownership, or fails with a {@link TimeoutException} if it was
+	 * not free in time. Cancelling it leaves the queue.
 	 */
-	CompletableFuture<KvHold> outcome() {
+	CompletableFuture<KvOwnership> outcome() {
 		return this.outcome;
 	}
 
-	/** The acquired hold, which may have ended; {@code null} if there is none. */
-	@Nullable Hold hold() {
-		return (this.outcome.isDone() && !this.outcome.isCompletedExceptionally()) ? (Hold) this.outcome.join() : null;
+	/** The acquired ownership, which may have ended; {@code null} if there is none. */
+	@Nullable OwnedKey ownership() {
+		return (this.outcome.isDone() && !this.outcome.isCompletedExceptionally()) ? (OwnedKey) this.outcome.join()
+				: null;
 	}
 
-	/** Leaves the queue, or releases the hold. */
+	/** Leaves the queue, or releases the ownership. */
 	void leave() {
 		if (!this.outcome.cancel(true)) {
-			Hold given = hold();
+			OwnedKey given = ownership();
 			if (given != null) {
 				given.close();
 			}
@@ -133,25 +134,25 @@ final class Contender {
 	}
 
 	/**
-	 * Leaves the queue, or revokes the hold. Completes when the actions of the holder
-	 * have run.
+	 * Leaves the queue, or revokes the ownership. Completes when the actions of the
+	 * holder have run.
 	 */
 	CompletableFuture<?> stop() {
 		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
-		Hold given = hold();
+		OwnedKey given = ownership();
 		return (given != null) ? given.revoke() : CompletableFuture.completedFuture(null);
 	}
 
-	private void giveUp() {
-		Turn waiting;
+	private void abort() {
+		PredecessorWait waiting;
 		boolean idle;
 		synchronized (this) {
-			waiting = this.turn;
+			waiting = this.predecessors;
 			idle = !this.started;
 			this.started = true;
 		}
 		if (waiting != null) {
-			waiting.giveUp(new CancellationException());
+			waiting.abort(new CancellationException());
 		}
 		if (idle) {
 			this.onEnd.accept(this);
@@ -165,8 +166,8 @@ final class Contender {
 	void expire() {
 		Exception reason;
 		synchronized (this) {
-			this.late = true;
-			reason = (!this.started || this.turn != null) ? new TimeoutException() : this.failure;
+			this.expired = true;
+			reason = (!this.started || this.predecessors != null) ? new TimeoutException() : this.failure;
 		}
 		if (reason != null) {
 			this.outcome.completeExceptionally(reason);
@@ -177,16 +178,16 @@ final class Contender {
 	}
 
 	private void limitRequests() {
-		Responses.onDone(new Responses(this.client.requestTimeout(), false).withTimeout(this.outcome),
-				(hold, reason) -> {
+		RequestTimeout.onDone(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(this.outcome),
+				(ownership, reason) -> {
 					if (reason != null) {
 						this.outcome.completeExceptionally(CallFailures.unwrap(reason));
 					}
 				});
 	}
 
-	private synchronized boolean isLate() {
-		return this.late;
+	private synchronized boolean isExpired() {
+		return this.expired;
 	}
 
 	/** Starts, unless the outcome is already done. */
@@ -201,42 +202,42 @@ final class Contender {
 	}
 
 	private void attempt() {
-		if (isOver()) {
+		if (beginAttempt()) {
 			this.onEnd.accept(this);
 			return;
 		}
-		Responses.onDone(this.sessions.take(this.client), (session, refusal) -> {
+		RequestTimeout.onDone(this.sessions.take(this.client), (session, error) -> {
 			if (session == null) {
-				retry(refusal, this::attempt);
+				retry(error, this::attempt);
 			}
 			else {
-				enter(session, !isLate());
+				enter(session, !isExpired());
 			}
 		});
 	}
 
 	/** Starts the next attempt; returns whether the outcome is already done. */
-	private synchronized boolean isOver() {
+	private synchronized boolean beginAttempt() {
 		this.failure = null;
 		return this.outcome.isDone();
 	}
 
 	/** Creates this contender's key if no key blocks it, or if it is willing to wait. */
 	private void enter(Session session, boolean queues) {
-		ByteString key = QueueKeys.key(this.target.ownPrefix(), session.id());
-		RequestOp put = QueueKeys.put(key, this.target.value(), session.id());
+		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
+		RequestOp put = LockKeys.put(key, this.spec.value(), session.id());
 		List<RequestOp> queue = queues ? List.of(put) : List.of();
-		boolean counts = this.target.kind() == Target.Kind.PERMIT;
+		boolean counts = this.spec.kind() == LockSpec.Kind.PERMIT;
 		TxnRequest enter = TxnRequest.newBuilder()
-			.addCompare(QueueKeys.none(this.target.awaitedPrefix()))
+			.addCompare(LockKeys.none(this.spec.awaitedPrefix()))
 			.addSuccess(put)
-			.addAllFailure(counts ? countAndIfAgreed(queue) : queue)
+			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
 			.build();
-		Responses.onDone(this.client.txnAsync(enter), (entered, refusal) -> {
+		RequestTimeout.onDone(this.client.txnAsync(enter), (entered, error) -> {
 			if (entered == null) {
 				// The key may exist. It is deleted with its lease.
 				session.end();
-				rejected(refusal);
+				rejected(error);
 			}
 			else if (counts && !entered.getSucceeded()) {
 				counted(session, key, entered, queues);
@@ -245,21 +246,21 @@ final class Contender {
 				entered(session, key, entered.getHeader().getRevision(), entered.getSucceeded());
 			}
 			else {
-				turnAway(session, new TimeoutException());
+				reject(session, new TimeoutException());
 			}
 		});
 	}
 
 	/** All keys of a semaphore have its number of permits as their value. */
-	private List<RequestOp> countAndIfAgreed(List<RequestOp> queue) {
-		Compare agreed = QueueKeys.none(this.target.awaitedPrefix())
+	private List<RequestOp> countAndCheckPermits(List<RequestOp> queue) {
+		Compare samePermits = LockKeys.none(this.spec.awaitedPrefix())
 			.toBuilder()
 			.setTarget(Compare.CompareTarget.VALUE)
-			.setValue(this.target.value())
+			.setValue(this.spec.value())
 			.build();
-		return List.of(QueueKeys.get(QueueKeys.oldest(this.target.awaitedPrefix())),
+		return List.of(LockKeys.get(LockKeys.oldest(this.spec.awaitedPrefix())),
 				RequestOp.newBuilder()
-					.setRequestTxn(TxnRequest.newBuilder().addCompare(agreed).addAllSuccess(queue))
+					.setRequestTxn(TxnRequest.newBuilder().addCompare(samePermits).addAllSuccess(queue))
 					.build());
 	}
 
@@ -269,12 +270,13 @@ final class Contender {
 	 */
 	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
 		RangeResponse older = entered.getResponses(0).getResponseRange();
-		boolean free = older.getCount() < this.target.permits();
+		boolean free = older.getCount() < this.spec.permits();
 		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
-			turnAway(session, new KvException(Status.Code.FAILED_PRECONDITION,
-					"The semaphore '%s' was requested with %d permits, but is in use with '%s'".formatted(
-							this.target.name(), this.target.permits(), older.getKvs(0).getValue().toStringUtf8()),
-					null));
+			reject(session,
+					new KvException(Status.Code.FAILED_PRECONDITION,
+							"The semaphore '%s' was requested with %d permits, but is in use with '%s'".formatted(
+									this.spec.name(), this.spec.permits(), older.getKvs(0).getValue().toStringUtf8()),
+							null));
 		}
 		else if (queued) {
 			entered(session, key, entered.getHeader().getRevision(), free);
@@ -283,12 +285,12 @@ final class Contender {
 			enter(session, true);
 		}
 		else {
-			turnAway(session, new TimeoutException());
+			reject(session, new TimeoutException());
 		}
 	}
 
-	private void turnAway(Session unused, Exception reason) {
-		this.sessions.giveBack(unused);
+	private void reject(Session unused, Exception reason) {
+		this.sessions.release(unused);
 		this.outcome.completeExceptionally(reason);
 		this.onEnd.accept(this);
 	}
@@ -296,17 +298,17 @@ final class Contender {
 	/**
 	 * A reused lease may have expired on the server.
 	 */
-	private void rejected(@Nullable Throwable refusal) {
-		if (refusal != null && CallFailures.is(refusal, EtcdError.LEASE_NOT_FOUND)) {
+	private void rejected(@Nullable Throwable error) {
+		if (error != null && CallFailures.is(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
 		else {
-			retry(refusal, this::attempt);
+			retry(error, this::attempt);
 		}
 	}
 
 	private void entered(Session session, ByteString key, long token, boolean free) {
-		Hold position = new Hold(this.client.background(), this.sessions, session, this.target.name(), key, token,
+		OwnedKey position = new OwnedKey(this.client.background(), this.sessions, session, this.spec.name(), key, token,
 				this::ended);
 		if (free) {
 			grant(position);
@@ -323,38 +325,39 @@ final class Contender {
 		}
 	}
 
-	private void await(Hold position) {
-		Turn next = new Turn(this.client.store(), this.target.awaitedPrefix(), position.token(), this.target.permits());
+	private void await(OwnedKey position) {
+		PredecessorWait next = new PredecessorWait(this.client.store(), this.spec.awaitedPrefix(), position.token(),
+				this.spec.permits());
 		boolean expired;
 		synchronized (this) {
 			this.failure = null;
-			this.turn = next;
-			expired = this.late;
+			this.predecessors = next;
+			expired = this.expired;
 		}
-		position.onLost(() -> next.giveUp(new CancellationException()));
+		position.onLost(() -> next.abort(new CancellationException()));
 		if (expired) {
 			this.outcome.completeExceptionally(new TimeoutException());
 		}
 		if (this.outcome.isDone()) {
-			next.giveUp(new CancellationException());
+			next.abort(new CancellationException());
 		}
-		Responses.onDone(next.await(), (come, refusal) -> {
+		RequestTimeout.onDone(next.await(), (ignored, error) -> {
 			synchronized (this) {
-				this.turn = null;
+				this.predecessors = null;
 			}
-			waited(position, refusal);
+			waited(position, error);
 		});
 	}
 
-	private void waited(Hold position, @Nullable Throwable refusal) {
+	private void waited(OwnedKey position, @Nullable Throwable error) {
 		if (this.outcome.isDone()) {
 			leave(position);
 		}
 		else if (!position.isHeld()) {
 			restart(position);
 		}
-		else if (refusal != null) {
-			retry(refusal, () -> await(position));
+		else if (error != null) {
+			retry(error, () -> await(position));
 		}
 		else {
 			verify(position);
@@ -362,10 +365,10 @@ final class Contender {
 	}
 
 	/** The lease may have expired while waiting, and the own key with it. */
-	private void verify(Hold position) {
-		Responses.onDone(this.client.txnAsync(position.check()), (found, refusal) -> {
+	private void verify(OwnedKey position) {
+		RequestTimeout.onDone(this.client.txnAsync(position.check()), (found, error) -> {
 			if (found == null) {
-				retry(refusal, () -> await(position));
+				retry(error, () -> await(position));
 			}
 			else if (found.getSucceeded()) {
 				grant(position);
@@ -376,7 +379,7 @@ final class Contender {
 		});
 	}
 
-	private void grant(Hold position) {
+	private void grant(OwnedKey position) {
 		if (!position.isHeld()) {
 			restart(position);
 			return;
@@ -391,14 +394,14 @@ final class Contender {
 	}
 
 	/** Also reports the end if the key was lost before the outcome was complete. */
-	private void leave(Hold position) {
+	private void leave(OwnedKey position) {
 		position.close();
 		if (position.isLost()) {
 			ended();
 		}
 	}
 
-	private void restart(Hold lost) {
+	private void restart(OwnedKey lost) {
 		lost.lose();
 		attempt();
 	}
@@ -407,14 +410,14 @@ final class Contender {
 	 * Repeats a step after a delay. If that is useless, the step runs immediately to
 	 * clean up.
 	 */
-	private void retry(@Nullable Throwable refusal, Runnable step) {
-		RuntimeException cause = CallFailures.unwrap((refusal != null) ? refusal : new CancellationException());
-		boolean useless;
+	private void retry(@Nullable Throwable error, Runnable step) {
+		RuntimeException cause = CallFailures.unwrap((error != null) ? error : new CancellationException());
+		boolean permanent;
 		synchronized (this) {
 			this.failure = cause;
-			useless = this.late || this.client.isClosed() || !CallFailures.isPassing(cause);
+			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause);
 		}
-		if (useless) {
+		if (permanent) {
 			this.outcome.completeExceptionally(cause);
 			step.run();
 		}

@@ -60,7 +60,7 @@ final class DeliveredKeys {
 		this.revisions.keySet()
 			.stream()
 			.sorted(ByteString.unsignedLexicographicalComparator())
-			.forEach((key) -> events.add(KvEvent.gone(key, read.revision())));
+			.forEach((key) -> events.add(KvEvent.deleted(key, read.revision())));
 		events.addAll(puts);
 		this.revisions.clear();
 		add(puts);

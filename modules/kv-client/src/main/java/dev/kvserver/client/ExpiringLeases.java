@@ -12,10 +12,10 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 
 /**
@@ -35,14 +35,14 @@ final class ExpiringLeases {
 
 	private final KvStore store;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	private final Clock clock;
 
 	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
 	private final Map<Instant, Shared> open = new LinkedHashMap<>();
 
-	ExpiringLeases(KvStore store, Responses responses, Clock clock) {
+	ExpiringLeases(KvStore store, RequestTimeout responses, Clock clock) {
 		this.store = store;
 		this.responses = responses;
 		this.clock = clock;
@@ -73,7 +73,7 @@ final class ExpiringLeases {
 			Shared lease = take(deadline);
 			used.put(deadline, lease);
 			// An interrupt must not cancel the grant for other threads.
-			return Responses.await(lease.id.copy());
+			return RequestTimeout.await(lease.id.copy());
 		};
 		try {
 			return write.apply(leases);
@@ -132,7 +132,8 @@ final class ExpiringLeases {
 				.toBuilder()
 				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
 				.build();
-			Responses.onDone(this.responses.withTimeout(Responses.cleanUp(() -> this.store.leaseGrant(request))),
+			RequestTimeout.onDone(
+					this.responses.withTimeout(RequestTimeout.detached(() -> this.store.leaseGrant(request))),
 					(response, failure) -> {
 						if (failure == null) {
 							result.complete(request.getID());

@@ -33,15 +33,15 @@ final class GrpcCalls {
 	/** Makes a member without a leader fail the call instead of letting it wait. */
 	static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-	private static final Duration RENEWAL_PATIENCE = Duration.ofSeconds(1);
+	private static final Duration RENEWAL_RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
 	private final Channel channel;
 
 	private final Duration timeout;
 
-	private final @Nullable Tokens tokens;
+	private final @Nullable AuthTokens tokens;
 
-	private final GrpcRenewals renewals;
+	private final GrpcKeepAlives renewals;
 
 	/**
 	 * Creates it without a request.
@@ -53,8 +53,8 @@ final class GrpcCalls {
 	GrpcCalls(Channel channel, Duration timeout, @Nullable String user, String password) {
 		this.channel = channel;
 		this.timeout = timeout;
-		this.tokens = (user != null) ? new Tokens(() -> login(user, password)) : null;
-		this.renewals = new GrpcRenewals(channel, timeout, RENEWAL_PATIENCE, this.tokens);
+		this.tokens = (user != null) ? new AuthTokens(() -> login(user, password)) : null;
+		this.renewals = new GrpcKeepAlives(channel, timeout, RENEWAL_RESPONSE_TIMEOUT, this.tokens);
 	}
 
 	private GrpcCalls(GrpcCalls calls, Channel channel) {
@@ -80,27 +80,27 @@ final class GrpcCalls {
 
 	private CompletableFuture<String> login(String user, String password) {
 		AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
-		return send(AuthGrpc.getAuthenticateMethod(), request, deadline(this.timeout), Tokens.NONE)
+		return send(AuthGrpc.getAuthenticateMethod(), request, deadline(this.timeout), AuthTokens.NONE)
 			.thenApply(AuthenticateResponse::getToken);
 	}
 
 	<Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration limit) {
-		Tokens needed = this.tokens;
+		AuthTokens needed = this.tokens;
 		Deadline deadline = deadline(limit);
 		if (needed == null) {
-			return send(method, request, deadline, Tokens.NONE);
+			return send(method, request, deadline, AuthTokens.NONE);
 		}
 		CompletableFuture<R> response = needed.get().thenCompose((token) -> {
 			CompletableFuture<R> first = send(method, request, deadline, token);
 			return first.exceptionallyCompose((failure) -> {
-				if (!CallFailures.isAboutToken(CallFailures.unwrap(failure))) {
+				if (!CallFailures.isTokenRejection(CallFailures.unwrap(failure))) {
 					return CompletableFuture.failedFuture(CallFailures.unwrap(failure));
 				}
 				needed.rejected(token);
 				return needed.get().thenCompose((renewed) -> send(method, request, deadline, renewed));
 			});
 		});
-		return new Responses(limit, false).withTimeout(response);
+		return new RequestTimeout(limit, false).withTimeout(response);
 	}
 
 	CompletableFuture<LeaseKeepAliveResponse> renew(long lease) {

@@ -51,7 +51,7 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	private final ManagedChannel channel;
 
 	/** None if the channel was given. */
-	private final @Nullable Reconnection reconnection;
+	private final @Nullable Reconnector reconnector;
 
 	private final GrpcCalls calls;
 
@@ -61,22 +61,22 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 		this.channel = builder.channel();
 		this.timeout = builder.requestTimeout();
 		this.calls = new GrpcCalls(this.channel, this.timeout, builder.user(), builder.password());
-		this.reconnection = new Reconnection(this.channel, builder.firstBackoff(), builder.longestBackoff());
-		this.reconnection.start();
+		this.reconnector = new Reconnector(this.channel, builder.initialBackoff(), builder.maxBackoff());
+		this.reconnector.start();
 	}
 
 	private GrpcKvStore(ManagedChannel channel, Duration timeout) {
 		this.channel = channel;
 		this.timeout = timeout;
 		this.calls = new GrpcCalls(channel, timeout, null, "");
-		this.reconnection = null;
+		this.reconnector = null;
 	}
 
 	private GrpcKvStore(GrpcKvStore store, GrpcCalls calls) {
 		this.channel = store.channel;
 		this.timeout = store.timeout;
 		this.calls = calls;
-		this.reconnection = store.reconnection;
+		this.reconnector = store.reconnector;
 	}
 
 	/** A view of this store that sends the headers of a trace with its calls. */
@@ -170,20 +170,20 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	@Override
 	public @Nullable ByteString get(String key, Duration limit) {
 		RangeRequest request = RangeRequest.newBuilder().setKey(Keys.of(key)).build();
-		RangeResponse response = Responses.await(this.calls.call(KVGrpc.getRangeMethod(), request, limit));
+		RangeResponse response = RequestTimeout.await(this.calls.call(KVGrpc.getRangeMethod(), request, limit));
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
 
 	@Override
 	public long put(String key, ByteString value, Duration limit) {
 		PutRequest request = Requests.put(key, value, 0);
-		return Responses.await(this.calls.call(KVGrpc.getPutMethod(), request, limit)).getHeader().getRevision();
+		return RequestTimeout.await(this.calls.call(KVGrpc.getPutMethod(), request, limit)).getHeader().getRevision();
 	}
 
 	@Override
 	public boolean delete(String key, Duration limit) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(Keys.of(key)).build();
-		return Responses.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), request, limit)).getDeleted() > 0;
+		return RequestTimeout.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), request, limit)).getDeleted() > 0;
 	}
 
 	/**
@@ -191,8 +191,8 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		if (this.reconnection != null) {
-			this.reconnection.close();
+		if (this.reconnector != null) {
+			this.reconnector.close();
 		}
 		this.channel.shutdownNow();
 	}

@@ -39,9 +39,9 @@ public final class GrpcKvStoreBuilder {
 
 	private int maxAttempts = 3;
 
-	private Duration firstBackoff = Duration.ofMillis(100);
+	private Duration initialBackoff = Duration.ofMillis(100);
 
-	private Duration longestBackoff = Duration.ofSeconds(3);
+	private Duration maxBackoff = Duration.ofSeconds(3);
 
 	private String loadBalancing = "round_robin";
 
@@ -125,19 +125,19 @@ public final class GrpcKvStoreBuilder {
 	/**
 	 * The attempts of a read and the delays between them, which double each time. The
 	 * delays also apply to connection attempts.
-	 * @param attempts the maximum number of attempts, including the first one; from 1 to
-	 * 5
-	 * @param first the delay before the second attempt, at least 1 millisecond
-	 * @param longest the maximum delay, not less than {@code first}
+	 * @param attempts the maximum number of attempts, including the initial one; from 1
+	 * to 5
+	 * @param initial the delay before the second attempt, at least 1 millisecond
+	 * @param max the maximum delay, not less than {@code initial}
 	 * @return this builder
 	 */
-	public GrpcKvStoreBuilder retry(int attempts, Duration first, Duration longest) {
+	public GrpcKvStoreBuilder retry(int attempts, Duration initial, Duration max) {
 		if (attempts < 1 || attempts > 5) {
 			throw new IllegalArgumentException("attempts: " + attempts + " (expected: from 1 to 5)");
 		}
 		this.maxAttempts = attempts;
-		this.firstBackoff = atLeast("first backoff", first, Duration.ofMillis(1));
-		this.longestBackoff = atLeast("longest backoff", longest, first);
+		this.initialBackoff = atLeast("initial backoff", initial, Duration.ofMillis(1));
+		this.maxBackoff = atLeast("max backoff", max, initial);
 		return this;
 	}
 
@@ -199,9 +199,9 @@ public final class GrpcKvStoreBuilder {
 			throw new IllegalArgumentException("endpoints: http cannot be combined with TLS");
 		}
 		if (given != null) {
-			return (given instanceof TlsChannelCredentials tls) ? AnyHostCredentials.of(tls) : given;
+			return (given instanceof TlsChannelCredentials tls) ? GoCompatibleCredentials.of(tls) : given;
 		}
-		return secure ? AnyHostCredentials.of((TlsChannelCredentials) TlsChannelCredentials.create())
+		return secure ? GoCompatibleCredentials.of((TlsChannelCredentials) TlsChannelCredentials.create())
 				: InsecureChannelCredentials.create();
 	}
 
@@ -214,7 +214,7 @@ public final class GrpcKvStoreBuilder {
 			return Map.of();
 		}
 		Map<String, ?> retryPolicy = Map.of("maxAttempts", (double) this.maxAttempts, "initialBackoff",
-				seconds(this.firstBackoff), "maxBackoff", seconds(this.longestBackoff), "backoffMultiplier", 2.0,
+				seconds(this.initialBackoff), "maxBackoff", seconds(this.maxBackoff), "backoffMultiplier", 2.0,
 				"retryableStatusCodes", List.of("UNAVAILABLE", "UNKNOWN"));
 		List<Map<String, ?>> reads = List.of(Map.of("service", "etcdserverpb.KV", "method", "Range"));
 		return Map.of("methodConfig", List.of(Map.of("name", reads, "retryPolicy", retryPolicy)));
@@ -235,12 +235,12 @@ public final class GrpcKvStoreBuilder {
 		return this.requestTimeout;
 	}
 
-	Duration firstBackoff() {
-		return this.firstBackoff;
+	Duration initialBackoff() {
+		return this.initialBackoff;
 	}
 
-	Duration longestBackoff() {
-		return this.longestBackoff;
+	Duration maxBackoff() {
+		return this.maxBackoff;
 	}
 
 	@Nullable String user() {

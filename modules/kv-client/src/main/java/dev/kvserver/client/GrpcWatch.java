@@ -32,7 +32,7 @@ final class GrpcWatch implements KvStore.Watch {
 
 	private final Duration timeout;
 
-	private final @Nullable Tokens tokens;
+	private final @Nullable AuthTokens tokens;
 
 	/** Done when there is a response, or the watch has ended. */
 	private final CompletableFuture<?> responded = new CompletableFuture<>();
@@ -55,7 +55,7 @@ final class GrpcWatch implements KvStore.Watch {
 	 * @param tokens the source of tokens, {@code null} without a user
 	 */
 	GrpcWatch(Channel channel, WatchCreateRequest request, KvStore.WatchListener listener, Duration timeout,
-			@Nullable Tokens tokens) {
+			@Nullable AuthTokens tokens) {
 		this.channel = channel;
 		this.request = request;
 		this.listener = listener;
@@ -71,9 +71,9 @@ final class GrpcWatch implements KvStore.Watch {
 				fail(new KvTimeoutException("No response to a watch within " + this.timeout.toMillis() + " ms"));
 				return null;
 			});
-		Tokens needed = this.tokens;
+		AuthTokens needed = this.tokens;
 		if (needed == null) {
-			start(Tokens.NONE);
+			start(AuthTokens.NONE);
 			return;
 		}
 		needed.get().whenComplete((token, failure) -> {
@@ -195,8 +195,8 @@ final class GrpcWatch implements KvStore.Watch {
 		}
 
 		private void discardRejectedToken(RuntimeException cause) {
-			Tokens needed = GrpcWatch.this.tokens;
-			if (needed != null && CallFailures.isAboutToken(cause)) {
+			AuthTokens needed = GrpcWatch.this.tokens;
+			if (needed != null && CallFailures.isTokenRejection(cause)) {
 				needed.rejected(this.token);
 			}
 		}

@@ -21,7 +21,7 @@ final class InstanceJson {
 	private InstanceJson() {
 	}
 
-	static ByteString write(KvInstance instance) {
+	static ByteString write(KvServiceInstance instance) {
 		JsonObject metadata = new JsonObject();
 		instance.metadata().forEach(metadata::addProperty);
 		JsonObject value = new JsonObject();
@@ -32,7 +32,7 @@ final class InstanceJson {
 	}
 
 	/** Returns the instance, or {@code null} if the value is not valid. */
-	static @Nullable KvInstance read(String id, ByteString value) {
+	static @Nullable KvServiceInstance read(String id, ByteString value) {
 		JsonElement json;
 		try {
 			json = JsonParser.parseString(value.toStringUtf8());
@@ -44,7 +44,7 @@ final class InstanceJson {
 		if (!(address instanceof JsonPrimitive text) || text.getAsString().isEmpty() || id.isEmpty()) {
 			return null;
 		}
-		return new KvInstance(id, text.getAsString(), metadata(member(json.getAsJsonObject(), "Metadata")));
+		return new KvServiceInstance(id, text.getAsString(), metadata(member(json.getAsJsonObject(), "Metadata")));
 	}
 
 	/** Go ignores the case of names. */

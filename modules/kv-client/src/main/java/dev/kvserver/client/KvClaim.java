@@ -12,9 +12,9 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
  *
  * @param <T> the type of the item
  */
-public final class KvClaim<T> implements KvHold {
+public final class KvClaim<T> implements KvOwnership {
 
-	private final Hold hold;
+	private final OwnedKey ownership;
 
 	private final String id;
 
@@ -24,8 +24,8 @@ public final class KvClaim<T> implements KvHold {
 
 	private final RequestOp deletion;
 
-	KvClaim(Hold hold, String id, T value, long attempt, RequestOp deletion) {
-		this.hold = hold;
+	KvClaim(OwnedKey ownership, String id, T value, long attempt, RequestOp deletion) {
+		this.ownership = ownership;
 		this.id = id;
 		this.value = value;
 		this.attempt = attempt;
@@ -64,32 +64,32 @@ public final class KvClaim<T> implements KvHold {
 	 * and the item is either removed or returns
 	 */
 	public boolean acknowledge() {
-		return Responses.await(this.hold.releaseWith(List.of(this.deletion)));
+		return RequestTimeout.await(this.ownership.releaseWith(List.of(this.deletion)));
 	}
 
 	@Override
 	public String name() {
-		return this.hold.name();
+		return this.ownership.name();
 	}
 
 	@Override
 	public long token() {
-		return this.hold.token();
+		return this.ownership.token();
 	}
 
 	@Override
 	public boolean isHeld() {
-		return this.hold.isHeld();
+		return this.ownership.isHeld();
 	}
 
 	@Override
 	public Compare condition() {
-		return this.hold.condition();
+		return this.ownership.condition();
 	}
 
 	@Override
 	public void onLost(Runnable action) {
-		this.hold.onLost(action);
+		this.ownership.onLost(action);
 	}
 
 	/**
@@ -98,7 +98,7 @@ public final class KvClaim<T> implements KvHold {
 	 */
 	@Override
 	public void close() {
-		this.hold.close();
+		this.ownership.close();
 	}
 
 }

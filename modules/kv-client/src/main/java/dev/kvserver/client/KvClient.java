@@ -52,13 +52,13 @@ public final class KvClient implements AutoCloseable {
 
 	private final KvStore store;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	private final List<Runnable> onClose;
 
 	private final Set<ResumingWatch> watches;
 
-	private final Set<SupervisedLease> leases;
+	private final Set<KeepAliveLease> leases;
 
 	/** Run when the client is closed, before its leases are revoked. */
 	private final Set<Supplier<CompletableFuture<?>>> closeActions;
@@ -100,17 +100,17 @@ public final class KvClient implements AutoCloseable {
 	 * @param responses applies the request timeout
 	 * @param timer the timer
 	 * @param listeners the executor of listeners
-	 * @param firstBackoff the delay before the first reconnect
-	 * @param longestBackoff the maximum delay
+	 * @param initialBackoff the delay before the first reconnect
+	 * @param maxBackoff the maximum delay
 	 * @param expiring the leases of values with a time to live
 	 * @param updates the updates that wait for others of the same key
 	 */
-	record Parts(KvStore store, Responses responses, KvTimer timer, Executor listeners, Duration firstBackoff,
-			Duration longestBackoff, ExpiringLeases expiring, UpdateQueues updates) {
+	record Parts(KvStore store, RequestTimeout responses, KvTimer timer, Executor listeners, Duration initialBackoff,
+			Duration maxBackoff, ExpiringLeases expiring, UpdateQueues updates) {
 
-		Parts(KvStore store, Responses responses, KvTimer timer, Executor listeners, Duration firstBackoff,
-				Duration longestBackoff) {
-			this(store, responses, timer, listeners, firstBackoff, longestBackoff,
+		Parts(KvStore store, RequestTimeout responses, KvTimer timer, Executor listeners, Duration initialBackoff,
+				Duration maxBackoff) {
+			this(store, responses, timer, listeners, initialBackoff, maxBackoff,
 					new ExpiringLeases(store, responses, timer), new UpdateQueues());
 		}
 
@@ -199,19 +199,19 @@ public final class KvClient implements AutoCloseable {
 	 * @throws KvConflictException if there were only conflicts
 	 */
 	public <R extends @Nullable Object> R atomically(Function<KvStm, R> function) {
-		return atomically(KvStm.PATIENCE, function);
+		return atomically(KvStm.DEFAULT_TIMEOUT, function);
 	}
 
 	/**
 	 * Runs a function like {@link #atomically(Function)}, with another limit.
 	 * @param <R> the type of the result
-	 * @param patience how long conflicts are retried; 0 for a single attempt
+	 * @param timeout how long conflicts are retried; 0 for a single attempt
 	 * @param function reads and writes through its argument, on the calling thread
 	 * @return the result of its last call, when the writes are durable
 	 * @throws KvConflictException if there were only conflicts
 	 */
-	public <R extends @Nullable Object> R atomically(Duration patience, Function<KvStm, R> function) {
-		return KvStm.run(this, patience, function);
+	public <R extends @Nullable Object> R atomically(Duration timeout, Function<KvStm, R> function) {
+		return KvStm.run(this, timeout, function);
 	}
 
 	/**
@@ -220,7 +220,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public @Nullable KvEntry get(String key) {
-		return Responses.await(getAsync(key));
+		return RequestTimeout.await(getAsync(key));
 	}
 
 	/**
@@ -241,7 +241,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the keys in their order
 	 */
 	public List<KvEntry> getAll(String prefix) {
-		return Responses.await(getAllAsync(prefix));
+		return RequestTimeout.await(getAllAsync(prefix));
 	}
 
 	/**
@@ -263,7 +263,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value) {
-		return Responses.await(putAsync(key, value));
+		return RequestTimeout.await(putAsync(key, value));
 	}
 
 	/**
@@ -284,7 +284,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value, KvLease lease) {
-		return Responses.await(putAsync(key, value, lease));
+		return RequestTimeout.await(putAsync(key, value, lease));
 	}
 
 	/**
@@ -320,7 +320,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key exists
 	 */
 	public long putIfAbsent(String key, ByteString value) {
-		return Responses.await(putIfAbsentAsync(key, value));
+		return RequestTimeout.await(putIfAbsentAsync(key, value));
 	}
 
 	/**
@@ -353,7 +353,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key has another revision
 	 */
 	public long compareAndSet(String key, long modRevision, ByteString value) {
-		return Responses.await(compareAndSetAsync(key, modRevision, value));
+		return RequestTimeout.await(compareAndSetAsync(key, modRevision, value));
 	}
 
 	/**
@@ -379,7 +379,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether it existed
 	 */
 	public boolean delete(String key) {
-		return Responses.await(deleteAsync(key));
+		return RequestTimeout.await(deleteAsync(key));
 	}
 
 	/**
@@ -397,7 +397,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the number of deleted keys
 	 */
 	public long deleteAll(String prefix) {
-		return Responses.await(deleteAllAsync(prefix));
+		return RequestTimeout.await(deleteAllAsync(prefix));
 	}
 
 	/**
@@ -424,7 +424,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public TxnResponse txn(TxnRequest request) {
-		return Responses.await(txnAsync(request));
+		return RequestTimeout.await(txnAsync(request));
 	}
 
 	/**
@@ -438,7 +438,8 @@ public final class KvClient implements AutoCloseable {
 
 	/**
 	 * Runs a transaction that sets a key with a time to live, as {@link KvValues} does.
-	 * {@link dev.kvserver.api.DeadlineLeases#deadline} tells readers when it expires.
+	 * {@link dev.kvserver.api.internal.DeadlineLeases#deadline} tells readers when it
+	 * expires.
 	 * @param timeToLive above 0, up to 100 years
 	 * @param request gets the id of a lease that other keys share, and returns etcd's
 	 * request. It must not block, and is called again if the lease was revoked
@@ -503,7 +504,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the lease
 	 */
 	public KvLease lease(Duration timeToLive, KvLeaseListener listener) {
-		return Responses.await(leaseAsync(timeToLive, listener));
+		return RequestTimeout.await(leaseAsync(timeToLive, listener));
 	}
 
 	/**
@@ -527,7 +528,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	private KvLease keep(LeaseGrantResponse granted, long sent, KvLeaseListener listener) {
-		SupervisedLease lease = new SupervisedLease(this.parts, listener, granted, sent, this.leases::remove);
+		KeepAliveLease lease = new KeepAliveLease(this.parts, listener, granted, sent, this.leases::remove);
 		this.leases.add(lease);
 		lease.start();
 		if (isClosed()) {
@@ -543,8 +544,8 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	/** Begins to wait for a lock or a leadership. The future ends the span, if any. */
-	CompletableFuture<KvHold> beginWait(String name, boolean leadership) {
-		TracedFuture<KvHold> traced = (this.tracing != null)
+	CompletableFuture<KvOwnership> beginWait(String name, boolean leadership) {
+		TracedFuture<KvOwnership> traced = (this.tracing != null)
 				? this.tracing.start((tracer) -> tracer.lock(name, leadership)) : null;
 		return (traced != null) ? traced : new CompletableFuture<>();
 	}
@@ -556,7 +557,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	RangeResponse range(RangeRequest request) {
-		return Responses.await(this.responses.withTimeout(this.store.range(request)));
+		return RequestTimeout.await(this.responses.withTimeout(this.store.range(request)));
 	}
 
 	/** Returns the only key of a response, unless there is none or it has expired. */
@@ -601,7 +602,7 @@ public final class KvClient implements AutoCloseable {
 		// request.
 		awaitAll(this.closeActions.stream().map(Supplier::get), Long.MAX_VALUE);
 		this.watches.forEach(ResumingWatch::close);
-		awaitAll(this.leases.stream().map(SupervisedLease::release),
+		awaitAll(this.leases.stream().map(KeepAliveLease::release),
 				TimeUnit.NANOSECONDS.convert(this.responses.timeout()));
 		this.onClose.forEach(Runnable::run);
 	}

@@ -22,9 +22,9 @@ public final class KvClientBuilder {
 
 	private Duration requestTimeout = Duration.ofSeconds(5);
 
-	private Duration firstBackoff = Duration.ofMillis(100);
+	private Duration initialBackoff = Duration.ofMillis(100);
 
-	private Duration longestBackoff = Duration.ofSeconds(3);
+	private Duration maxBackoff = Duration.ofSeconds(3);
 
 	private @Nullable Executor executor;
 
@@ -81,15 +81,15 @@ public final class KvClientBuilder {
 
 	/**
 	 * The delays between the attempts of a watch to reconnect, which double each time.
-	 * @param first the first delay, above 0; 100 milliseconds by default
-	 * @param longest the maximum delay, not less than {@code first}; 3 seconds by default
+	 * @param initial the initial delay, above 0; 100 milliseconds by default
+	 * @param max the maximum delay, not less than {@code initial}; 3 seconds by default
 	 * @return this builder
 	 */
-	public KvClientBuilder backoff(Duration first, Duration longest) {
-		this.firstBackoff = positive("first", first);
-		this.longestBackoff = positive("longest", longest);
-		if (longest.compareTo(first) < 0) {
-			throw new IllegalArgumentException("longest: " + longest + " (expected: not less than " + first + ")");
+	public KvClientBuilder backoff(Duration initial, Duration max) {
+		this.initialBackoff = positive("initial", initial);
+		this.maxBackoff = positive("max", max);
+		if (max.compareTo(initial) < 0) {
+			throw new IllegalArgumentException("max: " + max + " (expected: not less than " + initial + ")");
 		}
 		return this;
 	}
@@ -158,18 +158,18 @@ public final class KvClientBuilder {
 			actions.add(own::shutdown);
 			threads = own;
 		}
-		ListenerExecutor listeners = new ListenerExecutor(threads, time, this.firstBackoff, this.longestBackoff);
+		ListenerExecutor listeners = new ListenerExecutor(threads, time, this.initialBackoff, this.maxBackoff);
 		actions.add(0, listeners::close);
 		actions.addAll(this.onClose);
 		CompletableFuture<Boolean> started = this.start.toCompletableFuture().handle((result, failure) -> true);
 		KvStore target = started.isDone() ? this.store : new DelayedKvStore(this.store, started);
-		Responses responses = new Responses(this.requestTimeout, this.store instanceof GrpcKvStore, started);
+		RequestTimeout responses = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
 				? new ClientTracing(this.tracer, target, this.namespace, true, null) : null;
 		KvStore background = (tracing != null) ? new TracedKvStore(tracing.background())
 				: NamespacedKvStore.of(target, this.namespace);
 		return new KvClient(
-				new KvClient.Parts(background, responses, time, listeners, this.firstBackoff, this.longestBackoff),
+				new KvClient.Parts(background, responses, time, listeners, this.initialBackoff, this.maxBackoff),
 				tracing, actions);
 	}
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.coordination.QueueKeys;
-import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -77,7 +77,7 @@ public final class KvCounter {
 		this.client = client;
 		this.timer = client.timer();
 		this.key = Keys.of(key);
-		this.reservationPrefix = QueueKeys.prefix(Keys.after(this.key));
+		this.reservationPrefix = LockKeys.prefix(Keys.after(this.key));
 		this.reservation = this.reservationPrefix.concat(Keys.of("next"));
 		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(client.requestTimeout());
 	}
@@ -111,7 +111,7 @@ public final class KvCounter {
 	 * outcome is unknown, the number is added once or not at all
 	 */
 	public long addAndGet(long delta) {
-		return Responses.await(addAndGetAsync(delta));
+		return RequestTimeout.await(addAndGetAsync(delta));
 	}
 
 	/**
@@ -139,8 +139,8 @@ public final class KvCounter {
 	 * @param blockSize how many numbers one write reserves, above 0
 	 * @return the source
 	 */
-	public KvIds ids(int blockSize) {
-		return new KvIds(this, blockSize);
+	public KvIdGenerator idGenerator(int blockSize) {
+		return new KvIdGenerator(this, blockSize);
 	}
 
 	private void write() {
@@ -150,7 +150,7 @@ public final class KvCounter {
 			batch = this.waiting.stream().filter((addition) -> !addition.result().isDone()).toList();
 			this.waiting.clear();
 			if (batch.isEmpty()) {
-				unused = forgetConflicts();
+				unused = resetConflicts();
 				this.busy = false;
 			}
 		}
@@ -158,15 +158,15 @@ public final class KvCounter {
 			revoke(unused);
 			return;
 		}
-		Responses.onDone(send(batch), (response, failure) -> {
+		RequestTimeout.onDone(send(batch), (response, failure) -> {
 			if (response == null) {
-				refused(batch, CallFailures.unwrap(requireNonNull(failure)));
+				onFailure(batch, CallFailures.unwrap(requireNonNull(failure)));
 			}
 			else if (response.getSucceeded()) {
-				won(batch);
+				onCommitted(batch);
 			}
 			else {
-				lost(batch, response);
+				onConflict(batch, response);
 			}
 		});
 	}
@@ -177,7 +177,7 @@ public final class KvCounter {
 			return CompletableFuture.failedFuture(new IllegalStateException("The client is closed"));
 		}
 		boolean exists = this.known.getVersion() > 0;
-		Compare absent = QueueKeys.createdAt(this.key, 0);
+		Compare absent = LockKeys.createdAt(this.key, 0);
 		Compare unchanged = absent.toBuilder()
 			.setTarget(Compare.CompareTarget.VALUE)
 			.setValue(this.known.getValue())
@@ -186,21 +186,20 @@ public final class KvCounter {
 		TxnRequest.Builder txn = TxnRequest.newBuilder()
 			.addCompare(exists ? unchanged : absent)
 			.addSuccess(RequestOp.newBuilder().setRequestPut(put));
-		Compare unreserved = QueueKeys.createdAt(this.reservation, 0);
+		Compare unreserved = LockKeys.createdAt(this.reservation, 0);
 		if (this.reserved) {
-			txn.addSuccess(QueueKeys.delete(this.reservation));
+			txn.addSuccess(LockKeys.delete(this.reservation));
 		}
 		else {
 			txn.addCompare(unreserved);
 		}
 		if (this.lease != 0) {
-			RequestOp reserve = QueueKeys.put(this.reservation, ByteString.EMPTY, this.lease);
+			RequestOp reserve = LockKeys.put(this.reservation, ByteString.EMPTY, this.lease);
 			txn.addFailure(RequestOp.newBuilder()
 				.setRequestTxn(TxnRequest.newBuilder().addCompare(unreserved).addSuccess(reserve)));
 		}
-		txn.addFailure(QueueKeys.get(QueueKeys.one(this.reservation)))
-			.addFailure(QueueKeys.get(QueueKeys.one(this.key)));
-		return Responses.cleanUp(() -> this.client.background().txnAsync(txn.build()));
+		txn.addFailure(LockKeys.get(LockKeys.one(this.reservation))).addFailure(LockKeys.get(LockKeys.one(this.key)));
+		return RequestTimeout.detached(() -> this.client.background().txnAsync(txn.build()));
 	}
 
 	private ByteString sum(List<Addition> batch) {
@@ -212,10 +211,10 @@ public final class KvCounter {
 	}
 
 	/** The next write starts first, since dependent stages may wait for it. */
-	private void won(List<Addition> batch) {
+	private void onCommitted(List<Addition> batch) {
 		long value = parse(this.known);
 		this.known = KeyValue.newBuilder().setValue(sum(batch)).setVersion(1).build();
-		revoke(forgetConflicts());
+		revoke(resetConflicts());
 		write();
 		for (Addition addition : batch) {
 			if (addition.fits(value)) {
@@ -233,14 +232,14 @@ public final class KvCounter {
 			.formatted(this.key.toStringUtf8(), value, delta), null);
 	}
 
-	private void lost(List<Addition> batch, TxnResponse response) {
+	private void onConflict(List<Addition> batch, TxnResponse response) {
 		KeyValue holder = found(response, response.getResponsesCount() - 2);
 		KeyValue current = found(response, response.getResponsesCount() - 1);
 		try {
 			parse(current);
 		}
 		catch (KvDecodeException ex) {
-			refused(batch, ex);
+			onFailure(batch, ex);
 			return;
 		}
 		this.known = current;
@@ -262,38 +261,40 @@ public final class KvCounter {
 	}
 
 	private CompletableFuture<?> awaitReservation(KeyValue holder) {
-		Turn turn = new Turn(this.client.parts().store(), this.reservationPrefix, holder.getCreateRevision() + 1);
-		return new Responses(RESERVATION_TIME_TO_LIVE, false).withTimeout(Responses.cleanUp(turn::await))
-			.whenComplete((nothing, failure) -> turn.giveUp(new CancellationException()));
+		PredecessorWait predecessors = new PredecessorWait(this.client.parts().store(), this.reservationPrefix,
+				holder.getCreateRevision() + 1);
+		return new RequestTimeout(RESERVATION_TIME_TO_LIVE, false)
+			.withTimeout(RequestTimeout.detached(predecessors::await))
+			.whenComplete((nothing, failure) -> predecessors.abort(new CancellationException()));
 	}
 
 	private CompletableFuture<?> grantLease() {
 		KvClient.Parts parts = this.client.parts();
 		return parts.responses()
-			.withTimeout(
-					Responses.cleanUp(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
+			.withTimeout(RequestTimeout
+				.detached(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
 			.thenAccept((granted) -> this.lease = granted.getID());
 	}
 
 	/** Writes again after a step, which may fail. The last write had no effect. */
 	private void repeat(List<Addition> batch, CompletableFuture<?> step) {
 		long now = this.timer.nanoTime();
-		int late = (int) batch.stream()
+		int expired = (int) batch.stream()
 			.takeWhile((addition) -> now - addition.sinceNanos() > this.timeoutNanos)
 			.count();
 		synchronized (this) {
-			this.waiting.addAll(0, batch.subList(late, batch.size()));
+			this.waiting.addAll(0, batch.subList(expired, batch.size()));
 		}
-		Responses.onDone(step, (result, failure) -> write());
-		for (Addition addition : batch.subList(0, late)) {
+		RequestTimeout.onDone(step, (result, failure) -> write());
+		for (Addition addition : batch.subList(0, expired)) {
 			addition.result()
 				.completeExceptionally(new KvConflictException("Nothing was added to the counter '"
 						+ this.key.toStringUtf8() + "', since others have changed it for the whole request timeout"));
 		}
 	}
 
-	private void refused(List<Addition> batch, RuntimeException failure) {
-		revoke(forgetConflicts());
+	private void onFailure(List<Addition> batch, RuntimeException failure) {
+		revoke(resetConflicts());
 		if (CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
 			repeat(batch, CompletableFuture.completedFuture(null));
 			return;
@@ -303,7 +304,7 @@ public final class KvCounter {
 	}
 
 	/** Returns the lease that is no longer needed, or 0. */
-	private long forgetConflicts() {
+	private long resetConflicts() {
 		long unused = this.lease;
 		this.lease = 0;
 		this.reserved = false;
@@ -315,7 +316,7 @@ public final class KvCounter {
 	private void revoke(long unused) {
 		if (unused != 0) {
 			LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(unused).build();
-			Responses.cleanUp(() -> this.client.parts().store().leaseRevoke(request));
+			RequestTimeout.detached(() -> this.client.parts().store().leaseRevoke(request));
 		}
 	}
 

@@ -10,7 +10,7 @@ import java.util.Map;
 public final class KvCounters {
 
 	/** The cache size. Evicted counters still work; a new one costs one more request. */
-	private static final int REMEMBERED_MAX = 10_000;
+	private static final int CACHED_MAX = 10_000;
 
 	private final KvClient client;
 
@@ -38,7 +38,7 @@ public final class KvCounters {
 	public synchronized KvCounter counter(String name) {
 		KvCounter counter = this.counters.computeIfAbsent(Keys.checkName(name),
 				(any) -> new KvCounter(this.client, this.prefix + name));
-		if (this.counters.size() > REMEMBERED_MAX) {
+		if (this.counters.size() > CACHED_MAX) {
 			this.counters.remove(this.counters.keySet().iterator().next());
 		}
 		return counter;

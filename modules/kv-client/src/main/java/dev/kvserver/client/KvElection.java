@@ -29,7 +29,7 @@ public final class KvElection implements AutoCloseable {
 
 	private final KvClient client;
 
-	private final Target target;
+	private final LockSpec spec;
 
 	private final Duration timeToLive;
 
@@ -37,17 +37,17 @@ public final class KvElection implements AutoCloseable {
 
 	private final KvElectionListener listener;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
 	private final SerialExecutor events;
 
 	private final Supplier<CompletableFuture<?>> onClientClose = this::end;
 
 	/** Replaced when the server has rejected its watch. */
-	private volatile KvCache candidates;
+	private volatile KvMirror candidates;
 
 	/** Written with the lock of this. */
-	private volatile @Nullable Hold leadership;
+	private volatile @Nullable OwnedKey leadership;
 
 	/** {@code null} while this candidate leads. Guarded by this. */
 	private @Nullable Contender contender;
@@ -64,17 +64,17 @@ public final class KvElection implements AutoCloseable {
 	/** When the last leadership began, by the timer's clock. Guarded by this. */
 	private long grantedNanos;
 
-	private KvElection(KvClient client, Target target, Duration timeToLive, Duration handOverTimeout,
+	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
 		this.client = client.background();
-		this.target = target;
+		this.spec = spec;
 		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
 		this.listener = listener;
-		this.sessions = new Sessions(client, timeToLive, 0);
-		this.backoff = new Backoff(client.parts().firstBackoff(), timeToLive, client.parts().timer().nanoTime());
+		this.sessions = new SessionPool(client, timeToLive, 0);
+		this.backoff = new Backoff(client.parts().initialBackoff(), timeToLive, client.parts().timer().nanoTime());
 		this.events = new SerialExecutor(client.parts().listeners());
-		this.candidates = KvCache.open(this.client, target.key() + "/", new Observer());
+		this.candidates = KvMirror.open(this.client, spec.key() + "/", new Observer());
 	}
 
 	/**
@@ -104,9 +104,9 @@ public final class KvElection implements AutoCloseable {
 	 */
 	public static KvElection join(KvClient client, String name, String identity, Duration timeToLive,
 			Duration handOverTimeout, KvElectionListener listener) {
-		Target target = new Target(Target.Kind.ELECTION, Keys.checkName(name), name, ByteString.copyFromUtf8(identity),
-				1);
-		KvElection election = new KvElection(client, target, timeToLive, handOverTimeout, listener);
+		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, Keys.checkName(name), name,
+				ByteString.copyFromUtf8(identity), 1);
+		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
 		election.start(client);
 		return election;
 	}
@@ -119,7 +119,7 @@ public final class KvElection implements AutoCloseable {
 
 	private synchronized void observeAgain() {
 		if (!this.closed) {
-			this.candidates = KvCache.open(this.client, this.target.key() + "/", new Observer());
+			this.candidates = KvMirror.open(this.client, this.spec.key() + "/", new Observer());
 		}
 	}
 
@@ -133,14 +133,14 @@ public final class KvElection implements AutoCloseable {
 			if (this.closed) {
 				return;
 			}
-			next = new Contender(caller, this.sessions, this.target, true, this::ended);
+			next = new Contender(caller, this.sessions, this.spec, true, this::ended);
 			this.contender = next;
 		}
-		Responses.onDone(next.outcome(), (won, failure) -> decided((Hold) won, failure));
+		RequestTimeout.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
 		next.start();
 	}
 
-	private void decided(@Nullable Hold won, @Nullable Throwable failure) {
+	private void decided(@Nullable OwnedKey won, @Nullable Throwable failure) {
 		if (won == null) {
 			retry(failure);
 			return;
@@ -158,21 +158,21 @@ public final class KvElection implements AutoCloseable {
 		won.onLost(() -> lost(won));
 	}
 
-	private void granted(Hold won) {
+	private void granted(OwnedKey won) {
 		try {
 			this.listener.onGranted(won);
 		}
 		catch (Throwable ex) {
-			logger.error("The leader of '{}' has failed to start its work, and steps down", this.target.name(), ex);
-			giveUp(won);
+			logger.error("The leader of '{}' has failed to start its work, and steps down", this.spec.name(), ex);
+			stepDownAfterFailure(won);
 		}
 	}
 
-	/** The application may have closed the leadership like any other hold. */
+	/** The application may have closed the leadership like any other ownership. */
 	private void ended(Contender ended) {
-		Hold hold = ended.hold();
-		if (hold != null && hold.isClosed()) {
-			giveUp(hold);
+		OwnedKey ownership = ended.ownership();
+		if (ownership != null && ownership.isClosed()) {
+			stepDownAfterFailure(ownership);
 		}
 	}
 
@@ -183,23 +183,26 @@ public final class KvElection implements AutoCloseable {
 				return;
 			}
 		}
-		logger.warn("The server rejects the candidate for '{}'. It is retried", this.target.name(), failure);
-		this.client.parts().timer().schedule(this::campaign, this.client.parts().longestBackoff());
+		logger.warn("The server rejects the candidate for '{}'. It is retried", this.spec.name(), failure);
+		this.client.parts().timer().schedule(this::campaign, this.client.parts().maxBackoff());
 	}
 
-	/** Does not block, since other actions for the loss of the hold must not wait. */
-	private void lost(Hold hold) {
-		if (end(hold)) {
-			this.events.execute(() -> this.listener.onRevoked(hold));
+	/**
+	 * Does not block, since other actions for the loss of the ownership must not wait.
+	 */
+	private void lost(OwnedKey ownership) {
+		if (end(ownership)) {
+			this.events.execute(() -> this.listener.onRevoked(ownership));
 			this.events.execute(this::campaign);
 		}
 	}
 
 	/**
-	 * Ends the leadership of a hold; returns whether this candidate was leading with it.
+	 * Ends the leadership of an ownership; returns whether this candidate was leading
+	 * with it.
 	 */
-	private synchronized boolean end(Hold hold) {
-		boolean led = this.leadership == hold;
+	private synchronized boolean end(OwnedKey ownership) {
+		boolean led = this.leadership == ownership;
 		if (led) {
 			this.leadership = null;
 		}
@@ -207,11 +210,11 @@ public final class KvElection implements AutoCloseable {
 	}
 
 	/** Waits for the end of the leader's work, then releases the leadership. */
-	private CompletableFuture<?> handOver(Hold hold) {
+	private CompletableFuture<?> handOver(OwnedKey ownership) {
 		CompletableFuture<Boolean> workEnded = new CompletableFuture<>();
 		this.events.execute(() -> {
 			try {
-				this.listener.onRevoked(hold);
+				this.listener.onRevoked(ownership);
 			}
 			finally {
 				workEnded.complete(true);
@@ -222,9 +225,9 @@ public final class KvElection implements AutoCloseable {
 			cancel.run();
 			if (!inTime) {
 				logger.warn("The leadership of '{}' is released although its work has not ended within {}",
-						this.target.name(), this.handOverTimeout);
+						this.spec.name(), this.handOverTimeout);
 			}
-			return hold.release();
+			return ownership.release();
 		});
 	}
 
@@ -233,8 +236,8 @@ public final class KvElection implements AutoCloseable {
 	 * @return the leadership, or {@code null} if this candidate does not lead, or may
 	 * have lost the leadership
 	 */
-	public @Nullable KvHold leadership() {
-		Hold current = this.leadership;
+	public @Nullable KvOwnership leadership() {
+		OwnedKey current = this.leadership;
 		return (current != null && current.isHeld()) ? current : null;
 	}
 
@@ -268,7 +271,7 @@ public final class KvElection implements AutoCloseable {
 	public CompletableFuture<Void> stepDown() {
 		CompletableFuture<?> given;
 		synchronized (this) {
-			Hold led = this.leadership;
+			OwnedKey led = this.leadership;
 			if (led == null) {
 				return CompletableFuture.completedFuture(null);
 			}
@@ -283,12 +286,12 @@ public final class KvElection implements AutoCloseable {
 	 * work keeps failing. Does not block.
 	 * @param failed the leadership; nothing happens if it has already ended
 	 */
-	public void giveUp(KvHold failed) {
+	public void stepDownAfterFailure(KvOwnership failed) {
 		KvTimer timer = this.client.parts().timer();
 		CompletableFuture<?> given;
 		Duration delay;
 		synchronized (this) {
-			Hold led = this.leadership;
+			OwnedKey led = this.leadership;
 			if (led == null || !led.equals(failed)) {
 				return;
 			}
@@ -298,11 +301,11 @@ public final class KvElection implements AutoCloseable {
 			delay = this.backoff.next();
 			given = release(led);
 		}
-		Responses.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
+		RequestTimeout.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
 	}
 
 	/** Guarded by this. */
-	private CompletableFuture<?> release(Hold led) {
+	private CompletableFuture<?> release(OwnedKey led) {
 		this.leadership = null;
 		this.contender = null;
 		this.handedOver = handOver(led);
@@ -337,7 +340,7 @@ public final class KvElection implements AutoCloseable {
 		CompletableFuture<?> given;
 		synchronized (this) {
 			this.closed = true;
-			Hold led = this.leadership;
+			OwnedKey led = this.leadership;
 			given = (led != null) ? release(led) : this.handedOver;
 			if (this.contender != null) {
 				this.contender.leave();
@@ -360,7 +363,7 @@ public final class KvElection implements AutoCloseable {
 		public void onFailed(RuntimeException cause) {
 			KvElection.this.client.parts()
 				.timer()
-				.schedule(KvElection.this::observeAgain, KvElection.this.client.parts().longestBackoff());
+				.schedule(KvElection.this::observeAgain, KvElection.this.client.parts().maxBackoff());
 		}
 
 	}

@@ -11,20 +11,20 @@ public interface KvElectionListener {
 
 	/**
 	 * Called when the candidate has become the leader. If it throws anything, the
-	 * candidate {@link KvElection#giveUp gives up} the leadership.
+	 * candidate {@link KvElection#stepDownAfterFailure gives up} the leadership.
 	 * @param leadership the leadership; its token is greater than those of all previous
 	 * leaders
 	 */
-	void onGranted(KvHold leadership);
+	void onGranted(KvOwnership leadership);
 
 	/**
 	 * Called when the candidate has lost its leadership or is about to release it. Work
 	 * that needs a single leader must end. If the leadership is released,
-	 * {@link KvHold#isHeld()} is still {@code true}, and the next candidate leads after
-	 * this method has returned. If it was lost, another one may lead soon.
+	 * {@link KvOwnership#isHeld()} is still {@code true}, and the next candidate leads
+	 * after this method has returned. If it was lost, another one may lead soon.
 	 * @param leadership the leadership that was passed to {@link #onGranted}
 	 */
-	default void onRevoked(KvHold leadership) {
+	default void onRevoked(KvOwnership leadership) {
 	}
 
 }

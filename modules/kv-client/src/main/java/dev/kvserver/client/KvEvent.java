@@ -35,7 +35,7 @@ public record KvEvent(Type type, KvEntry entry, @Nullable KvEntry previous) {
 	}
 
 	/** A key that was deleted, at the latest at a revision. */
-	static KvEvent gone(ByteString key, long revision) {
+	static KvEvent deleted(ByteString key, long revision) {
 		return new KvEvent(Type.DELETE, new KvEntry(key, ByteString.EMPTY, 0, revision, 0, 0), null);
 	}
 

@@ -42,7 +42,7 @@ public final class KvLocks implements AutoCloseable {
 
 	private final String prefix;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
 	private final KvLockListener listener;
 
@@ -78,7 +78,7 @@ public final class KvLocks implements AutoCloseable {
 		this.listener = listener;
 		this.client = client;
 		this.prefix = prefix;
-		this.sessions = new Sessions(client, timeToLive, IDLE_LEASES_MAX);
+		this.sessions = new SessionPool(client, timeToLive, IDLE_LEASES_MAX);
 		this.owners = new LockOwners(client.parts().timer());
 		client.closeActions().add(this.closeAction);
 	}
@@ -90,7 +90,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
 	 * then
 	 */
-	public KvHold acquire(String name) throws InterruptedException {
+	public KvOwnership acquire(String name) throws InterruptedException {
 		return acquire(lockOf(name));
 	}
 
@@ -100,7 +100,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock; close it to release it. Fails if the server returns an error, or
 	 * if the client is closed
 	 */
-	public CompletableFuture<KvHold> acquireAsync(String name) {
+	public CompletableFuture<KvOwnership> acquireAsync(String name) {
 		return acquireAsync(lockOf(name));
 	}
 
@@ -110,7 +110,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock, or {@code null} if it is held or requested by another holder
 	 * @throws RuntimeException if the server cannot be reached, or returns an error
 	 */
-	public @Nullable KvHold tryAcquire(String name) {
+	public @Nullable KvOwnership tryAcquire(String name) {
 		return tryAcquire(lockOf(name));
 	}
 
@@ -125,7 +125,7 @@ public final class KvLocks implements AutoCloseable {
 	 * @throws RuntimeException if the server cannot be reached in time, or returns an
 	 * error
 	 */
-	public @Nullable KvHold tryAcquire(String name, Duration wait) throws InterruptedException {
+	public @Nullable KvOwnership tryAcquire(String name, Duration wait) throws InterruptedException {
 		return tryAcquire(lockOf(name), wait);
 	}
 
@@ -139,7 +139,7 @@ public final class KvLocks implements AutoCloseable {
 		if (permits < 1) {
 			throw new IllegalArgumentException("permits: " + permits + " (expected: above 0)");
 		}
-		return new KvSemaphore(this, target(Target.Kind.PERMIT, name, Integer.toString(permits), permits));
+		return new KvSemaphore(this, spec(LockSpec.Kind.PERMIT, name, Integer.toString(permits), permits));
 	}
 
 	/**
@@ -148,32 +148,32 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock; objects with the same name are the same lock
 	 */
 	public KvReadWriteLock readWriteLock(String name) {
-		return new KvReadWriteLock(this, target(Target.Kind.READ, name, "", 1), target(Target.Kind.WRITE, name, "", 1));
+		return new KvReadWriteLock(this, spec(LockSpec.Kind.READ, name, "", 1), spec(LockSpec.Kind.WRITE, name, "", 1));
 	}
 
-	private Target lockOf(String name) {
-		return target(Target.Kind.LOCK, name, "", 1);
+	private LockSpec lockOf(String name) {
+		return spec(LockSpec.Kind.LOCK, name, "", 1);
 	}
 
-	private Target target(Target.Kind kind, String name, String value, int permits) {
-		return new Target(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
+	private LockSpec spec(LockSpec.Kind kind, String name, String value, int permits) {
+		return new LockSpec(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
 	}
 
-	KvHold acquire(Target target) throws InterruptedException {
-		return requireNonNull(await(join(target, true)));
+	KvOwnership acquire(LockSpec spec) throws InterruptedException {
+		return requireNonNull(await(join(spec, true)));
 	}
 
-	CompletableFuture<KvHold> acquireAsync(Target target) {
-		return join(target, true).outcome();
+	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
+		return join(spec, true).outcome();
 	}
 
-	@Nullable KvHold tryAcquire(Target target) {
-		return joined(join(target, false));
+	@Nullable KvOwnership tryAcquire(LockSpec spec) {
+		return joined(join(spec, false));
 	}
 
-	@Nullable KvHold tryAcquire(Target target, Duration wait) throws InterruptedException {
+	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
 		boolean waits = !wait.isNegative() && !wait.isZero();
-		Contender contender = join(target, waits);
+		Contender contender = join(spec, waits);
 		Runnable cancel = waits ? this.client.parts().timer().schedule(contender::expire, wait) : () -> {
 		};
 		try {
@@ -186,9 +186,9 @@ public final class KvLocks implements AutoCloseable {
 
 	/**
 	 * The same lock as a {@link Lock} of Java. It belongs to a thread and is reentrant.
-	 * Use a {@link KvHold} instead if you need the fencing token, or notifications of a
-	 * loss. {@code lock()} and {@code unlock()} ignore interrupts, and keep the interrupt
-	 * flag. {@code unlock()} waits for the server. It throws an
+	 * Use a {@link KvOwnership} instead if you need the fencing token, or notifications
+	 * of a loss. {@code lock()} and {@code unlock()} ignore interrupts, and keep the
+	 * interrupt flag. {@code unlock()} waits for the server. It throws an
 	 * {@link IllegalMonitorStateException} if the thread does not hold the lock, and a
 	 * {@link java.util.ConcurrentModificationException} if the lock was lost. The latter
 	 * is also thrown if the thread acquires a lost lock once more. If the thread ends
@@ -197,17 +197,17 @@ public final class KvLocks implements AutoCloseable {
 	 * @return the lock; objects with the same name are the same lock
 	 */
 	public Lock lock(String name) {
-		return new KvLock(this, name, this.owners);
+		return new ThreadBoundLock(this, name, this.owners);
 	}
 
 	/**
 	 * The locks and permits that are held at the moment.
 	 * @return a copy, in no particular order
 	 */
-	public List<KvHold> holds() {
+	public List<KvOwnership> held() {
 		return contenders().stream()
-			.flatMap((contender) -> Stream.<KvHold>ofNullable(contender.hold()))
-			.filter(KvHold::isHeld)
+			.flatMap((contender) -> Stream.<KvOwnership>ofNullable(contender.ownership()))
+			.filter(KvOwnership::isHeld)
 			.toList();
 	}
 
@@ -242,21 +242,21 @@ public final class KvLocks implements AutoCloseable {
 		}
 	}
 
-	private Contender join(Target target, boolean waits) {
-		Contender contender = new Contender(this.client, this.sessions, target, waits, this::leave);
+	private Contender join(LockSpec spec, boolean waits) {
+		Contender contender = new Contender(this.client, this.sessions, spec, waits, this::leave);
 		observe(contender);
-		Responses.onDone(contender.admitted(), (nothing, never) -> startNext(target.name()));
+		RequestTimeout.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
 		boolean taken;
 		synchronized (this.queues) {
-			Deque<Contender> queue = this.queues.computeIfAbsent(target.name(), (any) -> new ArrayDeque<>());
-			taken = target.kind() == Target.Kind.LOCK && !queue.stream().allMatch(KvLocks::isLeaving);
+			Deque<Contender> queue = this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
+			taken = spec.kind() == LockSpec.Kind.LOCK && !queue.stream().allMatch(KvLocks::isReleasing);
 			queue.add(contender);
 		}
 		if (taken && !waits) {
 			contender.expire();
 		}
 		else {
-			startNext(target.name());
+			startNext(spec.name());
 		}
 		return contender;
 	}
@@ -272,7 +272,7 @@ public final class KvLocks implements AutoCloseable {
 			boolean first = true;
 			boolean waiting = false;
 			for (Contender contender : this.queues.getOrDefault(name, new ArrayDeque<>(0))) {
-				if (isLeaving(contender) || (!first && contender.target().kind() == Target.Kind.LOCK)) {
+				if (isReleasing(contender) || (!first && contender.spec().kind() == LockSpec.Kind.LOCK)) {
 					break;
 				}
 				if (!waiting || !contender.waits()) {
@@ -288,10 +288,10 @@ public final class KvLocks implements AutoCloseable {
 	private void observe(Contender contender) {
 		KvTimer timer = this.client.parts().timer();
 		long begin = timer.nanoTime();
-		Responses.onDone(contender.outcome(), (hold, refusal) -> {
-			if (hold != null) {
-				this.listener.onAcquired(hold.name(), Duration.ofNanos(timer.nanoTime() - begin));
-				hold.onLost(() -> this.listener.onLost(hold.name()));
+		RequestTimeout.onDone(contender.outcome(), (ownership, refusal) -> {
+			if (ownership != null) {
+				this.listener.onAcquired(ownership.name(), Duration.ofNanos(timer.nanoTime() - begin));
+				ownership.onLost(() -> this.listener.onLost(ownership.name()));
 			}
 		});
 	}
@@ -300,13 +300,13 @@ public final class KvLocks implements AutoCloseable {
 	 * Whether the request has ended, or its lock was closed, and only the server has not
 	 * responded yet.
 	 */
-	private static boolean isLeaving(Contender contender) {
-		Hold hold = contender.hold();
-		return contender.outcome().isDone() && (hold == null || hold.isClosed());
+	private static boolean isReleasing(Contender contender) {
+		OwnedKey ownership = contender.ownership();
+		return contender.outcome().isDone() && (ownership == null || ownership.isClosed());
 	}
 
 	private void leave(Contender contender) {
-		String name = contender.target().name();
+		String name = contender.spec().name();
 		synchronized (this.queues) {
 			Deque<Contender> queue = this.queues.get(name);
 			if (queue == null || !queue.remove(contender)) {
@@ -320,20 +320,20 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	/** Waits without reacting to interrupts. */
-	KvHold acquireUninterruptibly(String name) {
+	KvOwnership acquireUninterruptibly(String name) {
 		return requireNonNull(joined(join(lockOf(name), true)));
 	}
 
-	private static @Nullable KvHold joined(Contender contender) {
+	private static @Nullable KvOwnership joined(Contender contender) {
 		try {
 			return contender.outcome().join();
 		}
 		catch (CompletionException ex) {
-			return unlessRefused(ex);
+			return nullIfTimedOut(ex);
 		}
 	}
 
-	private static @Nullable KvHold await(Contender contender) throws InterruptedException {
+	private static @Nullable KvOwnership await(Contender contender) throws InterruptedException {
 		try {
 			return contender.outcome().get();
 		}
@@ -342,12 +342,12 @@ public final class KvLocks implements AutoCloseable {
 			throw ex;
 		}
 		catch (ExecutionException ex) {
-			return unlessRefused(ex);
+			return nullIfTimedOut(ex);
 		}
 	}
 
 	/** Returns {@code null} if the lock was not free, and throws any other failure. */
-	private static @Nullable KvHold unlessRefused(Exception ex) {
+	private static @Nullable KvOwnership nullIfTimedOut(Exception ex) {
 		if (ex.getCause() instanceof TimeoutException) {
 			return null;
 		}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the token for the next page, which is safe in URLs; {@code null} if this is
  * the last one
  */
-public record KvPage<T>(List<KvValue<T>> entries, @Nullable String next) {
+public record KvPage<T>(List<KvTypedEntry<T>> entries, @Nullable String next) {
 
 	/**
 	 * Copies the list.
@@ -27,7 +27,7 @@ public record KvPage<T>(List<KvValue<T>> entries, @Nullable String next) {
 	 * @throws KvDecodeException if one cannot be decoded
 	 */
 	public List<T> values() {
-		return this.entries.stream().map(KvValue::value).toList();
+		return this.entries.stream().map(KvTypedEntry::value).toList();
 	}
 
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,19 +44,19 @@ public final class KvQueue<T> {
 	private final QueueItems items;
 
 	/** The workers of all queues that wait for an item or hold a claim. */
-	private final Set<Taker> takers;
+	private final Set<QueueConsumer> consumers;
 
 	private final KvCodec<T> codec;
 
 	private final int attemptsMax;
 
-	/** The takers that have found no item, in order. */
-	private final Deque<Taker> idle = new ConcurrentLinkedDeque<>();
+	/** The consumers that have found no item, in order. */
+	private final Deque<QueueConsumer> idle = new ConcurrentLinkedDeque<>();
 
-	KvQueue(KvClient client, QueueItems items, Set<Taker> takers, KvCodec<T> codec, int attemptsMax) {
+	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, int attemptsMax) {
 		this.client = client;
 		this.items = items;
-		this.takers = takers;
+		this.consumers = consumers;
 		this.codec = codec;
 		this.attemptsMax = attemptsMax;
 	}
@@ -81,7 +81,7 @@ public final class KvQueue<T> {
 	 * see {@link #queued()}
 	 */
 	public KvClaim<T> take() throws InterruptedException {
-		return requireNonNull(claim(new Taker(this.client)));
+		return requireNonNull(claim(new QueueConsumer(this.client)));
 	}
 
 	/**
@@ -93,113 +93,116 @@ public final class KvQueue<T> {
 	 * @throws KvException if the server cannot be reached in time, or returns an error
 	 */
 	public @Nullable KvClaim<T> poll(Duration wait) throws InterruptedException {
-		Taker taker = new Taker(this.client);
-		Runnable cancel = taker.expireIn(wait);
+		QueueConsumer consumer = new QueueConsumer(this.client);
+		Runnable cancel = consumer.expireIn(wait);
 		try {
-			return claim(taker);
+			return claim(consumer);
 		}
 		finally {
 			cancel.run();
 		}
 	}
 
-	private @Nullable KvClaim<T> claim(Taker taker) throws InterruptedException {
+	private @Nullable KvClaim<T> claim(QueueConsumer consumer) throws InterruptedException {
 		// An item that was returned by this client is free for its next request.
-		taker.awaitEnd(CompletableFuture.allOf(
-				this.takers.stream().filter(Taker::isLeaving).map(Taker::ended).toArray(CompletableFuture<?>[]::new)));
-		this.takers.add(taker);
+		consumer.awaitEnd(CompletableFuture.allOf(this.consumers.stream()
+			.filter(QueueConsumer::isReleasing)
+			.map(QueueConsumer::ended)
+			.toArray(CompletableFuture<?>[]::new)));
+		this.consumers.add(consumer);
 		try {
-			return search(taker);
+			return search(consumer);
 		}
 		finally {
-			Responses.onDone(taker.ended(), (nothing, never) -> this.takers.remove(taker));
-			Taker next = this.idle.remove(taker) ? this.idle.peek() : null;
+			RequestTimeout.onDone(consumer.ended(), (nothing, never) -> this.consumers.remove(consumer));
+			QueueConsumer next = this.idle.remove(consumer) ? this.idle.peek() : null;
 			if (next != null) {
 				next.wake();
 			}
 		}
 	}
 
-	private @Nullable KvClaim<T> search(Taker taker) throws InterruptedException {
+	private @Nullable KvClaim<T> search(QueueConsumer consumer) throws InterruptedException {
 		KvClient.Parts parts = this.client.parts();
-		Backoff backoff = new Backoff(parts.firstBackoff(), parts.longestBackoff(), System.identityHashCode(taker));
+		Backoff backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), System.identityHashCode(consumer));
 		while (true) {
-			taker.check();
+			consumer.check();
 			try {
-				QueueItems.Search search = this.items.claim(taker);
+				QueueItems.Search search = this.items.claim(consumer);
 				QueueItems.Claimed claimed = search.claimed();
-				KvClaim<T> claim = (claimed != null) ? accept(taker, claimed) : null;
-				if (claim != null || (claimed == null && !awaitItem(taker, search.revision()))) {
+				KvClaim<T> claim = (claimed != null) ? accept(consumer, claimed) : null;
+				if (claim != null || (claimed == null && !awaitItem(consumer, search.revision()))) {
 					return claim;
 				}
 				backoff.reset();
 			}
 			catch (KvException ex) {
-				taker.check();
+				consumer.check();
 				if (CallFailures.is(ex, EtcdError.NO_SPACE)) {
 					throw EtcdError.NO_SPACE.exception(ex.getMessage() + ". No item of the queue '" + this.items.name()
 							+ "' can be claimed until there is space. Delete items with KvQueue.queued() or failed(), "
 							+ "or raise the quota");
 				}
-				if (taker.isLate() || !CallFailures.isPassing(ex)) {
+				if (consumer.isExpired() || !CallFailures.isTransient(ex)) {
 					throw ex;
 				}
-				Runnable cancel = parts.timer().schedule(taker::wake, backoff.next());
-				taker.sleep();
+				Runnable cancel = parts.timer().schedule(consumer::wake, backoff.next());
+				consumer.awaitSignal();
 				cancel.run();
 			}
 		}
 	}
 
 	/** Returns {@code null} if the item has failed, or is not claimed any more. */
-	private @Nullable KvClaim<T> accept(Taker taker, QueueItems.Claimed claimed) throws InterruptedException {
+	private @Nullable KvClaim<T> accept(QueueConsumer consumer, QueueItems.Claimed claimed)
+			throws InterruptedException {
 		KvEntry item = claimed.item();
 		String id = claimed.id().toStringUtf8();
-		taker.claimed(claimed.hold(), claimed.ended());
+		consumer.claimed(claimed.ownership(), claimed.ended());
 		KvClaim<T> claim = null;
 		try {
-			taker.check();
+			consumer.check();
 			if (item.version() > this.attemptsMax) {
-				fail(taker, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
+				fail(consumer, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
 			}
-			else if (this.items.countAttempt(taker, claimed)) {
+			else if (this.items.countAttempt(consumer, claimed)) {
 				// Decode after counting the attempt, since decoding can crash the worker.
-				T value = new KvValue<>(id, item, this.codec).value();
-				claim = new KvClaim<>(claimed.hold(), id, value, item.version(), QueueKeys.delete(item.key()));
+				T value = new KvTypedEntry<>(id, item, this.codec).value();
+				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), LockKeys.delete(item.key()));
 			}
 		}
 		catch (KvDecodeException ex) {
-			fail(taker, claimed, String.valueOf(ex.getMessage()));
+			fail(consumer, claimed, String.valueOf(ex.getMessage()));
 		}
 		finally {
 			if (claim == null) {
-				claimed.hold().close();
+				claimed.ownership().close();
 			}
 		}
 		return claim;
 	}
 
-	private void fail(Taker taker, QueueItems.Claimed claimed, String reason) throws InterruptedException {
-		if (this.items.fail(taker, claimed)) {
+	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String reason) throws InterruptedException {
+		if (this.items.fail(consumer, claimed)) {
 			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
 					this.items.failedPrefix(), claimed.id().toStringUtf8(), reason);
 		}
 	}
 
 	/** Returns whether to search again, since there may be a free item. */
-	private boolean awaitItem(Taker taker, long revision) throws InterruptedException {
-		if (taker.isLate()) {
+	private boolean awaitItem(QueueConsumer consumer, long revision) throws InterruptedException {
+		if (consumer.isExpired()) {
 			return false;
 		}
-		if (!this.idle.contains(taker)) {
-			this.idle.add(taker);
+		if (!this.idle.contains(consumer)) {
+			this.idle.add(consumer);
 		}
-		KvWatch watch = (this.idle.peek() == taker) ? this.items.watch(revision, taker) : null;
+		KvWatch watch = (this.idle.peek() == consumer) ? this.items.watch(revision, consumer) : null;
 		try (watch) {
-			taker.sleep();
+			consumer.awaitSignal();
 		}
-		taker.check();
-		return !taker.isLate();
+		consumer.check();
+		return !consumer.isExpired();
 	}
 
 	/**
@@ -233,7 +236,7 @@ public final class KvQueue<T> {
 	 */
 	public long retryFailed() {
 		long count = 0;
-		for (KvValue<T> item : (Iterable<KvValue<T>>) failed().list()::iterator) {
+		for (KvTypedEntry<T> item : (Iterable<KvTypedEntry<T>>) failed().list()::iterator) {
 			count += this.items.retry(item.entry()) ? 1 : 0;
 		}
 		return count;

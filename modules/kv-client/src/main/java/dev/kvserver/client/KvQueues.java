@@ -20,12 +20,12 @@ public final class KvQueues implements AutoCloseable {
 
 	private final String prefix;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
 	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
 
 	/** The workers that wait for an item or hold a claim. */
-	private final Set<Taker> takers = ConcurrentHashMap.newKeySet();
+	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
 
 	/**
 	 * Creates queues without sending a request.
@@ -38,7 +38,7 @@ public final class KvQueues implements AutoCloseable {
 	public KvQueues(KvClient client, String prefix, Duration timeToLive) {
 		this.client = client;
 		this.prefix = prefix;
-		this.sessions = new Sessions(client, timeToLive, IDLE_LEASES_MAX);
+		this.sessions = new SessionPool(client, timeToLive, IDLE_LEASES_MAX);
 		client.closeActions().add(this.closeAction);
 	}
 
@@ -68,7 +68,7 @@ public final class KvQueues implements AutoCloseable {
 		}
 		String escaped = Keys.checkName(name).replace("%", "%25").replace("/", "%2F");
 		QueueItems items = new QueueItems(this.client, this.sessions, name, this.prefix + escaped + "/");
-		return new KvQueue<>(this.client, items, this.takers, codec, attemptsMax);
+		return new KvQueue<>(this.client, items, this.consumers, codec, attemptsMax);
 	}
 
 	/**
@@ -93,7 +93,7 @@ public final class KvQueues implements AutoCloseable {
 	}
 
 	private CompletableFuture<?> stop() {
-		return this.sessions.endIdleAfter(this.takers.stream().map(Taker::stop));
+		return this.sessions.endIdleAfter(this.consumers.stream().map(QueueConsumer::stop));
 	}
 
 }

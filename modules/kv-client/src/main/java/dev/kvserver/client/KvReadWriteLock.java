@@ -17,11 +17,11 @@ public final class KvReadWriteLock {
 
 	private final KvLocks locks;
 
-	private final Target read;
+	private final LockSpec read;
 
-	private final Target write;
+	private final LockSpec write;
 
-	KvReadWriteLock(KvLocks locks, Target read, Target write) {
+	KvReadWriteLock(KvLocks locks, LockSpec read, LockSpec write) {
 		this.locks = locks;
 		this.read = read;
 		this.write = write;
@@ -30,84 +30,84 @@ public final class KvReadWriteLock {
 	/**
 	 * Acquires the lock for reading. Waits until that is possible, and until the server
 	 * can be reached.
-	 * @return the hold; close it to release it
+	 * @return the ownership; close it to release it
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 */
-	public KvHold acquireRead() throws InterruptedException {
+	public KvOwnership acquireRead() throws InterruptedException {
 		return this.locks.acquire(this.read);
 	}
 
 	/**
 	 * Acquires the lock for reading without blocking. Cancelling the future leaves the
 	 * queue.
-	 * @return the hold; close it to release it. Fails if the server returns an error, or
-	 * if the client is closed
+	 * @return the ownership; close it to release it. Fails if the server returns an
+	 * error, or if the client is closed
 	 */
-	public CompletableFuture<KvHold> acquireReadAsync() {
+	public CompletableFuture<KvOwnership> acquireReadAsync() {
 		return this.locks.acquireAsync(this.read);
 	}
 
 	/**
 	 * Acquires the lock for reading if that needs no waiting.
-	 * @return the hold, or {@code null} if a writer holds or requests the lock
+	 * @return the ownership, or {@code null} if a writer holds or requests the lock
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
 	 * error
 	 */
-	public @Nullable KvHold tryAcquireRead() {
+	public @Nullable KvOwnership tryAcquireRead() {
 		return this.locks.tryAcquire(this.read);
 	}
 
 	/**
 	 * Acquires the lock for reading within some time.
 	 * @param wait how long to wait for other holders; 0 or less not to wait
-	 * @return the hold, or {@code null} if the time has passed
+	 * @return the ownership, or {@code null} if the time has passed
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
 	 * returns an error
 	 */
-	public @Nullable KvHold tryAcquireRead(Duration wait) throws InterruptedException {
+	public @Nullable KvOwnership tryAcquireRead(Duration wait) throws InterruptedException {
 		return this.locks.tryAcquire(this.read, wait);
 	}
 
 	/**
 	 * Acquires the lock for writing. Waits until that is possible, and until the server
 	 * can be reached.
-	 * @return the hold; close it to release it
+	 * @return the ownership; close it to release it
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 */
-	public KvHold acquireWrite() throws InterruptedException {
+	public KvOwnership acquireWrite() throws InterruptedException {
 		return this.locks.acquire(this.write);
 	}
 
 	/**
 	 * Acquires the lock for writing without blocking. Cancelling the future leaves the
 	 * queue.
-	 * @return the hold; close it to release it. Fails if the server returns an error, or
-	 * if the client is closed
+	 * @return the ownership; close it to release it. Fails if the server returns an
+	 * error, or if the client is closed
 	 */
-	public CompletableFuture<KvHold> acquireWriteAsync() {
+	public CompletableFuture<KvOwnership> acquireWriteAsync() {
 		return this.locks.acquireAsync(this.write);
 	}
 
 	/**
 	 * Acquires the lock for writing if that needs no waiting.
-	 * @return the hold, or {@code null} if anybody holds or requests the lock
+	 * @return the ownership, or {@code null} if anybody holds or requests the lock
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
 	 * error
 	 */
-	public @Nullable KvHold tryAcquireWrite() {
+	public @Nullable KvOwnership tryAcquireWrite() {
 		return this.locks.tryAcquire(this.write);
 	}
 
 	/**
 	 * Acquires the lock for writing within some time.
 	 * @param wait how long to wait for other holders; 0 or less not to wait
-	 * @return the hold, or {@code null} if the time has passed
+	 * @return the ownership, or {@code null} if the time has passed
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
 	 * returns an error
 	 */
-	public @Nullable KvHold tryAcquireWrite(Duration wait) throws InterruptedException {
+	public @Nullable KvOwnership tryAcquireWrite(Duration wait) throws InterruptedException {
 		return this.locks.tryAcquire(this.write, wait);
 	}
 

@@ -17,9 +17,9 @@ public final class KvSemaphore {
 
 	private final KvLocks locks;
 
-	private final Target permit;
+	private final LockSpec permit;
 
-	KvSemaphore(KvLocks locks, Target permit) {
+	KvSemaphore(KvLocks locks, LockSpec permit) {
 		this.locks = locks;
 		this.permit = permit;
 	}
@@ -27,41 +27,41 @@ public final class KvSemaphore {
 	/**
 	 * Acquires a permit. Waits until that is possible, and until the server can be
 	 * reached.
-	 * @return the hold; close it to release it
+	 * @return the ownership; close it to release it
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 */
-	public KvHold acquire() throws InterruptedException {
+	public KvOwnership acquire() throws InterruptedException {
 		return this.locks.acquire(this.permit);
 	}
 
 	/**
 	 * Acquires a permit without blocking. Cancelling the future leaves the queue.
-	 * @return the hold; close it to release it. Fails if the server returns an error, or
-	 * if the client is closed
+	 * @return the ownership; close it to release it. Fails if the server returns an
+	 * error, or if the client is closed
 	 */
-	public CompletableFuture<KvHold> acquireAsync() {
+	public CompletableFuture<KvOwnership> acquireAsync() {
 		return this.locks.acquireAsync(this.permit);
 	}
 
 	/**
 	 * Acquires a permit if that needs no waiting.
-	 * @return the hold, or {@code null} if all permits are held or requested
+	 * @return the ownership, or {@code null} if all permits are held or requested
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached, or returns an
 	 * error
 	 */
-	public @Nullable KvHold tryAcquire() {
+	public @Nullable KvOwnership tryAcquire() {
 		return this.locks.tryAcquire(this.permit);
 	}
 
 	/**
 	 * Acquires a permit within some time.
 	 * @param wait how long to wait for other holders; 0 or less not to wait
-	 * @return the hold, or {@code null} if the time has passed
+	 * @return the ownership, or {@code null} if the time has passed
 	 * @throws InterruptedException if the thread is interrupted; nothing is acquired then
 	 * @throws dev.kvserver.api.KvException if the server cannot be reached in time, or
 	 * returns an error
 	 */
-	public @Nullable KvHold tryAcquire(Duration wait) throws InterruptedException {
+	public @Nullable KvOwnership tryAcquire(Duration wait) throws InterruptedException {
 		return this.locks.tryAcquire(this.permit, wait);
 	}
 

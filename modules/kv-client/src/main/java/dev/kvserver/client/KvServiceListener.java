@@ -15,7 +15,7 @@ public interface KvServiceListener {
 	 * the list is only empty after another time to live, since they may still be
 	 * reachable and register again
 	 */
-	void onInstances(List<KvInstance> instances);
+	void onInstances(List<KvServiceInstance> instances);
 
 	/**
 	 * Called when the watch has ended because the server rejects it, for example since

@@ -37,13 +37,13 @@ public final class KvServices {
 		.create("dev.kvserver.client.KvServices");
 
 	/** How long an unused watch stays open, so that idle channels resume quickly. */
-	private static final Duration KEPT = Duration.ofMinutes(5);
+	private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
 	private final KvClient client;
 
 	private final Duration timeToLive;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	/** By the names of the services. Guarded by itself. */
 	private final Map<String, ServiceWatch> watches = new HashMap<>();
@@ -65,7 +65,7 @@ public final class KvServices {
 	public KvServices(KvClient client, Duration timeToLive) {
 		this.client = client.background();
 		this.timeToLive = timeToLive;
-		this.responses = new Responses(client.requestTimeout(), false);
+		this.responses = new RequestTimeout(client.requestTimeout(), false);
 	}
 
 	/**
@@ -75,7 +75,7 @@ public final class KvServices {
 	 * @param instance the instance; it replaces one with the same id
 	 * @return the registration
 	 */
-	public KvRegistration register(String service, KvInstance instance) {
+	public KvRegistration register(String service, KvServiceInstance instance) {
 		String key = checked(service) + "/" + instance.id();
 		Registration registration = new Registration(this.client, this.timeToLive, key, InstanceJson.write(instance));
 		registration.register();
@@ -89,8 +89,8 @@ public final class KvServices {
 	 * @return the instances in the order of their ids. If all have disappeared, the last
 	 * ones are returned for another time to live
 	 */
-	public List<KvInstance> instances(String service) {
-		return Responses.await(instancesAsync(service));
+	public List<KvServiceInstance> instances(String service) {
+		return RequestTimeout.await(instancesAsync(service));
 	}
 
 	/**
@@ -98,7 +98,7 @@ public final class KvServices {
 	 * @param service the name of the service, not empty
 	 * @return the instances
 	 */
-	public CompletableFuture<List<KvInstance>> instancesAsync(String service) {
+	public CompletableFuture<List<KvServiceInstance>> instancesAsync(String service) {
 		return this.responses.withTimeout(use(service, ServiceWatch::instances));
 	}
 
@@ -140,14 +140,14 @@ public final class KvServices {
 	private void closeLater(String service, ServiceWatch watch) {
 		this.client.parts().timer().schedule(() -> {
 			synchronized (this.watches) {
-				if (watch.isRunning() && !watch.isIdleFor(KEPT)) {
+				if (watch.isRunning() && !watch.isIdleFor(IDLE_TIMEOUT)) {
 					closeLater(service, watch);
 					return;
 				}
 				this.watches.remove(service, watch);
 			}
 			watch.close();
-		}, KEPT);
+		}, IDLE_TIMEOUT);
 	}
 
 	private static String checked(String service) {

@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class KvStm {
 
 	/** How long conflicts are retried by default. */
-	static final Duration PATIENCE = Duration.ofSeconds(30);
+	static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-	private static final Duration FIRST_BACKOFF = Duration.ofMillis(1);
+	private static final Duration INITIAL_BACKOFF = Duration.ofMillis(1);
 
-	private static final Duration LONGEST_BACKOFF = Duration.ofMillis(50);
+	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
 
 	private final KvClient client;
 
@@ -51,9 +51,9 @@ public final class KvStm {
 	/** The keys that existed and had not expired when they were read. */
 	private final Map<ByteString, KvEntry> live = new HashMap<>();
 
-	private final Map<ByteString, Write> writes = new LinkedHashMap<>();
+	private final Map<ByteString, BufferedWrite> writes = new LinkedHashMap<>();
 
-	private final List<KvHold> holds = new ArrayList<>();
+	private final List<KvOwnership> ownerships = new ArrayList<>();
 
 	/** The revision of the first read, or 0 before that read. */
 	private long revision;
@@ -67,9 +67,9 @@ public final class KvStm {
 		this.client = client;
 	}
 
-	static <R extends @Nullable Object> R run(KvClient client, Duration patience, Function<KvStm, R> function) {
+	static <R extends @Nullable Object> R run(KvClient client, Duration timeout, Function<KvStm, R> function) {
 		long begin = System.nanoTime();
-		Backoff backoff = new Backoff(FIRST_BACKOFF, LONGEST_BACKOFF, ThreadLocalRandom.current().nextLong());
+		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
 		for (int attempts = 1;; attempts++) {
 			KvStm attempt = new KvStm(client);
 			try {
@@ -86,7 +86,7 @@ public final class KvStm {
 			finally {
 				attempt.ended = true;
 			}
-			if (System.nanoTime() - begin >= TimeUnit.NANOSECONDS.convert(patience)) {
+			if (System.nanoTime() - begin >= TimeUnit.NANOSECONDS.convert(timeout)) {
 				throw new KvConflictException(
 						"Others have changed the keys of the transaction in each of %d attempts: %s".formatted(attempts,
 								attempt.stored.keySet().stream().map(ByteString::toStringUtf8).toList()));
@@ -112,7 +112,7 @@ public final class KvStm {
 	 */
 	public <T> @Nullable T get(KvValues<T> values, String key) {
 		ByteString name = name(values, key);
-		Write own = this.writes.get(name);
+		BufferedWrite own = this.writes.get(name);
 		if (own != null) {
 			return (own.value() != null) ? values.codec().decode(own.value()) : null;
 		}
@@ -128,7 +128,7 @@ public final class KvStm {
 	 */
 	public boolean exists(KvValues<?> values, String key) {
 		ByteString name = name(values, key);
-		Write own = this.writes.get(name);
+		BufferedWrite own = this.writes.get(name);
 		return ((own != null) ? own.value() : read(name)) != null;
 	}
 
@@ -140,7 +140,7 @@ public final class KvStm {
 	 * @param value the value, which is encoded at once
 	 */
 	public <T> void put(KvValues<T> values, String key, T value) {
-		add(Write.put(name(values, key), values.encode(value), null));
+		add(BufferedWrite.put(name(values, key), values.encode(value), null));
 	}
 
 	/**
@@ -152,7 +152,8 @@ public final class KvStm {
 	 * @param timeToLive from the commit on, see {@link KvValues}
 	 */
 	public <T> void put(KvValues<T> values, String key, T value, Duration timeToLive) {
-		add(Write.put(name(values, key), values.encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
+		add(BufferedWrite.put(name(values, key), values.encode(value),
+				Objects.requireNonNull(timeToLive, "timeToLive")));
 	}
 
 	/**
@@ -178,20 +179,20 @@ public final class KvStm {
 		T after = function.apply(before);
 		if (after == null) {
 			if (before != null) {
-				add(Write.delete(name));
+				add(BufferedWrite.delete(name));
 			}
 			return null;
 		}
 		ByteString bytes = values.encode(after);
-		Write own = this.writes.get(name);
+		BufferedWrite own = this.writes.get(name);
 		if (before == null) {
-			add(Write.put(name, bytes, timeToLive));
+			add(BufferedWrite.put(name, bytes, timeToLive));
 		}
 		else if (own != null) {
-			add(new Write(name, bytes, own.timeToLive(), own.keepsLease()));
+			add(new BufferedWrite(name, bytes, own.timeToLive(), own.keepsLease()));
 		}
 		else if (!bytes.equals(Objects.requireNonNull(read(name)).value())) {
-			add(new Write(name, bytes, null, true));
+			add(new BufferedWrite(name, bytes, null, true));
 		}
 		return after;
 	}
@@ -202,17 +203,17 @@ public final class KvStm {
 	 * @param key the key without the prefix
 	 */
 	public void delete(KvValues<?> values, String key) {
-		add(Write.delete(name(values, key)));
+		add(BufferedWrite.delete(name(values, key)));
 	}
 
 	/**
 	 * Only commits while a lock or a leadership is held. Otherwise, the transaction fails
 	 * with a {@link KvConflictException}, and is not retried.
-	 * @param hold a hold of the same client
+	 * @param ownership a lock or a leadership of the same client
 	 */
-	public void require(KvHold hold) {
+	public void require(KvOwnership ownership) {
 		checkRunning();
-		this.holds.add(hold);
+		this.ownerships.add(ownership);
 	}
 
 	private ByteString name(KvValues<?> values, String key) {
@@ -226,7 +227,7 @@ public final class KvStm {
 		}
 	}
 
-	private void add(Write write) {
+	private void add(BufferedWrite write) {
 		this.writes.put(write.key(), write);
 	}
 
@@ -257,14 +258,14 @@ public final class KvStm {
 
 	/** Returns {@code false} after a conflict. */
 	private boolean commit() {
-		if (this.writes.isEmpty() && this.holds.isEmpty()) {
+		if (this.writes.isEmpty() && this.ownerships.isEmpty()) {
 			return true;
 		}
 		TxnResponse response = this.client.parts().expiring().write((leases) -> this.client.txn(request(leases)));
-		if (!response.getSucceeded() && !this.holds.isEmpty()
+		if (!response.getSucceeded() && !this.ownerships.isEmpty()
 				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
 			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "
-					+ this.holds.stream().map(KvHold::name).toList());
+					+ this.ownerships.stream().map(KvOwnership::name).toList());
 		}
 		return response.getSucceeded();
 	}
@@ -274,9 +275,9 @@ public final class KvStm {
 		this.stored.forEach((key, entry) -> request
 			.addCompare(Requests.hasRevision(key, (entry != null) ? entry.modRevision() : 0)));
 		this.writes.values().forEach((write) -> request.addSuccess(write.toOp(leases)));
-		if (!this.holds.isEmpty()) {
-			List<Compare> held = this.holds.stream().map(KvHold::condition).toList();
-			// The second comparison tells a lost hold from a conflict.
+		if (!this.ownerships.isEmpty()) {
+			List<Compare> held = this.ownerships.stream().map(KvOwnership::condition).toList();
+			// The second comparison tells a lost ownership from a conflict.
 			request.addAllCompare(held)
 				.addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(held)));
 		}

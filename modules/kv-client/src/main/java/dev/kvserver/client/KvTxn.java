@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -81,7 +81,7 @@ public final class KvTxn {
 	 * Requires that a key has not changed since it was read.
 	 * @param values the values
 	 * @param key the key
-	 * @param revision its {@link KvValue#revision()}; 0 if it must have no value
+	 * @param revision its {@link KvTypedEntry#revision()}; 0 if it must have no value
 	 * @return this transaction
 	 */
 	public KvTxn ifRevision(KvValues<?> values, String key, long revision) {
@@ -112,15 +112,15 @@ public final class KvTxn {
 
 	/**
 	 * Requires that a lock or a leadership is held.
-	 * @param hold a hold of the same client
+	 * @param ownership a lock or a leadership of the same client
 	 * @return this transaction
 	 */
-	public KvTxn ifHeld(KvHold hold) {
-		return when(hold.condition());
+	public KvTxn ifHeld(KvOwnership ownership) {
+		return when(ownership.condition());
 	}
 
 	/**
-	 * Requires any of etcd's conditions, such as {@link KvHold#condition()}.
+	 * Requires any of etcd's conditions, such as {@link KvOwnership#condition()}.
 	 * @param condition the condition, with a whole key
 	 * @return this transaction
 	 */
@@ -159,14 +159,14 @@ public final class KvTxn {
 			return;
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
-		this.compared.forEach((key) -> reads.addSuccess(QueueKeys.get(QueueKeys.one(key))));
+		this.compared.forEach((key) -> reads.addSuccess(LockKeys.get(LockKeys.one(key))));
 		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
 			if (found.getKvsCount() > 0 && this.client.liveEntry(found) == null) {
 				ByteString key = found.getKvs(0).getKey();
 				this.client.txn(TxnRequest.newBuilder()
 					.addCompare(Requests.hasRevision(key, found.getKvs(0).getModRevision()))
-					.addSuccess(QueueKeys.delete(key))
+					.addSuccess(LockKeys.delete(key))
 					.build());
 			}
 		}
@@ -192,7 +192,7 @@ public final class KvTxn {
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value) {
-			return add(Write.put(values.name(KvTxn.this.client, key), values.encode(value), null));
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value), null));
 		}
 
 		/**
@@ -205,7 +205,7 @@ public final class KvTxn {
 		 * @return this branch
 		 */
 		public <T> Branch put(KvValues<T> values, String key, T value, Duration timeToLive) {
-			return add(Write.put(values.name(KvTxn.this.client, key), values.encode(value),
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value),
 					Objects.requireNonNull(timeToLive, "timeToLive")));
 		}
 
@@ -216,10 +216,10 @@ public final class KvTxn {
 		 * @return this branch
 		 */
 		public Branch delete(KvValues<?> values, String key) {
-			return add(Write.delete(values.name(KvTxn.this.client, key)));
+			return add(BufferedWrite.delete(values.name(KvTxn.this.client, key)));
 		}
 
-		private Branch add(Write write) {
+		private Branch add(BufferedWrite write) {
 			this.operations.add(write::toOp);
 			return this;
 		}
@@ -233,7 +233,7 @@ public final class KvTxn {
 		public Branch get(KvValues<?> values, String key) {
 			ByteString name = values.name(KvTxn.this.client, key);
 			this.reads.put(name, this.operations.size());
-			this.operations.add((leases) -> QueueKeys.get(QueueKeys.one(name)));
+			this.operations.add((leases) -> LockKeys.get(LockKeys.one(name)));
 			return this;
 		}
 

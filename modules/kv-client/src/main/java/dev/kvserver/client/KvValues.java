@@ -58,7 +58,7 @@ public final class KvValues<T> {
 	 * @throws KvDecodeException if it cannot be decoded
 	 */
 	public @Nullable T get(String key) {
-		KvValue<T> entry = entry(key);
+		KvTypedEntry<T> entry = entry(key);
 		return (entry != null) ? entry.value() : null;
 	}
 
@@ -67,7 +67,7 @@ public final class KvValues<T> {
 	 * @param key the key
 	 * @return the entry, or {@code null} if there is no value
 	 */
-	public @Nullable KvValue<T> entry(String key) {
+	public @Nullable KvTypedEntry<T> entry(String key) {
 		KvEntry entry = this.client.liveEntry(this.client.range(RangeRequest.newBuilder().setKey(name(key)).build()));
 		return (entry != null) ? typed(entry) : null;
 	}
@@ -79,7 +79,7 @@ public final class KvValues<T> {
 	 * @return the revision of the write
 	 */
 	public long put(String key, T value) {
-		return put(Write.put(name(key), encode(value), null));
+		return put(BufferedWrite.put(name(key), encode(value), null));
 	}
 
 	/**
@@ -90,13 +90,13 @@ public final class KvValues<T> {
 	 * @return the revision of the write
 	 */
 	public long put(String key, T value, Duration timeToLive) {
-		return put(Write.put(name(key), encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
+		return put(BufferedWrite.put(name(key), encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
 	}
 
-	private long put(Write write) {
+	private long put(BufferedWrite write) {
 		return this.client.parts()
 			.expiring()
-			.write((leases) -> Responses.await(this.client.put(write.toOp(leases).getRequestPut())));
+			.write((leases) -> RequestTimeout.await(this.client.put(write.toOp(leases).getRequestPut())));
 	}
 
 	/**
@@ -143,7 +143,7 @@ public final class KvValues<T> {
 	 * @throws KvConflictException after 30 seconds of conflicts
 	 */
 	public @Nullable T update(String key, UnaryOperator<@Nullable T> function) {
-		return updateInTurn(key, null, function);
+		return updateInOrder(key, null, function);
 	}
 
 	/**
@@ -155,13 +155,13 @@ public final class KvValues<T> {
 	 * @return the new value, or {@code null} if there is none
 	 */
 	public @Nullable T update(String key, Duration timeToLive, UnaryOperator<@Nullable T> function) {
-		return updateInTurn(key, ExpiringLeases.check(timeToLive), function);
+		return updateInOrder(key, ExpiringLeases.check(timeToLive), function);
 	}
 
-	private @Nullable T updateInTurn(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
+	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
 		return this.client.parts()
 			.updates()
-			.inTurn(name(key), this.client.requestTimeout(),
+			.runInOrder(name(key), this.client.requestTimeout(),
 					() -> this.client.atomically((stm) -> stm.update(this, key, timeToLive, function)));
 	}
 
@@ -172,7 +172,7 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
-		DeleteRangeResponse response = Responses
+		DeleteRangeResponse response = RequestTimeout
 			.await(this.client.parts().responses().withTimeout(this.client.store().deleteRange(request)));
 		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
 	}
@@ -182,7 +182,7 @@ public final class KvValues<T> {
 	 * consumed, which fails if that revision is compacted first.
 	 * @return the entries in the order of their keys; the stream needs no closing
 	 */
-	public Stream<KvValue<T>> list() {
+	public Stream<KvTypedEntry<T>> list() {
 		return from(Keys.prefixStart(this.prefix), PagedRead.FIRST_PAGE);
 	}
 
@@ -199,10 +199,10 @@ public final class KvValues<T> {
 		}
 		ByteString rest = (token != null) ? ByteString.copyFrom(Base64.getUrlDecoder().decode(token))
 				: ByteString.EMPTY;
-		Iterator<KvValue<T>> all = from(Keys.prefixStart(this.prefix.concat(rest)),
+		Iterator<KvTypedEntry<T>> all = from(Keys.prefixStart(this.prefix.concat(rest)),
 				Math.min(limit + 1L, PagedRead.FIRST_PAGE))
 			.iterator();
-		List<KvValue<T>> entries = new ArrayList<>();
+		List<KvTypedEntry<T>> entries = new ArrayList<>();
 		while (entries.size() < limit && all.hasNext()) {
 			entries.add(all.next());
 		}
@@ -213,7 +213,7 @@ public final class KvValues<T> {
 		return new KvPage<>(entries, Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
 	}
 
-	private Stream<KvValue<T>> from(ByteString start, long pageSize) {
+	private Stream<KvTypedEntry<T>> from(ByteString start, long pageSize) {
 		RangeRequest first = RangeRequest.newBuilder()
 			.setKey(start)
 			.setRangeEnd(Keys.prefixEnd(this.prefix))
@@ -238,11 +238,11 @@ public final class KvValues<T> {
 	 * Delivers each change that is made after this method has returned. If changes are
 	 * compacted while the watch is disconnected, a warning is logged.
 	 * @param listener called for one change at a time, in their order, and may block. An
-	 * exception, such as that of {@link KvValue#value()}, is logged with key and
+	 * exception, such as that of {@link KvTypedEntry#value()}, is logged with key and
 	 * revision, and the watch continues
 	 * @return the watch, which ends when it or the client is closed
 	 */
-	public KvWatch watch(Consumer<KvValue<T>> listener) {
+	public KvWatch watch(Consumer<KvTypedEntry<T>> listener) {
 		return watch(KvWatchRequest.prefix(this.prefix.toStringUtf8()), listener);
 	}
 
@@ -253,14 +253,14 @@ public final class KvValues<T> {
 	 * @param listener as for {@link #watch(Consumer)}
 	 * @return the watch, which ends when it or the client is closed
 	 */
-	public KvWatch watchWithInitialValues(Consumer<KvValue<T>> listener) {
+	public KvWatch watchWithInitialValues(Consumer<KvTypedEntry<T>> listener) {
 		return watch(KvWatchRequest.prefix(this.prefix.toStringUtf8()).initialValues(), listener);
 	}
 
-	private KvWatch watch(KvWatchRequest request, Consumer<KvValue<T>> listener) {
+	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
 		KvWatch watch = this.client.watch(request, new Changes(listener, request.withInitialValues()));
 		try {
-			Responses.await(new Responses(this.client.requestTimeout(), false).withTimeout(watch.started()));
+			RequestTimeout.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
 			return watch;
 		}
 		catch (RuntimeException ex) {
@@ -289,8 +289,8 @@ public final class KvValues<T> {
 		return this.codec.encode(Objects.requireNonNull(value, "value"));
 	}
 
-	KvValue<T> typed(KvEntry entry) {
-		return new KvValue<>(entry.key().substring(this.prefix.size()).toStringUtf8(), entry, this.codec);
+	KvTypedEntry<T> typed(KvEntry entry) {
+		return new KvTypedEntry<>(entry.key().substring(this.prefix.size()).toStringUtf8(), entry, this.codec);
 	}
 
 	private boolean isLive(KvEntry entry) {
@@ -304,11 +304,11 @@ public final class KvValues<T> {
 
 	private final class Changes implements KvWatchListener {
 
-		private final Consumer<KvValue<T>> listener;
+		private final Consumer<KvTypedEntry<T>> listener;
 
 		private final boolean readsAgain;
 
-		Changes(Consumer<KvValue<T>> listener, boolean readsAgain) {
+		Changes(Consumer<KvTypedEntry<T>> listener, boolean readsAgain) {
 			this.listener = listener;
 			this.readsAgain = readsAgain;
 		}

@@ -24,27 +24,27 @@ final class ListenerExecutor implements Executor, AutoCloseable {
 
 	private final KvTimer timer;
 
-	private final Duration firstBackoff;
+	private final Duration initialBackoff;
 
-	private final Duration longestBackoff;
+	private final Duration maxBackoff;
 
 	/** The earliest time of the next warning, by the timer's clock. */
 	private final AtomicLong nextWarning;
 
 	private volatile boolean closed;
 
-	ListenerExecutor(Executor executor, KvTimer timer, Duration firstBackoff, Duration longestBackoff) {
+	ListenerExecutor(Executor executor, KvTimer timer, Duration initialBackoff, Duration maxBackoff) {
 		this.executor = executor;
 		this.timer = timer;
-		this.firstBackoff = firstBackoff;
-		this.longestBackoff = longestBackoff;
+		this.initialBackoff = initialBackoff;
+		this.maxBackoff = maxBackoff;
 		this.nextWarning = new AtomicLong(timer.nanoTime());
 	}
 
 	@Override
 	public void execute(Runnable task) {
 		if (!submit(task)) {
-			submitLater(task, new Backoff(this.firstBackoff, this.longestBackoff, this.timer.nanoTime()));
+			submitLater(task, new Backoff(this.initialBackoff, this.maxBackoff, this.timer.nanoTime()));
 		}
 	}
 

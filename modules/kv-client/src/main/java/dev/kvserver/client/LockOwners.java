@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks that threads hold through a {@link KvLock}. Those of a thread that has ended
- * are released, since no other thread can do that, and their leases would be renewed as
- * long as the process runs. Thread-safe.
+ * The locks that threads hold through a {@link ThreadBoundLock}. Those of a thread that
+ * has ended are released, since no other thread can do that, and their leases would be
+ * renewed as long as the process runs. Thread-safe.
  */
 final class LockOwners {
 
@@ -62,7 +62,7 @@ final class LockOwners {
 			if (abandoned != null) {
 				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",
 						owner.name(), owner.thread().getName());
-				abandoned.hold().close();
+				abandoned.ownership().close();
 			}
 		}
 		checkLater();
@@ -74,10 +74,10 @@ final class LockOwners {
 	/**
 	 * A lock that a thread holds.
 	 *
-	 * @param hold the lock
+	 * @param ownership the lock
 	 * @param times how often it was acquired and not released, from 1
 	 */
-	record Owned(KvHold hold, int times) {
+	record Owned(KvOwnership ownership, int times) {
 	}
 
 }

@@ -31,41 +31,42 @@ final class Namespace {
 		this.prefix = prefix;
 	}
 
-	RangeRequest in(RangeRequest request) {
+	RangeRequest addPrefix(RangeRequest request) {
 		return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(end(request.getRangeEnd())).build();
 	}
 
-	PutRequest in(PutRequest request) {
+	PutRequest addPrefix(PutRequest request) {
 		return request.toBuilder().setKey(key(request.getKey())).build();
 	}
 
-	DeleteRangeRequest in(DeleteRangeRequest request) {
+	DeleteRangeRequest addPrefix(DeleteRangeRequest request) {
 		return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(end(request.getRangeEnd())).build();
 	}
 
-	WatchCreateRequest in(WatchCreateRequest request) {
+	WatchCreateRequest addPrefix(WatchCreateRequest request) {
 		return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(end(request.getRangeEnd())).build();
 	}
 
-	TxnRequest in(TxnRequest request) {
+	TxnRequest addPrefix(TxnRequest request) {
 		TxnRequest.Builder changed = TxnRequest.newBuilder();
-		request.getCompareList().forEach((compare) -> changed.addCompare(in(compare)));
-		request.getSuccessList().forEach((operation) -> changed.addSuccess(in(operation)));
-		request.getFailureList().forEach((operation) -> changed.addFailure(in(operation)));
+		request.getCompareList().forEach((compare) -> changed.addCompare(addPrefix(compare)));
+		request.getSuccessList().forEach((operation) -> changed.addSuccess(addPrefix(operation)));
+		request.getFailureList().forEach((operation) -> changed.addFailure(addPrefix(operation)));
 		return changed.build();
 	}
 
-	private Compare in(Compare compare) {
+	private Compare addPrefix(Compare compare) {
 		return compare.toBuilder().setKey(key(compare.getKey())).setRangeEnd(end(compare.getRangeEnd())).build();
 	}
 
-	private RequestOp in(RequestOp operation) {
+	private RequestOp addPrefix(RequestOp operation) {
 		RequestOp.Builder changed = RequestOp.newBuilder();
 		return switch (operation.getRequestCase()) {
-			case REQUEST_RANGE -> changed.setRequestRange(in(operation.getRequestRange())).build();
-			case REQUEST_PUT -> changed.setRequestPut(in(operation.getRequestPut())).build();
-			case REQUEST_DELETE_RANGE -> changed.setRequestDeleteRange(in(operation.getRequestDeleteRange())).build();
-			case REQUEST_TXN -> changed.setRequestTxn(in(operation.getRequestTxn())).build();
+			case REQUEST_RANGE -> changed.setRequestRange(addPrefix(operation.getRequestRange())).build();
+			case REQUEST_PUT -> changed.setRequestPut(addPrefix(operation.getRequestPut())).build();
+			case REQUEST_DELETE_RANGE ->
+				changed.setRequestDeleteRange(addPrefix(operation.getRequestDeleteRange())).build();
+			case REQUEST_TXN -> changed.setRequestTxn(addPrefix(operation.getRequestTxn())).build();
 			case REQUEST_NOT_SET -> operation;
 		};
 	}
@@ -85,57 +86,59 @@ final class Namespace {
 		return end.equals(Keys.OPEN_END) ? Keys.prefixEnd(this.prefix) : this.prefix.concat(end);
 	}
 
-	RangeResponse out(RangeResponse response) {
+	RangeResponse stripPrefix(RangeResponse response) {
 		RangeResponse.Builder changed = response.toBuilder().clearKvs();
-		response.getKvsList().forEach((pair) -> changed.addKvs(out(pair)));
+		response.getKvsList().forEach((pair) -> changed.addKvs(stripPrefix(pair)));
 		return changed.build();
 	}
 
-	PutResponse out(PutResponse response) {
-		return response.hasPrevKv() ? response.toBuilder().setPrevKv(out(response.getPrevKv())).build() : response;
+	PutResponse stripPrefix(PutResponse response) {
+		return response.hasPrevKv() ? response.toBuilder().setPrevKv(stripPrefix(response.getPrevKv())).build()
+				: response;
 	}
 
-	DeleteRangeResponse out(DeleteRangeResponse response) {
+	DeleteRangeResponse stripPrefix(DeleteRangeResponse response) {
 		DeleteRangeResponse.Builder changed = response.toBuilder().clearPrevKvs();
-		response.getPrevKvsList().forEach((pair) -> changed.addPrevKvs(out(pair)));
+		response.getPrevKvsList().forEach((pair) -> changed.addPrevKvs(stripPrefix(pair)));
 		return changed.build();
 	}
 
-	TxnResponse out(TxnResponse response) {
+	TxnResponse stripPrefix(TxnResponse response) {
 		TxnResponse.Builder changed = response.toBuilder().clearResponses();
-		response.getResponsesList().forEach((part) -> changed.addResponses(out(part)));
+		response.getResponsesList().forEach((part) -> changed.addResponses(stripPrefix(part)));
 		return changed.build();
 	}
 
-	private ResponseOp out(ResponseOp part) {
+	private ResponseOp stripPrefix(ResponseOp part) {
 		ResponseOp.Builder changed = ResponseOp.newBuilder();
 		return switch (part.getResponseCase()) {
-			case RESPONSE_RANGE -> changed.setResponseRange(out(part.getResponseRange())).build();
-			case RESPONSE_PUT -> changed.setResponsePut(out(part.getResponsePut())).build();
-			case RESPONSE_DELETE_RANGE -> changed.setResponseDeleteRange(out(part.getResponseDeleteRange())).build();
-			case RESPONSE_TXN -> changed.setResponseTxn(out(part.getResponseTxn())).build();
+			case RESPONSE_RANGE -> changed.setResponseRange(stripPrefix(part.getResponseRange())).build();
+			case RESPONSE_PUT -> changed.setResponsePut(stripPrefix(part.getResponsePut())).build();
+			case RESPONSE_DELETE_RANGE ->
+				changed.setResponseDeleteRange(stripPrefix(part.getResponseDeleteRange())).build();
+			case RESPONSE_TXN -> changed.setResponseTxn(stripPrefix(part.getResponseTxn())).build();
 			case RESPONSE_NOT_SET -> part;
 		};
 	}
 
-	WatchResponse out(WatchResponse response) {
+	WatchResponse stripPrefix(WatchResponse response) {
 		if (response.getEventsCount() == 0) {
 			return response;
 		}
 		WatchResponse.Builder changed = response.toBuilder().clearEvents();
-		response.getEventsList().forEach((event) -> changed.addEvents(out(event)));
+		response.getEventsList().forEach((event) -> changed.addEvents(stripPrefix(event)));
 		return changed.build();
 	}
 
-	private Event out(Event event) {
-		Event.Builder changed = event.toBuilder().setKv(out(event.getKv()));
+	private Event stripPrefix(Event event) {
+		Event.Builder changed = event.toBuilder().setKv(stripPrefix(event.getKv()));
 		if (event.hasPrevKv()) {
-			changed.setPrevKv(out(event.getPrevKv()));
+			changed.setPrevKv(stripPrefix(event.getPrevKv()));
 		}
 		return changed.build();
 	}
 
-	private KeyValue out(KeyValue pair) {
+	private KeyValue stripPrefix(KeyValue pair) {
 		return pair.toBuilder().setKey(pair.getKey().substring(this.prefix.size())).build();
 	}
 

@@ -49,22 +49,23 @@ final class NamespacedKvStore implements KvStore {
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return call(() -> this.store.range(this.namespace.in(request)).thenApply(this.namespace::out));
+		return call(() -> this.store.range(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return call(() -> this.store.put(this.namespace.in(request)).thenApply(this.namespace::out));
+		return call(() -> this.store.put(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return call(() -> this.store.deleteRange(this.namespace.in(request)).thenApply(this.namespace::out));
+		return call(
+				() -> this.store.deleteRange(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return call(() -> this.store.txn(this.namespace.in(request)).thenApply(this.namespace::out));
+		return call(() -> this.store.txn(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	/** Invalid keys are reported like errors of the store. */
@@ -99,7 +100,7 @@ final class NamespacedKvStore implements KvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		return this.store.watch(this.namespace.in(request), new StrippingListener(listener));
+		return this.store.watch(this.namespace.addPrefix(request), new StrippingListener(listener));
 	}
 
 	@Override
@@ -134,7 +135,7 @@ final class NamespacedKvStore implements KvStore {
 
 		@Override
 		public void onResponse(WatchResponse response) {
-			this.listener.onResponse(NamespacedKvStore.this.namespace.out(response));
+			this.listener.onResponse(NamespacedKvStore.this.namespace.stripPrefix(response));
 		}
 
 		@Override

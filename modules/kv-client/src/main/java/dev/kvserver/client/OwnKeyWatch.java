@@ -74,7 +74,7 @@ final class OwnKeyWatch {
 		if (!keep(watch)) {
 			watch.close();
 		}
-		Responses.onDone(watch.started(), (revision, failure) -> {
+		RequestTimeout.onDone(watch.started(), (revision, failure) -> {
 			if (revision != null && !changes.received) {
 				this.client.parts().listeners().execute(() -> this.listener.accept(null));
 			}
@@ -114,7 +114,7 @@ final class OwnKeyWatch {
 		@Override
 		public void onFailed(RuntimeException cause) {
 			logger.debug("The server rejects the watch of {}", OwnKeyWatch.this.key.toStringUtf8(), cause);
-			openIn(OwnKeyWatch.this.client.parts().longestBackoff());
+			openIn(OwnKeyWatch.this.client.parts().maxBackoff());
 		}
 
 	}

@@ -28,7 +28,7 @@ final class PagedRead {
 
 	private final KvStore store;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	private final ByteString start;
 
@@ -46,7 +46,7 @@ final class PagedRead {
 
 	private int restarts;
 
-	private PagedRead(KvStore store, Responses responses, ByteString start, ByteString end) {
+	private PagedRead(KvStore store, RequestTimeout responses, ByteString start, ByteString end) {
 		this.store = store;
 		this.responses = responses;
 		this.start = start;
@@ -58,7 +58,7 @@ final class PagedRead {
 	 * Returns all keys of a range in their order, and the revision as of which they were
 	 * read.
 	 */
-	static CompletableFuture<Result> of(KvStore store, Responses responses, ByteString start, ByteString end) {
+	static CompletableFuture<Result> of(KvStore store, RequestTimeout responses, ByteString start, ByteString end) {
 		PagedRead read = new PagedRead(store, responses, start, end);
 		read.continueReading();
 		return read.result;

@@ -15,7 +15,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -61,7 +61,7 @@ final class QueueItems {
 
 	private final KvClient client;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
 	private final String name;
 
@@ -78,7 +78,7 @@ final class QueueItems {
 	/** The number of claims in the last read. */
 	private volatile long claimCount;
 
-	QueueItems(KvClient client, Sessions sessions, String name, String prefix) {
+	QueueItems(KvClient client, SessionPool sessions, String name, String prefix) {
 		this.client = client;
 		this.sessions = sessions;
 		this.name = name;
@@ -108,7 +108,7 @@ final class QueueItems {
 	 * a key for which producers would compete.
 	 */
 	String add(ByteString value) {
-		long revision = this.client.range(QueueKeys.one(this.items)).getHeader().getRevision();
+		long revision = this.client.range(LockKeys.one(this.items)).getHeader().getRevision();
 		String id = "%016x-%016x".formatted(revision, ThreadLocalRandom.current().nextLong());
 		this.client.put(key(Keys.of(id)).toStringUtf8(), value);
 		return id;
@@ -119,17 +119,18 @@ final class QueueItems {
 	}
 
 	/** Claims the first free item, if there is one. */
-	Search claim(Taker taker) throws InterruptedException {
+	Search claim(QueueConsumer consumer) throws InterruptedException {
 		while (true) {
-			long nanos = Math.min(taker.patienceNanos(), TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
+			long nanos = Math.min(consumer.remainingNanos(),
+					TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()));
 			if (nanos <= 0 || !this.claiming.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
 				throw new KvTimeoutException("No response in time to the workers of the queue '" + this.name + "'");
 			}
 			try {
 				Window within = this.window;
-				Page page = read(taker, within);
+				Page page = read(consumer, within);
 				if (!page.free().isEmpty()) {
-					Claimed claimed = claimOneOf(taker,
+					Claimed claimed = claimOneOf(consumer,
 							page.free().subList(0, Math.min(CANDIDATES_MAX, page.free().size())));
 					if (claimed != null) {
 						return new Search(claimed, page.revision());
@@ -148,7 +149,7 @@ final class QueueItems {
 		}
 	}
 
-	private Page read(Taker taker, @Nullable Window within) throws InterruptedException {
+	private Page read(QueueConsumer consumer, @Nullable Window within) throws InterruptedException {
 		long limit = this.claimCount + ((within != null) ? CANDIDATES_MAX : WINDOW_ITEMS);
 		RangeRequest.Builder readClaims = keys(this.claims);
 		RangeRequest.Builder readItems = keys(this.items).setLimit(limit);
@@ -156,10 +157,10 @@ final class QueueItems {
 			readClaims.setKey(this.claims.concat(within.first()));
 			readItems.setKey(key(within.first())).setRangeEnd(key(within.end()));
 		}
-		TxnResponse response = taker.await(this.client.background()
+		TxnResponse response = consumer.await(this.client.background()
 			.txnAsync(TxnRequest.newBuilder()
-				.addSuccess(QueueKeys.get(readClaims.build()))
-				.addSuccess(QueueKeys.get(readItems.build()))
+				.addSuccess(LockKeys.get(readClaims.build()))
+				.addSuccess(LockKeys.get(readItems.build()))
 				.build()));
 		RangeResponse held = response.getResponses(0).getResponseRange();
 		RangeResponse first = response.getResponses(1).getResponseRange();
@@ -180,7 +181,7 @@ final class QueueItems {
 	}
 
 	private static RangeRequest.Builder keys(ByteString prefix) {
-		return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(QueueKeys.end(prefix)).setKeysOnly(true);
+		return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(LockKeys.end(prefix)).setKeysOnly(true);
 	}
 
 	/** Returns the IDs that a claim key blocks: a claim of a/b also blocks a. */
@@ -190,11 +191,11 @@ final class QueueItems {
 			.mapToObj((slash) -> key.substring(this.claims.size(), slash));
 	}
 
-	private @Nullable Claimed claimOneOf(Taker taker, List<ByteString> ids) throws InterruptedException {
-		Session session = takeSession(taker);
+	private @Nullable Claimed claimOneOf(QueueConsumer consumer, List<ByteString> ids) throws InterruptedException {
+		Session session = takeSession(consumer);
 		TxnResponse response;
 		try {
-			response = taker.await(this.client.background().txnAsync(claimRequest(ids, session.id())));
+			response = consumer.await(this.client.background().txnAsync(claimRequest(ids, session.id())));
 		}
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
@@ -208,23 +209,24 @@ final class QueueItems {
 		for (ByteString id : ids) {
 			if (response.getSucceeded()) {
 				CompletableFuture<Void> ended = new CompletableFuture<>();
-				Hold hold = new Hold(this.client.background(), this.sessions, session, this.name,
-						QueueKeys.key(claimsOf(id), session.id()), token, () -> ended.complete(null));
-				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponseRange().getKvs(0)), hold, ended);
+				OwnedKey ownership = new OwnedKey(this.client.background(), this.sessions, session, this.name,
+						LockKeys.key(claimsOf(id), session.id()), token, () -> ended.complete(null));
+				return new Claimed(id, KvEntry.of(response.getResponses(0).getResponseRange().getKvs(0)), ownership,
+						ended);
 			}
 			response = response.getResponses(0).getResponseTxn();
 		}
-		this.sessions.giveBack(session);
+		this.sessions.release(session);
 		return null;
 	}
 
-	private Session takeSession(Taker taker) throws InterruptedException {
+	private Session takeSession(QueueConsumer consumer) throws InterruptedException {
 		CompletableFuture<Session> session = this.sessions.take(this.client.background());
 		try {
-			return taker.await(session);
+			return consumer.await(session);
 		}
 		catch (InterruptedException | KvTimeoutException ex) {
-			Responses.onDone(session, (unused, failure) -> {
+			RequestTimeout.onDone(session, (unused, failure) -> {
 				if (unused != null) {
 					unused.end();
 				}
@@ -241,10 +243,10 @@ final class QueueItems {
 		ByteString item = key(ids.get(0));
 		ByteString claimsOfItem = claimsOf(ids.get(0));
 		return TxnRequest.newBuilder()
-			.addCompare(QueueKeys.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
-			.addCompare(QueueKeys.none(claimsOfItem))
-			.addSuccess(QueueKeys.get(QueueKeys.one(item)))
-			.addSuccess(QueueKeys.put(QueueKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
+			.addCompare(LockKeys.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
+			.addCompare(LockKeys.none(claimsOfItem))
+			.addSuccess(LockKeys.get(LockKeys.one(item)))
+			.addSuccess(LockKeys.put(LockKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
 			.addFailure(RequestOp.newBuilder().setRequestTxn(claimRequest(ids.subList(1, ids.size()), lease)))
 			.build();
 	}
@@ -253,16 +255,16 @@ final class QueueItems {
 	 * Counts an attempt, and returns whether the worker gets the item. It also gets the
 	 * item after a failure or an interrupt, since the attempt may have been counted.
 	 */
-	boolean countAttempt(Taker taker, Claimed claimed) {
+	boolean countAttempt(QueueConsumer consumer, Claimed claimed) {
 		KvEntry item = claimed.item();
 		PutRequest.Builder put = PutRequest.newBuilder().setKey(item.key()).setIgnoreValue(true).setIgnoreLease(true);
 		TxnRequest count = TxnRequest.newBuilder()
-			.addCompare(claimed.hold().condition())
-			.addCompare(QueueKeys.createdAt(item.key(), item.createRevision()))
+			.addCompare(claimed.ownership().condition())
+			.addCompare(LockKeys.createdAt(item.key(), item.createRevision()))
 			.addSuccess(RequestOp.newBuilder().setRequestPut(put))
 			.build();
 		try {
-			return taker.await(this.client.background().txnAsync(count)).getSucceeded();
+			return consumer.await(this.client.background().txnAsync(count)).getSucceeded();
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -270,24 +272,24 @@ final class QueueItems {
 		catch (KvException ex) {
 			logger.debug("An attempt in the queue '{}' may not have been counted", this.name, ex);
 		}
-		return claimed.hold().isHeld();
+		return claimed.ownership().isHeld();
 	}
 
 	private ByteString claimsOf(ByteString id) {
-		return QueueKeys.prefix(this.claims.concat(id));
+		return LockKeys.prefix(this.claims.concat(id));
 	}
 
 	/**
 	 * Moves a claimed item to the failed ones; returns whether it was still claimed. One
 	 * transaction could be too large, but this put has the size of the one that added it.
 	 */
-	boolean fail(Taker taker, Claimed claimed) throws InterruptedException {
-		taker.await(this.client.background()
+	boolean fail(QueueConsumer consumer, Claimed claimed) throws InterruptedException {
+		consumer.await(this.client.background()
 			.put(PutRequest.newBuilder()
 				.setKey(Keys.of(failedPrefix()).concat(claimed.id()))
 				.setValue(claimed.item().value())
 				.build()));
-		return taker.await(claimed.hold().releaseWith(List.of(QueueKeys.delete(claimed.item().key()))));
+		return consumer.await(claimed.ownership().releaseWith(List.of(LockKeys.delete(claimed.item().key()))));
 	}
 
 	/**
@@ -298,22 +300,22 @@ final class QueueItems {
 		return this.client
 			.txn(TxnRequest.newBuilder()
 				.addCompare(Requests.hasRevision(failed.key(), failed.modRevision()))
-				.addCompare(QueueKeys.createdAt(key(id), 0))
-				.addSuccess(QueueKeys.put(key(id), failed.value(), 0))
-				.addSuccess(QueueKeys.delete(failed.key()))
+				.addCompare(LockKeys.createdAt(key(id), 0))
+				.addSuccess(LockKeys.put(key(id), failed.value(), 0))
+				.addSuccess(LockKeys.delete(failed.key()))
 				.build())
 			.getSucceeded();
 	}
 
-	/** Wakes up a taker whenever an item may have become free after a revision. */
-	KvWatch watch(long revision, Taker taker) {
+	/** Wakes up a consumer whenever an item may have become free after a revision. */
+	KvWatch watch(long revision, QueueConsumer consumer) {
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).fromRevision(revision + 1);
 		return this.client.background().watch(request, new KvWatchListener() {
 
 			@Override
 			public void onEvents(List<KvEvent> events) {
 				if (freesItem(events)) {
-					taker.wake();
+					consumer.wake();
 				}
 			}
 
@@ -324,13 +326,13 @@ final class QueueItems {
 
 			@Override
 			public long onCompacted(long compactRevision) {
-				taker.wake();
+				consumer.wake();
 				return compactRevision;
 			}
 
 			@Override
 			public void onFailed(RuntimeException cause) {
-				taker.fail(cause);
+				consumer.fail(cause);
 			}
 
 		});
@@ -369,7 +371,7 @@ final class QueueItems {
 	}
 
 	/** A claimed item as read before the claim. Its version is the attempt number. */
-	record Claimed(ByteString id, KvEntry item, Hold hold, CompletableFuture<Void> ended) {
+	record Claimed(ByteString id, KvEntry item, OwnedKey ownership, CompletableFuture<Void> ended) {
 	}
 
 }

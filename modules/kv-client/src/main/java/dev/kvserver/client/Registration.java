@@ -52,7 +52,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		this.key = key;
 		this.value = value;
 		KvClient.Parts parts = client.parts();
-		this.backoff = new Backoff(parts.firstBackoff(), parts.longestBackoff(), parts.timer().nanoTime());
+		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
@@ -73,7 +73,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 				put(next);
 			}
 			else if (failure != null) {
-				tryLater(failure);
+				scheduleRetry(failure);
 			}
 		});
 	}
@@ -83,7 +83,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		this.client.putAsync(this.key, this.value, next).whenComplete((revision, failure) -> {
 			if (failure != null) {
 				next.close();
-				tryLater(failure);
+				scheduleRetry(failure);
 			}
 			else {
 				done(next);
@@ -146,10 +146,10 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		return true;
 	}
 
-	private void tryLater(Throwable failure) {
+	private void scheduleRetry(Throwable failure) {
 		Duration delay;
 		synchronized (this) {
-			if (this.backoff.isFresh() && !this.closed) {
+			if (this.backoff.isFirstAttempt() && !this.closed) {
 				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", this.key,
 						CallFailures.unwrap(failure).toString());
 			}

@@ -35,7 +35,7 @@ final class ResumingWatch implements KvWatch {
 
 	private final KvStore store;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	private final KvTimer timer;
 
@@ -53,7 +53,7 @@ final class ResumingWatch implements KvWatch {
 
 	private volatile boolean running = true;
 
-	private volatile @Nullable Session session;
+	private volatile @Nullable WatchStream stream;
 
 	/** The next revision to deliver; 0 if it is not known yet. */
 	private long next;
@@ -83,7 +83,7 @@ final class ResumingWatch implements KvWatch {
 		this.store = client.store();
 		this.responses = client.responses();
 		this.timer = client.timer();
-		this.backoff = new Backoff(client.firstBackoff(), client.longestBackoff(), client.timer().nanoTime());
+		this.backoff = new Backoff(client.initialBackoff(), client.maxBackoff(), client.timer().nanoTime());
 		this.serial = new SerialExecutor(client.listeners());
 		// Does not keep the known values in memory.
 		this.request = request.fromRevision(request.startRevision());
@@ -129,7 +129,7 @@ final class ResumingWatch implements KvWatch {
 
 	private void end(RuntimeException cause) {
 		this.running = false;
-		Session open = this.session;
+		WatchStream open = this.stream;
 		if (open != null) {
 			open.close();
 		}
@@ -153,8 +153,8 @@ final class ResumingWatch implements KvWatch {
 		if (!this.running) {
 			return;
 		}
-		Session opened = new Session();
-		this.session = opened;
+		WatchStream opened = new WatchStream();
+		this.stream = opened;
 		try {
 			opened.watch = this.store.watch(this.request.from(this.next), opened);
 		}
@@ -198,7 +198,7 @@ final class ResumingWatch implements KvWatch {
 		subscribe();
 	}
 
-	private void take(WatchResponse response, Session from) {
+	private void take(WatchResponse response, WatchStream from) {
 		long revision = response.getHeader().getRevision();
 		if (response.getCreated() && !response.getCanceled()) {
 			created(revision);
@@ -263,11 +263,11 @@ final class ResumingWatch implements KvWatch {
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void compare(DeliveredKeys.Check check) {
-		Session checked = requireNonNull(this.session);
+		WatchStream checked = requireNonNull(this.stream);
 		long revision = this.next - 1;
 		this.responses.withTimeout(this.store.txn(check.request()))
 			.whenComplete((response, failure) -> this.serial.execute(() -> {
-				if (this.session != checked) {
+				if (this.stream != checked) {
 					return;
 				}
 				if (failure != null && !CallFailures.is(failure, EtcdError.FUTURE_REV)
@@ -294,11 +294,11 @@ final class ResumingWatch implements KvWatch {
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void checkRevision() {
-		Session checked = this.session;
+		WatchStream checked = this.stream;
 		RangeRequest current = RangeRequest.newBuilder().setKey(this.request.key()).setCountOnly(true).build();
 		this.responses.withTimeout(this.store.range(current))
 			.whenComplete((response, failure) -> this.serial.execute(() -> {
-				if (this.session != checked) {
+				if (this.stream != checked) {
 					return;
 				}
 				if (failure != null) {
@@ -322,7 +322,7 @@ final class ResumingWatch implements KvWatch {
 	}
 
 	/** Skips events that were already delivered. All streams have the same order. */
-	private void collect(KvEvent event, Session from) {
+	private void collect(KvEvent event, WatchStream from) {
 		if (this.partial != null && event.revision() == this.next && from.repeated > 0) {
 			from.repeated--;
 		}
@@ -384,7 +384,7 @@ final class ResumingWatch implements KvWatch {
 	}
 
 	private void compacted(long compactRevision) {
-		closeSession();
+		closeStream();
 		if (!this.running) {
 			return;
 		}
@@ -401,23 +401,23 @@ final class ResumingWatch implements KvWatch {
 	}
 
 	private void interrupted(RuntimeException cause) {
-		closeSession();
+		closeStream();
 		if (!this.running) {
 			return;
 		}
-		if (!CallFailures.isPassing(cause)) {
+		if (!CallFailures.isTransient(cause)) {
 			fail(cause);
 			return;
 		}
-		if (this.backoff.isFresh()) {
+		if (this.backoff.isFirstAttempt()) {
 			logger.info("A watch was interrupted and is resumed: {}", cause.toString());
 		}
 		this.timer.schedule(this::resume, this.backoff.next());
 	}
 
-	private void closeSession() {
-		Session open = this.session;
-		this.session = null;
+	private void closeStream() {
+		WatchStream open = this.stream;
+		this.stream = null;
 		if (open != null) {
 			open.close();
 		}
@@ -443,7 +443,7 @@ final class ResumingWatch implements KvWatch {
 	}
 
 	/** A stream. Responses of earlier streams are ignored. */
-	private final class Session implements KvStore.WatchListener {
+	private final class WatchStream implements KvStore.WatchListener {
 
 		private final AtomicInteger waitingResponses = new AtomicInteger();
 
@@ -471,7 +471,7 @@ final class ResumingWatch implements KvWatch {
 			this.waitingResponses.incrementAndGet();
 			this.waitingBytes.addAndGet(size);
 			ResumingWatch.this.serial.execute(() -> {
-				if (ResumingWatch.this.session == this) {
+				if (ResumingWatch.this.stream == this) {
 					take(response, this);
 				}
 				processed(size);
@@ -481,7 +481,7 @@ final class ResumingWatch implements KvWatch {
 		@Override
 		public void onEnded(RuntimeException cause) {
 			ResumingWatch.this.serial.execute(() -> {
-				if (ResumingWatch.this.session == this) {
+				if (ResumingWatch.this.stream == this) {
 					interrupted(cause);
 				}
 			});

@@ -41,7 +41,7 @@ final class ServiceResolver extends NameResolver {
 
 	private @Nullable KvWatch watch;
 
-	private @Nullable List<KvInstance> instances;
+	private @Nullable List<KvServiceInstance> instances;
 
 	private boolean resolving;
 
@@ -111,7 +111,7 @@ final class ServiceResolver extends NameResolver {
 	}
 
 	private void resolve() {
-		List<KvInstance> current = this.instances;
+		List<KvServiceInstance> current = this.instances;
 		if (this.resolving || this.stopped || current == null) {
 			return;
 		}
@@ -136,10 +136,10 @@ final class ServiceResolver extends NameResolver {
 	}
 
 	/** Returns one group for each instance, since calls are distributed over groups. */
-	private StatusOr<List<EquivalentAddressGroup>> find(List<KvInstance> known) {
+	private StatusOr<List<EquivalentAddressGroup>> find(List<KvServiceInstance> known) {
 		List<EquivalentAddressGroup> found = new ArrayList<>();
 		List<String> unknown = new ArrayList<>();
-		for (KvInstance instance : known) {
+		for (KvServiceInstance instance : known) {
 			int port = (instance.port() > 0) ? instance.port() : this.defaultPort;
 			try {
 				List<SocketAddress> addresses = Stream.of(InetAddress.getAllByName(instance.host()))
@@ -166,7 +166,7 @@ final class ServiceResolver extends NameResolver {
 	private final class Instances implements KvServiceListener {
 
 		@Override
-		public void onInstances(List<KvInstance> known) {
+		public void onInstances(List<KvServiceInstance> known) {
 			ServiceResolver.this.context.execute(() -> {
 				ServiceResolver.this.instances = known;
 				resolve();

@@ -27,22 +27,22 @@ final class ServiceWatch implements KvWatchListener {
 
 	private final KvWatch watch;
 
-	private final CompletableFuture<List<KvInstance>> first = new CompletableFuture<>();
+	private final CompletableFuture<List<KvServiceInstance>> first = new CompletableFuture<>();
 
 	/** By id. Guarded by this. */
-	private final Map<String, KvInstance> known = new TreeMap<>();
+	private final Map<String, KvServiceInstance> known = new TreeMap<>();
 
 	/**
 	 * By id: the instances that the server has lost, and that may register again. Guarded
 	 * by this.
 	 */
-	private Map<String, KvInstance> lost = new TreeMap<>();
+	private Map<String, KvServiceInstance> lost = new TreeMap<>();
 
 	/**
 	 * The instances that were published last, {@code null} if there were none. Guarded by
 	 * this.
 	 */
-	private @Nullable List<KvInstance> published;
+	private @Nullable List<KvServiceInstance> published;
 
 	/** Cancels the publication of an empty list. Guarded by this. */
 	private Runnable cancelEmpty = () -> {
@@ -80,7 +80,7 @@ final class ServiceWatch implements KvWatchListener {
 
 	private synchronized void apply(KvEvent event) {
 		String id = event.keyText().substring(this.prefix.length());
-		KvInstance instance = event.isDelete() ? null : InstanceJson.read(id, event.value());
+		KvServiceInstance instance = event.isDelete() ? null : InstanceJson.read(id, event.value());
 		if (instance != null) {
 			this.known.put(id, instance);
 			this.lost.remove(id);
@@ -97,19 +97,19 @@ final class ServiceWatch implements KvWatchListener {
 	/**
 	 * If there is no instance any more, the last ones are kept for some time, since they
 	 * may only have lost their registrations.
-	 * @param late whether this time is over
+	 * @param expired whether this time is over
 	 */
-	private void publish(boolean late) {
-		List<KvInstance> instances;
+	private void publish(boolean expired) {
+		List<KvServiceInstance> instances;
 		synchronized (this) {
-			Map<String, KvInstance> all = new TreeMap<>(this.lost);
+			Map<String, KvServiceInstance> all = new TreeMap<>(this.lost);
 			all.putAll(this.known);
 			instances = List.copyOf(all.values());
 			this.cancelEmpty.run();
 			if (instances.equals(this.published)) {
 				return;
 			}
-			if (instances.isEmpty() && this.published != null && !late) {
+			if (instances.isEmpty() && this.published != null && !expired) {
 				this.cancelEmpty = this.timer.schedule(() -> publish(true), this.timeToLive);
 				return;
 			}
@@ -127,7 +127,7 @@ final class ServiceWatch implements KvWatchListener {
 	 */
 	@Override
 	public long onCompacted(long compactRevision) {
-		Map<String, KvInstance> before = new TreeMap<>();
+		Map<String, KvServiceInstance> before = new TreeMap<>();
 		synchronized (this) {
 			if (this.published != null) {
 				this.published.forEach((instance) -> before.put(instance.id(), instance));
@@ -154,7 +154,7 @@ final class ServiceWatch implements KvWatchListener {
 	}
 
 	/** The instances that were published last; completes when there are any. */
-	synchronized CompletableFuture<List<KvInstance>> instances() {
+	synchronized CompletableFuture<List<KvServiceInstance>> instances() {
 		return (this.published != null) ? CompletableFuture.completedFuture(this.published) : this.first.copy();
 	}
 
@@ -202,7 +202,7 @@ final class ServiceWatch implements KvWatchListener {
 			this.executor = new SerialExecutor(executor);
 		}
 
-		void deliver(List<KvInstance> instances) {
+		void deliver(List<KvServiceInstance> instances) {
 			run(() -> this.listener.onInstances(instances));
 		}
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import static java.util.Objects.requireNonNull;
 
 /**
- * A lease that is used by one hold at a time, which is notified when the lease is lost.
- * Thread-safe.
+ * A lease that is used by one ownership at a time, which is notified when the lease is
+ * lost. Thread-safe.
  */
 final class Session implements KvLeaseListener {
 
@@ -28,9 +28,9 @@ final class Session implements KvLeaseListener {
 	}
 
 	/**
-	 * Assigns the lease to a hold.
-	 * @param onLost called when the lease is lost, instead of the previous hold's action;
-	 * immediately if it is already lost
+	 * Assigns the lease to an ownership.
+	 * @param onLost called when the lease is lost, instead of the previous ownership's
+	 * action; immediately if it is already lost
 	 */
 	void use(Runnable onLost) {
 		synchronized (this) {
@@ -42,7 +42,7 @@ final class Session implements KvLeaseListener {
 		onLost.run();
 	}
 
-	/** Prevents that the lease is used for another hold. */
+	/** Prevents that the lease is used for another ownership. */
 	void retire() {
 		this.retired = true;
 	}

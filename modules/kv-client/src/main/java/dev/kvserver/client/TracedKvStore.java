@@ -129,7 +129,7 @@ final class TracedKvStore implements KvStore {
 	}
 
 	private static <T> void connect(CompletableFuture<T> response, TracedFuture<T> traced) {
-		Responses.onDone(response, (value, failure) -> {
+		RequestTimeout.onDone(response, (value, failure) -> {
 			if (value != null) {
 				traced.complete(value);
 			}
@@ -137,7 +137,7 @@ final class TracedKvStore implements KvStore {
 				traced.completeExceptionally(failure);
 			}
 		});
-		Responses.onDone(traced, (value, failure) -> {
+		RequestTimeout.onDone(traced, (value, failure) -> {
 			if (traced.isCancelled()) {
 				response.cancel(true);
 			}

@@ -21,12 +21,12 @@ final class UpdateQueues {
 	/** The end of the last update of each key. */
 	private final Map<ByteString, CountDownLatch> last = new ConcurrentHashMap<>();
 
-	<R extends @Nullable Object> R inTurn(ByteString key, Duration patience, Supplier<R> update) {
+	<R extends @Nullable Object> R runInOrder(ByteString key, Duration timeout, Supplier<R> update) {
 		CountDownLatch own = new CountDownLatch(1);
 		CountDownLatch previous = this.last.put(key, own);
 		try {
 			if (previous != null) {
-				var unused = previous.await(TimeUnit.NANOSECONDS.convert(patience), TimeUnit.NANOSECONDS);
+				var unused = previous.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
 			}
 			return update.get();
 		}

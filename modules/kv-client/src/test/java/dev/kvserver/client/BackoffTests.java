@@ -27,12 +27,12 @@ class BackoffTests {
 	@Test
 	void successResetsTheDelay() {
 		Backoff backoff = new Backoff(FIRST, LONGEST, 1);
-		assertThat(backoff.isFresh()).isTrue();
+		assertThat(backoff.isFirstAttempt()).isTrue();
 		backoff.next();
 		backoff.next();
-		assertThat(backoff.isFresh()).isFalse();
+		assertThat(backoff.isFirstAttempt()).isFalse();
 		backoff.reset();
-		assertThat(backoff.isFresh()).isTrue();
+		assertThat(backoff.isFirstAttempt()).isTrue();
 		assertThat(backoff.next()).isLessThanOrEqualTo(FIRST);
 	}
 

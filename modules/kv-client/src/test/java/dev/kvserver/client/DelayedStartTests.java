@@ -49,8 +49,9 @@ class DelayedStartTests {
 	@Test
 	void timeoutBeginsAtTheStart() {
 		Duration timeout = Duration.ofMillis(1);
-		CompletableFuture<?> held = new Responses(timeout, false, this.start).withTimeout(new CompletableFuture<>());
-		CompletableFuture<?> later = new Responses(timeout.multipliedBy(50), false)
+		CompletableFuture<?> held = new RequestTimeout(timeout, false, this.start)
+			.withTimeout(new CompletableFuture<>());
+		CompletableFuture<?> later = new RequestTimeout(timeout.multipliedBy(50), false)
 			.withTimeout(new CompletableFuture<>());
 		await().until(later::isCompletedExceptionally);
 		assertThat(held).isNotDone();

@@ -99,7 +99,7 @@ class FragmentedWatchTests {
 			this.client.put("p/" + i + "x".repeat(1 << 19), "");
 		}
 		BlockingQueue<List<KvEvent>> calls = new LinkedBlockingQueue<>();
-		KvCache.open(this.client, "p/", calls::add).started().get(30, TimeUnit.SECONDS);
+		KvMirror.open(this.client, "p/", calls::add).started().get(30, TimeUnit.SECONDS);
 		calls.clear();
 		this.client.deleteAll("p/");
 		assertThat(EventLog.next(calls)).hasSize(KEYS)

@@ -42,7 +42,7 @@ class FullStoreTests {
 		assertThat(claim.acknowledge()).isTrue();
 		assertNoSpace(() -> queue.poll(Duration.ofDays(1))).withMessageContaining("KvQueue.queued()");
 		List<String> done = new ArrayList<>();
-		for (KvValue<String> item : queue.queued().list(2, null).entries()) {
+		for (KvTypedEntry<String> item : queue.queued().list(2, null).entries()) {
 			done.add(item.value());
 			queue.queued().delete(item.key());
 		}
@@ -55,15 +55,15 @@ class FullStoreTests {
 	void newRequestsFailAndWaitingOnesAreGranted() throws Exception {
 		KvLocks locks = new KvLocks(this.client, "", LONG, new KvLockListener() {
 		});
-		KvHold permit = locks.semaphore("a", 1).acquire();
-		CompletableFuture<KvHold> waiting = locks.semaphore("a", 1).acquireAsync();
+		KvOwnership permit = locks.semaphore("a", 1).acquire();
+		CompletableFuture<KvOwnership> waiting = locks.semaphore("a", 1).acquireAsync();
 		await().until(() -> this.client.getAll("a/").size() == 2);
 		setFull(true);
 		assertNoSpace(() -> locks.acquire("b"));
 		assertNoSpace(locks.semaphore("c", 2)::acquire);
 		assertNoSpace(locks.readWriteLock("d")::acquireRead);
 		assertNoSpace(locks.readWriteLock("d")::acquireWrite);
-		assertNoSpace(new KvCounters(this.client, "").counter("e").ids(10)::next);
+		assertNoSpace(new KvCounters(this.client, "").counter("e").idGenerator(10)::next);
 		permit.close();
 		assertThat(get(waiting).isHeld()).isTrue();
 	}

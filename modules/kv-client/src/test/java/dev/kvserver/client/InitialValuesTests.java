@@ -221,7 +221,7 @@ class InitialValuesTests {
 	/** Each case is a change of the server that the cache cannot follow by events. */
 	@Test
 	void cacheIsCorrectAfterACompactionAndAfterLostData() throws Exception {
-		KvCache cache = KvCache.open(this.client, "p/", this.log);
+		KvMirror cache = KvMirror.open(this.client, "p/", this.log);
 		cache.started().get(30, TimeUnit.SECONDS);
 		assertThat(next(3)).containsExactly("+p/a=1", "+p/b=1", "+p/c=1");
 		whileDisconnected(() -> {
@@ -236,7 +236,7 @@ class InitialValuesTests {
 		assertThat(cache.getAll()).isEqualTo(this.client.getAll("p/")).hasSize(1);
 		assertThat(this.log.compactions).hasSize(2);
 		cache.close();
-		KvCache other = KvCache.open(this.client, "p/", this.log);
+		KvMirror other = KvMirror.open(this.client, "p/", this.log);
 		assertThat(changes(1)).containsExactly("p/d: null -> 3");
 		put("p/d", "4");
 		assertThat(changes(1)).containsExactly("p/d: 3 -> 4");

@@ -181,10 +181,10 @@ class KvCounterTests {
 
 	@Test
 	void idsAreNotReusedAfterACrashOrALostResponse() {
-		KvIds crashed = this.near.ids(10);
+		KvIdGenerator crashed = this.near.idGenerator(10);
 		assertThat(List.of(crashed.next(), crashed.next())).containsExactly(1L, 2L);
 		assertThat(stored().version()).isOne();
-		KvIds restarted = this.near.ids(10);
+		KvIdGenerator restarted = this.near.idGenerator(10);
 		this.instances.line.loseNextResponse();
 		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(restarted::next);
 		assertThat(restarted.next()).isEqualTo(21);
@@ -192,10 +192,10 @@ class KvCounterTests {
 
 	@Test
 	void idsOfAllThreadsAndInstancesAreUnique() throws Exception {
-		List<KvIds> sources = List.of(this.near.ids(20), this.far.ids(50));
+		List<KvIdGenerator> sources = List.of(this.near.idGenerator(20), this.far.idGenerator(50));
 		List<Future<List<Long>>> threads = new ArrayList<>();
 		for (int i = 0; i < 8; i++) {
-			KvIds ids = sources.get(i % 2);
+			KvIdGenerator ids = sources.get(i % 2);
 			threads.add(this.instances.start(() -> Stream.generate(ids::next).limit(100).toList()));
 		}
 		List<Long> all = new ArrayList<>();

@@ -67,7 +67,7 @@ class KvElectionTests {
 	void nextCandidateLeadsAfterTheWorkOfTheLeaderHasEnded() throws Exception {
 		KvElection first = blue();
 		KvElection second = green(2);
-		KvHold leadership = requireNonNull(first.leadership());
+		KvOwnership leadership = requireNonNull(first.leadership());
 		this.blue.work = new CompletableFuture<>();
 		CompletableFuture<Void> over = first.closeAsync();
 		assertThat(EventLog.next(this.blue.revoked)).isSameAs(leadership);
@@ -77,7 +77,7 @@ class KvElectionTests {
 		assertThat(second.leadership()).isNull();
 		this.blue.work.complete(null);
 		over.get(30, TimeUnit.SECONDS);
-		KvHold next = EventLog.next(this.green.granted);
+		KvOwnership next = EventLog.next(this.green.granted);
 		assertThat(next).isSameAs(second.leadership());
 		assertThat(next.token()).isGreaterThan(leadership.token());
 		second.close();
@@ -154,7 +154,7 @@ class KvElectionTests {
 	/** The listener may take longer than the rest of the lease. */
 	@Test
 	void actionsOfALostLeadershipDoNotWaitForTheListener() {
-		KvHold leadership = requireNonNull(blue().leadership());
+		KvOwnership leadership = requireNonNull(blue().leadership());
 		this.blue.work = new CompletableFuture<>();
 		CompletableFuture<Void> notified = new CompletableFuture<>();
 		leadership.onLost(() -> notified.complete(null));
@@ -175,11 +175,11 @@ class KvElectionTests {
 		client.put("a", "1");
 		client.put("a", "2");
 		KvElection election = KvElection.join(client, "e", "blue", this.blue);
-		KvHold leadership = EventLog.next(this.blue.granted);
+		KvOwnership leadership = EventLog.next(this.blue.granted);
 		awaitCandidates(election, "blue");
 		before.close();
 		try (TestServer after = new TestServer((options) -> options, port); client) {
-			KvHold revoked = null;
+			KvOwnership revoked = null;
 			for (int i = 0; i < 300 && revoked == null; i++) {
 				this.timer.advance(Duration.ofMillis(10));
 				revoked = this.blue.revoked.poll(100, TimeUnit.MILLISECONDS);
@@ -197,7 +197,7 @@ class KvElectionTests {
 		int port = before.server().port();
 		try (KvClient client = before.client()) {
 			KvElection first = KvElection.join(client, "e", "blue", ttl, ttl, this.blue);
-			KvHold leadership = EventLog.next(this.blue.granted);
+			KvOwnership leadership = EventLog.next(this.blue.granted);
 			KvElection second = KvElection.join(client, "e", "green", ttl, ttl, this.green);
 			EventLog.awaitKey(client, "e/", 2);
 			before.close();
@@ -215,7 +215,7 @@ class KvElectionTests {
 	@Test
 	void disconnectedLeaderLosesTheLeadership() {
 		KvElection first = blue();
-		KvHold leadership = requireNonNull(first.leadership());
+		KvOwnership leadership = requireNonNull(first.leadership());
 		this.line.cut();
 		this.timer.advance(TTL);
 		assertThat(first.leadership()).isNull();
@@ -224,7 +224,7 @@ class KvElectionTests {
 
 	@Test
 	void leaderWithARevokedLeaseLeadsAgainWithANewToken() {
-		KvHold leadership = requireNonNull(blue().leadership());
+		KvOwnership leadership = requireNonNull(blue().leadership());
 		long lease = this.far.getAll("e/").get(0).lease();
 		this.far.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
 		assertThat(EventLog.next(this.blue.revoked)).isSameAs(leadership);
@@ -244,7 +244,7 @@ class KvElectionTests {
 	void leaderStepsDownWhenItsKeyIsDeleted() {
 		KvElection first = blue();
 		KvElection second = green(2);
-		String key = ((Hold) requireNonNull(first.leadership())).key().toStringUtf8();
+		String key = ((OwnedKey) requireNonNull(first.leadership())).key().toStringUtf8();
 		assertThat(this.far.delete(key)).isTrue();
 		EventLog.next(this.blue.revoked);
 		EventLog.next(this.green.granted);
@@ -254,7 +254,7 @@ class KvElectionTests {
 
 	@Test
 	void leaderStepsDownWhenItsKeyWasDeletedWithoutAWatch() {
-		String key = ((Hold) requireNonNull(blue().leadership())).key().toStringUtf8();
+		String key = ((OwnedKey) requireNonNull(blue().leadership())).key().toStringUtf8();
 		await().until(() -> this.line.watches() == 2);
 		int tasks = this.timer.waiting();
 		this.line.rejectWatches(EtcdError.PERMISSION_DENIED);
@@ -286,11 +286,11 @@ class KvElectionTests {
 	@Test
 	void leaderThatClosesItsLeadershipJoinsAgain() {
 		KvElection election = KvElection.join(this.far, "e", "green", this.green);
-		KvHold first = EventLog.next(this.green.granted);
+		KvOwnership first = EventLog.next(this.green.granted);
 		first.close();
 		assertThat(EventLog.next(this.green.revoked)).isSameAs(first);
-		KvHold second = EventLog.next(this.green.granted);
-		election.giveUp(first);
+		KvOwnership second = EventLog.next(this.green.granted);
+		election.stepDownAfterFailure(first);
 		assertThat(election.leadership()).isSameAs(second);
 	}
 
@@ -301,13 +301,13 @@ class KvElectionTests {
 		joined.complete(KvElection.join(this.far, "e", "green", new KvElectionListener() {
 
 			@Override
-			public void onGranted(KvHold leadership) {
+			public void onGranted(KvOwnership leadership) {
 				joined.join().close();
 				Thread.currentThread().interrupt();
 			}
 
 			@Override
-			public void onRevoked(KvHold leadership) {
+			public void onRevoked(KvOwnership leadership) {
 				interrupted.complete(Thread.currentThread().isInterrupted());
 			}
 
@@ -333,19 +333,19 @@ class KvElectionTests {
 	/** Records the calls. */
 	private static final class Candidate implements KvElectionListener {
 
-		private final BlockingQueue<KvHold> granted = new LinkedBlockingQueue<>();
+		private final BlockingQueue<KvOwnership> granted = new LinkedBlockingQueue<>();
 
-		private final BlockingQueue<KvHold> revoked = new LinkedBlockingQueue<>();
+		private final BlockingQueue<KvOwnership> revoked = new LinkedBlockingQueue<>();
 
 		private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
 		@Override
-		public void onGranted(KvHold leadership) {
+		public void onGranted(KvOwnership leadership) {
 			this.granted.add(leadership);
 		}
 
 		@Override
-		public void onRevoked(KvHold leadership) {
+		public void onRevoked(KvOwnership leadership) {
 			this.revoked.add(leadership);
 			this.work.join();
 		}

@@ -53,31 +53,31 @@ class KvLocksTests {
 		this.server.close();
 	}
 
-	private static KvHold get(CompletableFuture<KvHold> hold) throws Exception {
+	private static KvOwnership get(CompletableFuture<KvOwnership> hold) throws Exception {
 		return hold.get(30, TimeUnit.SECONDS);
 	}
 
 	@Test
 	void lockHasOneHolderAtATime() throws Exception {
-		KvHold first = this.locks.acquire("a");
-		CompletableFuture<KvHold> waiting = this.others.acquireAsync("a");
+		KvOwnership first = this.locks.acquire("a");
+		CompletableFuture<KvOwnership> waiting = this.others.acquireAsync("a");
 		assertThat(this.others.tryAcquire("a")).isNull();
 		assertThat(this.locks.tryAcquire("a")).isNull();
 		assertThat(waiting).isNotDone();
 		assertThat(first.isHeld()).isTrue();
 		first.close();
-		KvHold second = get(waiting);
+		KvOwnership second = get(waiting);
 		assertThat(first.isHeld()).isFalse();
 		assertThat(second.name()).isEqualTo("a");
 		assertThat(second.token()).isGreaterThan(first.token());
-		assertThat(this.others.holds()).containsExactly(second);
-		assertThat(this.locks.holds()).isEmpty();
+		assertThat(this.others.held()).containsExactly(second);
+		assertThat(this.locks.held()).isEmpty();
 	}
 
 	@Test
 	void releasedLockIsImmediatelyFreeForTheSameClient() {
 		for (int i = 0; i < 50; i++) {
-			KvHold hold = this.others.tryAcquire("a");
+			KvOwnership hold = this.others.tryAcquire("a");
 			assertThat(hold).isNotNull();
 			requireNonNull(hold).close();
 		}
@@ -87,10 +87,10 @@ class KvLocksTests {
 	@Test
 	void requestThatTimedOutDoesNotBlockTheSameClient() throws Exception {
 		for (int i = 0; i < 50; i++) {
-			KvHold first = this.locks.acquire("a");
+			KvOwnership first = this.locks.acquire("a");
 			assertThat(this.others.tryAcquire("a", Duration.ofNanos(1))).isNull();
-			((Hold) first).release().join();
-			KvHold second = this.others.tryAcquire("a");
+			((OwnedKey) first).release().join();
+			KvOwnership second = this.others.tryAcquire("a");
 			assertThat(second).isNotNull();
 			requireNonNull(second).close();
 		}
@@ -98,7 +98,7 @@ class KvLocksTests {
 
 	@Test
 	void conditionIsTrueAsLongAsTheLockIsHeld() throws Exception {
-		KvHold first = this.locks.acquire("a");
+		KvOwnership first = this.locks.acquire("a");
 		TxnRequest guarded = TxnRequest.newBuilder().addCompare(first.condition()).build();
 		assertThat(this.far.txn(guarded).getSucceeded()).isTrue();
 		first.close();
@@ -109,16 +109,16 @@ class KvLocksTests {
 	/** A remaining key would block later requests. */
 	@Test
 	void abandonedRequestLeavesNoKey() throws Exception {
-		KvHold first = this.locks.acquire("a");
+		KvOwnership first = this.locks.acquire("a");
 		assertThat(this.others.tryAcquire("a", Duration.ofMillis(20))).isNull();
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> this.others.acquire("a"));
 		assertThat(this.others.acquireAsync("a").cancel(true)).isTrue();
-		CompletableFuture<KvHold> local = this.locks.acquireAsync("a");
+		CompletableFuture<KvOwnership> local = this.locks.acquireAsync("a");
 		assertThat(local.cancel(true)).isTrue();
 		KvClient last = this.server.client();
 		try (last) {
-			CompletableFuture<KvHold> waiting = new KvLocks(last).acquireAsync("a");
+			CompletableFuture<KvOwnership> waiting = new KvLocks(last).acquireAsync("a");
 			first.close();
 			get(waiting);
 			// The interrupted request can arrive late, and is undone then.
@@ -137,7 +137,7 @@ class KvLocksTests {
 			for (int i = 0; i < threads; i++) {
 				KvLocks mine = (i % 2 == 0) ? this.locks : this.others;
 				turns.add(executor.submit(() -> {
-					try (KvHold hold = mine.acquire("a")) {
+					try (KvOwnership hold = mine.acquire("a")) {
 						assertThat(inside.incrementAndGet()).isOne();
 						tokens.add(hold.token());
 						inside.decrementAndGet();
@@ -157,12 +157,12 @@ class KvLocksTests {
 
 	@Test
 	void requestIsRepeatedIfItsKeyWasDeleted() throws Exception {
-		KvHold first = this.locks.acquire("a");
-		CompletableFuture<KvHold> waiting = this.others.acquireAsync("a");
+		KvOwnership first = this.locks.acquire("a");
+		CompletableFuture<KvOwnership> waiting = this.others.acquireAsync("a");
 		KvEntry key = EventLog.awaitKey(this.near, "a/", 2);
 		this.near.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(key.lease()).build()).join();
 		first.close();
-		KvHold second = get(waiting);
+		KvOwnership second = get(waiting);
 		assertThat(second.token()).isGreaterThan(key.createRevision());
 		assertThat(this.near.txn(TxnRequest.newBuilder().addCompare(second.condition()).build()).getSucceeded())
 			.isTrue();
@@ -170,9 +170,9 @@ class KvLocksTests {
 
 	@Test
 	void unusedLeaseThatHasExpiredIsReplaced() throws Exception {
-		KvHold first = this.locks.acquire("a");
+		KvOwnership first = this.locks.acquire("a");
 		long lease = EventLog.awaitKey(this.near, "a/", 1).lease();
-		((Hold) first).release().join();
+		((OwnedKey) first).release().join();
 		this.near.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
 		assertThat(this.locks.tryAcquire("a")).isNotNull();
 	}
@@ -180,7 +180,7 @@ class KvLocksTests {
 	@Test
 	void lostResponseLeavesNoKey() throws Exception {
 		this.line.loseNextResponse();
-		KvHold hold = get(this.locks.acquireAsync("a"));
+		KvOwnership hold = get(this.locks.acquireAsync("a"));
 		assertThat(this.far.getAll("a/")).extracting(KvEntry::createRevision).containsExactly(hold.token());
 	}
 
@@ -190,7 +190,7 @@ class KvLocksTests {
 		assertThatThrownBy(() -> this.locks.tryAcquire("a")).isInstanceOf(KvUnavailableException.class);
 		assertThatThrownBy(() -> this.locks.tryAcquire("a", Duration.ofMillis(20)))
 			.isInstanceOf(KvUnavailableException.class);
-		CompletableFuture<KvHold> patient = this.locks.acquireAsync("a");
+		CompletableFuture<KvOwnership> patient = this.locks.acquireAsync("a");
 		assertThat(patient).isNotDone();
 		this.line.restore();
 		assertThat(get(patient).isHeld()).isTrue();
@@ -198,11 +198,11 @@ class KvLocksTests {
 
 	@Test
 	void closingTheClientReleasesAllLocks() throws Exception {
-		KvHold held = this.locks.acquire("a");
-		CompletableFuture<KvHold> waiting = this.locks.acquireAsync("a");
+		KvOwnership held = this.locks.acquire("a");
+		CompletableFuture<KvOwnership> waiting = this.locks.acquireAsync("a");
 		CompletableFuture<Void> lost = new CompletableFuture<>();
 		held.onLost(() -> lost.complete(null));
-		CompletableFuture<KvHold> next = this.others.acquireAsync("a");
+		CompletableFuture<KvOwnership> next = this.others.acquireAsync("a");
 		this.near.close();
 		assertThat(lost).isDone();
 		assertThat(held.isHeld()).isFalse();
@@ -215,7 +215,7 @@ class KvLocksTests {
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
 		int before = this.near.closeActions().size();
 		KvLocks closed = new KvLocks(this.near);
-		KvHold held = closed.acquire("a");
+		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
 		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
@@ -261,7 +261,7 @@ class KvLocksTests {
 		for (int i = 0; i < 2; i++) {
 			try (TestServer durable = new TestServer((options) -> options.dataDirectory(data));
 					KvClient client = durable.client()) {
-				KvHold hold = new KvLocks(client).acquire("a");
+				KvOwnership hold = new KvLocks(client).acquire("a");
 				assertThat(hold.token()).isGreaterThan(token);
 				token = hold.token();
 			}

@@ -142,7 +142,7 @@ class KvQueueTests {
 		queue.add(2);
 		assertThatThrownBy(queue::take).isInstanceOf(StackOverflowError.class);
 		assertThat(queue.take().value()).isEqualTo(2);
-		assertThat(this.near.failed().list().map(KvValue::value)).containsExactly(13);
+		assertThat(this.near.failed().list().map(KvTypedEntry::value)).containsExactly(13);
 	}
 
 	@Test

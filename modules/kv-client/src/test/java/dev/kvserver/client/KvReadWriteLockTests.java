@@ -32,23 +32,24 @@ class KvReadWriteLockTests {
 
 	@Test
 	void readersShareItAndAWaitingWriterHoldsBackLaterOnes() throws Exception {
-		List<KvHold> readers = List.of(this.near.acquireRead(), this.near.acquireRead(),
+		List<KvOwnership> readers = List.of(this.near.acquireRead(), this.near.acquireRead(),
 				requireNonNull(this.far.tryAcquireRead()));
 		assertThat(this.near.tryAcquireWrite()).isNull();
-		CompletableFuture<KvHold> writing = this.far.acquireWriteAsync();
+		CompletableFuture<KvOwnership> writing = this.far.acquireWriteAsync();
 		this.instances.awaitKeys("a/write/", 1);
 		assertThat(this.near.tryAcquireRead()).isNull();
-		List<CompletableFuture<KvHold>> later = List.of(this.near.acquireReadAsync(), this.near.acquireReadAsync());
-		for (KvHold reader : readers) {
+		List<CompletableFuture<KvOwnership>> later = List.of(this.near.acquireReadAsync(),
+				this.near.acquireReadAsync());
+		for (KvOwnership reader : readers) {
 			assertThat(writing).isNotDone();
-			((Hold) reader).release().join();
+			((OwnedKey) reader).release().join();
 		}
-		KvHold writer = get(writing);
+		KvOwnership writer = get(writing);
 		assertThat(readers).allMatch((reader) -> reader.token() < writer.token());
 		assertThat(this.far.tryAcquireWrite()).isNull();
 		assertThat(later).noneMatch(CompletableFuture::isDone);
 		this.instances.expire(writer);
-		for (CompletableFuture<KvHold> reader : later) {
+		for (CompletableFuture<KvOwnership> reader : later) {
 			assertThat(get(reader).token()).isGreaterThan(writer.token());
 		}
 	}
@@ -59,9 +60,9 @@ class KvReadWriteLockTests {
 		assertThat(this.near.tryAcquireWrite(Duration.ofMillis(20))).isNull();
 		assertThat(this.near.tryAcquireRead(TwoInstances.LONG)).isNotNull();
 		this.instances.awaitKeys("a/write/", 0);
-		CompletableFuture<KvHold> writing = this.near.acquireWriteAsync();
+		CompletableFuture<KvOwnership> writing = this.near.acquireWriteAsync();
 		this.instances.awaitKeys("a/write/", 1);
-		CompletableFuture<KvHold> reading = this.far.acquireReadAsync();
+		CompletableFuture<KvOwnership> reading = this.far.acquireReadAsync();
 		this.instances.awaitKeys("a/read/", 3);
 		writing.cancel(true);
 		assertThat(get(reading).isHeld()).isTrue();
@@ -75,7 +76,7 @@ class KvReadWriteLockTests {
 			KvReadWriteLock lock = (i % 2 == 0) ? this.near : this.far;
 			int weight = (i % 3 == 0) ? WRITER : 1;
 			threads.add(this.instances.start(() -> {
-				try (KvHold hold = (weight == WRITER) ? lock.acquireWrite() : lock.acquireRead()) {
+				try (KvOwnership hold = (weight == WRITER) ? lock.acquireWrite() : lock.acquireRead()) {
 					int others = inside.getAndAdd(weight);
 					this.instances.far.put("work", hold.name());
 					inside.addAndGet(-weight);

@@ -50,10 +50,10 @@ class KvSemaphoreTests {
 
 	@Test
 	void anyReleaseAdmitsTheOldestRequest() throws Exception {
-		KvHold oldest = this.near.acquire();
-		KvHold held = this.near.acquire();
-		assertThat(this.locks.holds()).containsExactlyInAnyOrder(oldest, held);
-		List<CompletableFuture<KvHold>> waiting = new ArrayList<>();
+		KvOwnership oldest = this.near.acquire();
+		KvOwnership held = this.near.acquire();
+		assertThat(this.locks.held()).containsExactlyInAnyOrder(oldest, held);
+		List<CompletableFuture<KvOwnership>> waiting = new ArrayList<>();
 		for (int i = 0; i < 4; i++) {
 			waiting.add(another().acquireAsync());
 			this.instances.awaitKeys("a/", 3 + i);
@@ -61,7 +61,7 @@ class KvSemaphoreTests {
 		while (!waiting.isEmpty()) {
 			assertThat(waiting).noneMatch(CompletableFuture::isDone);
 			// The first release is that of a key that is not next to the waiting one.
-			KvHold released = (waiting.size() == 4) ? oldest : held;
+			KvOwnership released = (waiting.size() == 4) ? oldest : held;
 			released.close();
 			held = get(waiting.remove(0));
 			assertThat(held.token()).isGreaterThan(released.token());
@@ -72,9 +72,9 @@ class KvSemaphoreTests {
 
 	@Test
 	void requestsOfOneInstanceAreGrantedInOrderAndOneWaitsInTheServer() throws Exception {
-		KvHold kept = this.far.acquire();
-		KvHold held = this.far.acquire();
-		List<CompletableFuture<KvHold>> waiting = new ArrayList<>();
+		KvOwnership kept = this.far.acquire();
+		KvOwnership held = this.far.acquire();
+		List<CompletableFuture<KvOwnership>> waiting = new ArrayList<>();
 		for (int i = 0; i < 5; i++) {
 			waiting.add(this.near.acquireAsync());
 		}
@@ -89,11 +89,11 @@ class KvSemaphoreTests {
 
 	@Test
 	void holderThatBlocksInItsStageDoesNotKeepOthersFromFreePermits() throws Exception {
-		List<KvHold> held = List.of(this.far.acquire(), this.far.acquire());
-		CompletableFuture<KvHold> first = this.near.acquireAsync();
-		CompletableFuture<KvHold> second = this.near.acquireAsync();
-		CompletableFuture<KvHold> both = first.thenApply((hold) -> second.join());
-		held.forEach(KvHold::close);
+		List<KvOwnership> held = List.of(this.far.acquire(), this.far.acquire());
+		CompletableFuture<KvOwnership> first = this.near.acquireAsync();
+		CompletableFuture<KvOwnership> second = this.near.acquireAsync();
+		CompletableFuture<KvOwnership> both = first.thenApply((hold) -> second.join());
+		held.forEach(KvOwnership::close);
 		assertThat(get(both).isHeld()).isTrue();
 	}
 
@@ -103,7 +103,7 @@ class KvSemaphoreTests {
 		long kept = this.far.acquire().token();
 		this.instances.far.watch(KvWatchRequest.prefix("a/").fromRevision(kept + 1).onlyPuts(), created);
 		for (int i = 0; i < 10; i++) {
-			try (KvHold hold = requireNonNull(this.near.tryAcquire())) {
+			try (KvOwnership hold = requireNonNull(this.near.tryAcquire())) {
 				assertThat(created.next().revision()).isEqualTo(hold.token());
 				assertThat(this.near.tryAcquire()).isNull();
 				assertThat(this.far.tryAcquire()).isNull();
@@ -119,7 +119,7 @@ class KvSemaphoreTests {
 			KvSemaphore semaphore = (i % 2 == 0) ? this.near : this.far;
 			boolean waits = i % 5 != 0;
 			threads.add(this.instances.start(() -> {
-				try (KvHold hold = waits ? semaphore.acquire() : semaphore.tryAcquire()) {
+				try (KvOwnership hold = waits ? semaphore.acquire() : semaphore.tryAcquire()) {
 					if (hold == null) {
 						return 0;
 					}
@@ -139,20 +139,20 @@ class KvSemaphoreTests {
 	@Test
 	void anotherNumberOfPermitsIsRefusedWhileItIsInUse() throws Exception {
 		KvSemaphore larger = this.locks.semaphore("a", 3);
-		KvHold held = this.far.acquire();
+		KvOwnership held = this.far.acquire();
 		assertThatExceptionOfType(KvException.class).isThrownBy(larger::acquire)
 			.withMessage("The semaphore 'a' was requested with 3 permits, but is in use with '2'");
 		assertThatExceptionOfType(KvException.class).isThrownBy(this.locks.semaphore("a", 1)::tryAcquire);
 		assertThat(this.instances.far.getAll("a/")).hasSize(1);
-		((Hold) held).release().join();
+		((OwnedKey) held).release().join();
 		assertThat(larger.tryAcquire()).isNotNull();
 	}
 
 	@Test
 	void permitReturnsWithItsLeaseOrItsKey() throws Exception {
-		KvHold dead = this.far.acquire();
-		KvHold deleted = this.far.acquire();
-		List<CompletableFuture<KvHold>> waiting = List.of(this.near.acquireAsync(), this.near.acquireAsync());
+		KvOwnership dead = this.far.acquire();
+		KvOwnership deleted = this.far.acquire();
+		List<CompletableFuture<KvOwnership>> waiting = List.of(this.near.acquireAsync(), this.near.acquireAsync());
 		this.instances.expire(dead);
 		get(waiting.get(0));
 		this.instances.far.delete(deleted.condition().getKey().toStringUtf8());
@@ -162,27 +162,27 @@ class KvSemaphoreTests {
 
 	@Test
 	void abandonedRequestsAndLostResponsesLeaveNoKey() throws Exception {
-		KvHold first = this.far.acquire();
+		KvOwnership first = this.far.acquire();
 		this.instances.line.loseNextResponse();
-		KvHold second = this.near.acquire();
+		KvOwnership second = this.near.acquire();
 		assertThat(this.near.tryAcquire(Duration.ofMillis(20))).isNull();
 		Thread.currentThread().interrupt();
 		assertThatExceptionOfType(InterruptedException.class).isThrownBy(this.near::acquire);
 		assertThat(this.near.acquireAsync().cancel(true)).isTrue();
 		first.close();
-		KvHold third = this.near.acquire();
+		KvOwnership third = this.near.acquire();
 		this.instances.awaitKeys("a/", 2);
-		CompletableFuture<KvHold> waiting = this.near.acquireAsync();
+		CompletableFuture<KvOwnership> waiting = this.near.acquireAsync();
 		this.instances.near.close();
 		assertThat(waiting).isDone();
-		assertThat(List.of(second, third)).noneMatch(KvHold::isHeld);
+		assertThat(List.of(second, third)).noneMatch(KvOwnership::isHeld);
 		this.instances.awaitKeys("a/", 0);
 	}
 
 	@Test
 	void requestThatDoesNotWaitFailsWithoutAServerAlsoBehindOneThatWaits() throws Exception {
 		this.instances.line.cut();
-		CompletableFuture<KvHold> patient = this.near.acquireAsync();
+		CompletableFuture<KvOwnership> patient = this.near.acquireAsync();
 		assertThatExceptionOfType(KvUnavailableException.class).isThrownBy(this.near::tryAcquire);
 		this.instances.line.restore();
 		assertThat(get(patient).isHeld()).isTrue();

@@ -27,9 +27,9 @@ import static org.assertj.core.api.Assertions.tuple;
  */
 class KvServicesTests {
 
-	private static final KvInstance A = KvInstance.of("10.0.0.1:80");
+	private static final KvServiceInstance A = KvServiceInstance.of("10.0.0.1:80");
 
-	private static final KvInstance B = KvInstance.of("10.0.0.2:80").withMetadata(Map.of("zone", "b"));
+	private static final KvServiceInstance B = KvServiceInstance.of("10.0.0.2:80").withMetadata(Map.of("zone", "b"));
 
 	private final VirtualTimer timer = new VirtualTimer();
 
@@ -41,7 +41,7 @@ class KvServicesTests {
 
 	private final KvServices services = new KvServices(this.client);
 
-	private final BlockingQueue<List<KvInstance>> received = new LinkedBlockingQueue<>();
+	private final BlockingQueue<List<KvServiceInstance>> received = new LinkedBlockingQueue<>();
 
 	@AfterEach
 	void stop() {
@@ -53,7 +53,7 @@ class KvServicesTests {
 		this.client.put(key, value);
 	}
 
-	private List<KvInstance> next() {
+	private List<KvServiceInstance> next() {
 		return EventLog.next(this.received);
 	}
 
@@ -74,8 +74,8 @@ class KvServicesTests {
 		put("orders/c", "no json");
 		put("orders/d", "{\"Addr\":\"\"}");
 		put("orders/e", "[]");
-		assertThat(this.services.instances("orders")).containsExactly(new KvInstance("a", "a:1", Map.of("weight", "3")),
-				new KvInstance("b", "b:1", Map.of()));
+		assertThat(this.services.instances("orders")).containsExactly(
+				new KvServiceInstance("a", "a:1", Map.of("weight", "3")), new KvServiceInstance("b", "b:1", Map.of()));
 	}
 
 	@Test
@@ -120,7 +120,7 @@ class KvServicesTests {
 		assertThat(next()).containsExactly(B);
 		b.close();
 		put("orders/c", "{\"Addr\":\"c:1\"}");
-		assertThat(next()).extracting(KvInstance::id).containsExactly("c");
+		assertThat(next()).extracting(KvServiceInstance::id).containsExactly("c");
 		assertThat(this.services.instances("orders")).hasSize(1);
 	}
 
@@ -147,14 +147,14 @@ class KvServicesTests {
 			remote.put("orders/a", "{\"Addr\":\"a:1\"}");
 			remote.put("orders/b", "{\"Addr\":\"b:1\"}");
 			new KvServices(remote, Duration.ofSeconds(5)).watch("orders", this.received::add);
-			assertThat(next()).extracting(KvInstance::id).containsExactly("a", "b");
+			assertThat(next()).extracting(KvServiceInstance::id).containsExactly("a", "b");
 			int port = first.server().port();
 			first.close();
 			try (TestServer second = new TestServer((options) -> options, port)) {
 				put(second, "orders/a", "{\"Addr\":\"a:1\"}");
 				put(second, "orders/c", "{\"Addr\":\"c:1\"}");
-				assertThat(next()).extracting(KvInstance::id).containsExactly("a", "b", "c");
-				assertThat(next()).extracting(KvInstance::id).containsExactly("a", "c");
+				assertThat(next()).extracting(KvServiceInstance::id).containsExactly("a", "b", "c");
+				assertThat(next()).extracting(KvServiceInstance::id).containsExactly("a", "c");
 			}
 		}
 	}
@@ -168,7 +168,7 @@ class KvServicesTests {
 	void dependentStagesCanWaitForOtherCallers() throws Exception {
 		try (KvClient remote = this.server.client()) {
 			KvServices shared = new KvServices(remote);
-			List<KvInstance> found = shared.instancesAsync("orders")
+			List<KvServiceInstance> found = shared.instancesAsync("orders")
 				.thenApply((instances) -> CompletableFuture.supplyAsync(() -> shared.instances("orders")).join())
 				.get(30, TimeUnit.SECONDS);
 			assertThat(found).isEmpty();
@@ -202,8 +202,8 @@ class KvServicesTests {
 	@CsvSource({ "a:1,a,1", "10.0.0.1:80,10.0.0.1,80", "[::1]:80,::1,80", "[::1],::1,0", "::1,::1,0", "a,a,0",
 			"a:b,a,0" })
 	void addressHasHostAndPort(String address, String host, int port) {
-		assertThat(KvInstance.of(address).host()).isEqualTo(host);
-		assertThat(KvInstance.of(address).port()).isEqualTo(port);
+		assertThat(KvServiceInstance.of(address).host()).isEqualTo(host);
+		assertThat(KvServiceInstance.of(address).port()).isEqualTo(port);
 	}
 
 }

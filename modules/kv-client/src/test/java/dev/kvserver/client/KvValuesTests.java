@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ class KvValuesTests {
 		this.server.close();
 	}
 
-	private KvValue<Integer> entry(String key) {
+	private KvTypedEntry<Integer> entry(String key) {
 		return requireNonNull(this.numbers.entry(key));
 	}
 
@@ -117,7 +117,7 @@ class KvValuesTests {
 		assertThat(this.numbers.putIfAbsent("created", 2)).isTrue();
 		assertThat(this.numbers.update("updated", (none) -> (none == null) ? 2 : 0)).isEqualTo(2);
 		assertThat(this.client.txn().ifExists(this.numbers, "compared").then().commit().succeeded()).isFalse();
-		assertThat(this.numbers.list().map(KvValue::expiresAt)).containsExactly(null, null);
+		assertThat(this.numbers.list().map(KvTypedEntry::expiresAt)).containsExactly(null, null);
 	}
 
 	@Test
@@ -156,7 +156,7 @@ class KvValuesTests {
 			.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(entry("a").entry().lease()).build())
 			.join();
 		this.numbers.put("b", 2, HOUR);
-		assertThat(this.numbers.list().map(KvValue::key)).containsExactly("b");
+		assertThat(this.numbers.list().map(KvTypedEntry::key)).containsExactly("b");
 	}
 
 	@Test
@@ -177,7 +177,7 @@ class KvValuesTests {
 	@Test
 	void listHasOneRevisionInAllPages() {
 		IntStream.rangeClosed(0, PagedRead.FIRST_PAGE).forEach((i) -> this.numbers.put("k%04d".formatted(i), 1));
-		Iterator<KvValue<Integer>> all = this.numbers.list().iterator();
+		Iterator<KvTypedEntry<Integer>> all = this.numbers.list().iterator();
 		int sum = all.next().value();
 		this.client.deleteAll("n/");
 		while (all.hasNext()) {
@@ -218,7 +218,7 @@ class KvValuesTests {
 			.withMessage("The value of 'n/b' at revision %d cannot be decoded: For input string: \"two\"", revision)
 			.matches((ex) -> ex.key().equals("n/b") && ex.revision() == revision && !ex.isOutcomeUnknown());
 		assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> this.numbers.update("b", (any) -> 2));
-		assertThat(this.numbers.list().map(KvValue::key)).containsExactly("a", "b", "c");
+		assertThat(this.numbers.list().map(KvTypedEntry::key)).containsExactly("a", "b", "c");
 		assertThatExceptionOfType(KvDecodeException.class).isThrownBy(() -> this.numbers.list(10, null).values());
 
 		BlockingQueue<String> seen = new LinkedBlockingQueue<>();

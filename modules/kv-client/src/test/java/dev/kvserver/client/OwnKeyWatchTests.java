@@ -37,7 +37,7 @@ class OwnKeyWatchTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-	private static final KvInstance INSTANCE = KvInstance.of("10.0.0.1:80");
+	private static final KvServiceInstance INSTANCE = KvServiceInstance.of("10.0.0.1:80");
 
 	private static final String REGISTERED = "orders/10.0.0.1:80";
 
@@ -59,7 +59,7 @@ class OwnKeyWatchTests {
 		});
 	}
 
-	private static CompletableFuture<Void> loss(KvHold hold) {
+	private static CompletableFuture<Void> loss(KvOwnership hold) {
 		CompletableFuture<Void> lost = new CompletableFuture<>();
 		hold.onLost(() -> lost.complete(null));
 		return lost;
@@ -84,7 +84,7 @@ class OwnKeyWatchTests {
 	@EnumSource
 	void holderLearnsOfTheLossAndTheLockIsFree(Change change) throws Exception {
 		for (KvClient client : List.of(this.near, this.far)) {
-			KvHold hold = locks(client).acquire("a");
+			KvOwnership hold = locks(client).acquire("a");
 			await().until(() -> this.server.server().status().watches().watchers() > 0);
 			change(only("a/"), change);
 			assertThat(loss(hold)).succeedsWithin(TIMEOUT);
@@ -98,7 +98,7 @@ class OwnKeyWatchTests {
 	void keyThatIsDeletedBeforeTheWatchStartsIsNoticed() throws Exception {
 		VirtualTimer timer = new VirtualTimer();
 		try (KvClient client = this.server.client((builder) -> builder.timer(timer))) {
-			KvHold hold = locks(client).acquire("a");
+			KvOwnership hold = locks(client).acquire("a");
 			change(only("a/"), Change.DELETE);
 			timer.advance(OwnKeyWatch.DELAY);
 			assertThat(loss(hold)).succeedsWithin(TIMEOUT);
@@ -127,8 +127,8 @@ class OwnKeyWatchTests {
 	@ParameterizedTest
 	@EnumSource
 	void waiterEntersTheQueueAgain(Change change) throws Exception {
-		KvHold first = locks(this.near).acquire("a");
-		CompletableFuture<KvHold> waiting = locks(this.far).acquireAsync("a");
+		KvOwnership first = locks(this.near).acquire("a");
+		CompletableFuture<KvOwnership> waiting = locks(this.far).acquireAsync("a");
 		await().until(() -> this.near.getAll("a/").size() == 2);
 		KvEntry key = this.near.getAll("a/").stream().max(Comparator.comparing(KvEntry::createRevision)).orElseThrow();
 		change(key, change);
@@ -140,9 +140,9 @@ class OwnKeyWatchTests {
 
 	@Test
 	void leaderWhoseKeyIsOverwrittenLeadsAgainWithANewToken() {
-		BlockingQueue<KvHold> granted = new LinkedBlockingQueue<>();
+		BlockingQueue<KvOwnership> granted = new LinkedBlockingQueue<>();
 		KvElection.join(this.far, "e", "blue", TTL, TIMEOUT, granted::add);
-		KvHold first = EventLog.next(granted);
+		KvOwnership first = EventLog.next(granted);
 		change(only("e/"), Change.OVERWRITE);
 		assertThat(EventLog.next(granted).token()).isGreaterThan(first.token());
 		assertThat(first.isHeld()).isFalse();
@@ -152,11 +152,11 @@ class OwnKeyWatchTests {
 	@Test
 	void restoreEndsTheHoldsThatTheSnapshotLacks(@TempDir Path directory) throws Exception {
 		KvLocks locks = locks(this.far);
-		KvHold kept = locks.acquire("kept");
-		Hold first = (Hold) locks.acquire("a");
+		KvOwnership kept = locks.acquire("kept");
+		OwnedKey first = (OwnedKey) locks.acquire("a");
 		Path snapshot = this.server.server().saveSnapshot(directory.resolve("snapshot")).file();
 		first.release().join();
-		KvHold second = locks.acquire("a");
+		KvOwnership second = locks.acquire("a");
 		int port = this.server.server().port();
 		this.server.close();
 		try (TestServer restored = new TestServer(
@@ -183,7 +183,7 @@ class OwnKeyWatchTests {
 
 		};
 		try (KvClient client = KvClient.builder(renewingAtOnce).timer(timer).build()) {
-			Hold hold = (Hold) locks(client).acquire("a");
+			OwnedKey hold = (OwnedKey) locks(client).acquire("a");
 			PutRequest again = PutRequest.newBuilder().setKey(hold.key()).setLease(only("a/").lease()).build();
 			hold.release().join();
 			this.near.store().put(again).join();

@@ -66,7 +66,7 @@ class ServiceResolverTests {
 	}
 
 	private KvRegistration register(TestServer server) {
-		KvRegistration registration = this.services.register("orders", KvInstance.of(server.endpoint()));
+		KvRegistration registration = this.services.register("orders", KvServiceInstance.of(server.endpoint()));
 		registration.registered().join();
 		return registration;
 	}

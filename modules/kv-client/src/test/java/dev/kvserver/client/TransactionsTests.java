@@ -86,7 +86,7 @@ class TransactionsTests {
 
 	@Test
 	void formerHolderCannotWrite() {
-		KvHold hold = requireNonNull(new KvLocks(this.client).tryAcquire("import"));
+		KvOwnership hold = requireNonNull(new KvLocks(this.client).tryAcquire("import"));
 		assertThat(this.client.txn().ifHeld(hold).then().put(this.numbers, "a", 1).commit().succeeded()).isTrue();
 		assertThatExceptionOfType(KvConflictException.class).isThrownBy(() -> this.client.atomically((stm) -> {
 			stm.require(hold);

@@ -103,7 +103,7 @@ final class TwoInstances implements AutoCloseable {
 	}
 
 	/** Does what the server does when the process of a holder has died. */
-	void expire(KvHold hold) {
+	void expire(KvOwnership hold) {
 		long lease = this.far.getAll(hold.condition().getKey().toStringUtf8()).get(0).lease();
 		this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
 	}

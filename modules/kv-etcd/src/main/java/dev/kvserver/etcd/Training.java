@@ -19,8 +19,8 @@ import com.google.protobuf.ByteString;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.client.KvCache;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvMirror;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.LogOutputs;
 import dev.kvserver.etcd.log.ProcessLog;
@@ -113,7 +113,7 @@ public final class Training {
 	private static void actLikeKubernetes(int port, int rounds, String prefix) {
 		try (GrpcKvStore store = GrpcKvStore.builder(List.of("127.0.0.1:" + port)).build();
 				KvClient client = KvClient.builder(store).build();
-				KvCache cache = KvCache.open(client, prefix)) {
+				KvMirror cache = KvMirror.open(client, prefix)) {
 			cache.started().join();
 			store.leaseKeepAlive(store.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).join().getID())
 				.join();

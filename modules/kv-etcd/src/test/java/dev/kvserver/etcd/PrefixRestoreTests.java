@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.BlockingCall;
-import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvQueue;
 import dev.kvserver.client.KvQueues;
 import dev.kvserver.client.KvValues;
@@ -79,12 +79,12 @@ class PrefixRestoreTests {
 
 	@Test
 	void aLockKeepsItsHolderAndItsWaiter() throws Exception {
-		KvHold first = locks().acquire("lock");
+		KvOwnership first = locks().acquire("lock");
 		String firstKey = this.client.getAll("/").get(0).key().toStringUtf8();
 		long revision = archive();
 		first.close();
-		KvHold second = locks().acquire("lock");
-		CompletableFuture<KvHold> third = locks().acquireAsync("lock");
+		KvOwnership second = locks().acquire("lock");
+		CompletableFuture<KvOwnership> third = locks().acquireAsync("lock");
 		await().until(() -> this.client.getAll("/").size() == 2);
 		List<KvEntry> before = this.client.getAll("/");
 		assertThat(restore(revision, "")).contains("3 (lock or election)", firstKey);

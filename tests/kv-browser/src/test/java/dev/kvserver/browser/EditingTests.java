@@ -15,9 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLease;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;
@@ -168,7 +168,7 @@ class EditingTests {
 	@Test
 	void releasingALockShowsItsKeyAndLetsTheNextOneIn() throws InterruptedException {
 		new KvLocks(this.kv.client).acquire("report");
-		CompletableFuture<KvHold> next = new KvLocks(this.kv.client).acquireAsync("report");
+		CompletableFuture<KvOwnership> next = new KvLocks(this.kv.client).acquireAsync("report");
 		expect(this.tab.show("locks").row("waits")).isVisible();
 		this.tab.press("Release");
 		expect(this.tab.dialog()).containsText("deletes its 1 key");

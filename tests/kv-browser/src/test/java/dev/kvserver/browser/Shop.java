@@ -9,12 +9,12 @@ import java.util.Map;
 
 import com.google.protobuf.ByteString;
 
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -80,7 +80,7 @@ final class Shop {
 	private static void register(KvClient client) {
 		KvServices services = new KvServices(client, MINUTE);
 		for (int i = 0; i < 5; i++) {
-			services.register((i < 3) ? "checkout" : "payments", KvInstance
+			services.register((i < 3) ? "checkout" : "payments", KvServiceInstance
 				.of("10.42." + i % 3 + "." + (17 + 9 * i) + ":9090")
 				.withMetadata(
 						Map.of("zone", "eu-west-1" + "abc".charAt(i % 3), "version", (i < 3) ? "2.14.0" : "1.8.3")));
@@ -129,7 +129,7 @@ final class Shop {
 	}
 
 	static RequestOp put(String key, String value) {
-		return QueueKeys.put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), 0);
+		return LockKeys.put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), 0);
 	}
 
 }

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvValues;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.testing.Waiting;
@@ -75,11 +75,11 @@ class UndoTests {
 		List<String> returning = List.of("orders/deleted", "orders/revoked", "orders/plain");
 		List<Long> leases = returning.stream().map(this::lease).toList();
 		long ending = lease("orders/ending");
-		KvHold first = this.locks.acquire("lock");
+		KvOwnership first = this.locks.acquire("lock");
 		first.close();
 		List.of("orders/revoked", "orders/ended").forEach((key) -> this.kv.client.revokeAsync(lease(key)).join());
 		this.kv.client.deleteAll("orders/");
-		KvHold second = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
+		KvOwnership second = new KvLocks(this.kv.client, "orders/", HOUR, new KvLockListener() {
 		}).acquire("lock");
 		this.tab.mayFail("kv/txn").show("keys?prefix=orders/&revision=" + first.token()).press("Return to this state");
 		expect(this.tab.dialog()).containsText("This creates 4 keys");

@@ -118,12 +118,12 @@ public final class KvTemplate {
 	/**
 	 * Runs a function like {@link #atomically(Function)}, with another limit.
 	 * @param <R> the type of the result
-	 * @param patience how long conflicts are retried; 0 for a single attempt
+	 * @param timeout how long conflicts are retried; 0 for a single attempt
 	 * @param function reads and writes through its argument
 	 * @return the result of its last call
 	 */
-	public <R extends @Nullable Object> R atomically(Duration patience, Function<KvStm, R> function) {
-		return this.client.atomically(patience, function);
+	public <R extends @Nullable Object> R atomically(Duration timeout, Function<KvStm, R> function) {
+		return this.client.atomically(timeout, function);
 	}
 
 	/**

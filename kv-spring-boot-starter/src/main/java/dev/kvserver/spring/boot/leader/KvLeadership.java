@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -88,7 +88,7 @@ public final class KvLeadership implements SmartLifecycle, ApplicationListener<C
 	 * @return the leadership, or {@code null} if this instance is not the leader, or may
 	 * not be the leader anymore
 	 */
-	public @Nullable KvHold leadership(String role) {
+	public @Nullable KvOwnership leadership(String role) {
 		return role(role).leadership();
 	}
 
@@ -141,10 +141,10 @@ public final class KvLeadership implements SmartLifecycle, ApplicationListener<C
 	 * @param role the role, not empty
 	 * @param failed the leadership of that role; nothing happens if it has already ended
 	 */
-	public void giveUp(String role, KvHold failed) {
+	public void stepDownAfterFailure(String role, KvOwnership failed) {
 		KvElection election = election(role);
 		if (election != null) {
-			election.giveUp(failed);
+			election.stepDownAfterFailure(failed);
 		}
 	}
 

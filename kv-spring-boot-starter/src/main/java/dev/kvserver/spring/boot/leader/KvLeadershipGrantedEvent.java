@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.leader;
 
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 
 /**
  * Published when this instance becomes the leader of a role. Listeners are called on a
@@ -11,6 +11,6 @@ import dev.kvserver.client.KvHold;
  * @param leadership the leadership, with a token that is greater than those of all
  * previous leaders
  */
-public record KvLeadershipGrantedEvent(String role, KvHold leadership) {
+public record KvLeadershipGrantedEvent(String role, KvOwnership leadership) {
 
 }

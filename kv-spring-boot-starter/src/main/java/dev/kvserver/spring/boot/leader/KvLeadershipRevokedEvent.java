@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.leader;
 
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 
 /**
  * Published when this instance is no longer the leader of a role. If it hands over the
@@ -11,6 +11,6 @@ import dev.kvserver.client.KvHold;
  * @param role the role
  * @param leadership the leadership of the corresponding {@link KvLeadershipGrantedEvent}
  */
-public record KvLeadershipRevokedEvent(String role, KvHold leadership) {
+public record KvLeadershipRevokedEvent(String role, KvOwnership leadership) {
 
 }

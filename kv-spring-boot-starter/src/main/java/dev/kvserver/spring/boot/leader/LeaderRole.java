@@ -5,11 +5,10 @@ import java.time.Duration;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvElectionListener;
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.context.ApplicationEventPublisher;
 
 /** The candidacy of this instance for a role, and the work that depends on it. */
@@ -77,7 +76,7 @@ final class LeaderRole implements KvElectionListener {
 		return this.election;
 	}
 
-	@Nullable KvHold leadership() {
+	@Nullable KvOwnership leadership() {
 		KvElection joined = this.election;
 		return (joined != null) ? joined.leadership() : null;
 	}
@@ -88,7 +87,7 @@ final class LeaderRole implements KvElectionListener {
 	}
 
 	@Override
-	public void onGranted(KvHold leadership) {
+	public void onGranted(KvOwnership leadership) {
 		logger.info("This instance is the leader of '" + this.name + "'");
 		leadership.onLost(this.work::interrupt);
 		this.events.publishEvent(new KvLeadershipGrantedEvent(this.name, leadership));
@@ -99,7 +98,7 @@ final class LeaderRole implements KvElectionListener {
 	 * work was interrupted.
 	 */
 	@Override
-	public void onRevoked(KvHold leadership) {
+	public void onRevoked(KvOwnership leadership) {
 		if (leadership.isHeld()) {
 			this.work.awaitEnd(this.settings.handOverTimeout());
 			this.work.interrupt();

@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 import org.jspecify.annotations.Nullable;
 
 /** The threads and subscriptions that run work of the leader. Thread-safe. */
 final class LeaderWork {
 
 	/** The working threads, and the leadership each began under. Guarded by this. */
-	private final Map<Thread, KvHold> threads = new HashMap<>();
+	private final Map<Thread, KvOwnership> threads = new HashMap<>();
 
 	/** The working threads that this object has interrupted. Guarded by this. */
 	private final Set<Thread> interrupted = new HashSet<>();
@@ -30,7 +30,7 @@ final class LeaderWork {
 	 * @param cancel ends the subscription, called by {@link #interrupt}
 	 * @return whether it was added; {@link #remove} must be called at its end then
 	 */
-	synchronized boolean add(Supplier<@Nullable KvHold> leadership, Runnable cancel) {
+	synchronized boolean add(Supplier<@Nullable KvOwnership> leadership, Runnable cancel) {
 		return leadership.get() != null && this.subscriptions.add(cancel);
 	}
 
@@ -48,11 +48,11 @@ final class LeaderWork {
 	 * @param work the work
 	 * @return whether the work was run
 	 */
-	<E extends Throwable> boolean run(Supplier<@Nullable KvHold> leadership, Work<E> work) throws E {
+	<E extends Throwable> boolean run(Supplier<@Nullable KvOwnership> leadership, Work<E> work) throws E {
 		boolean outermost;
 		synchronized (this) {
-			KvHold outer = this.threads.get(Thread.currentThread());
-			KvHold current = (outer != null && outer.isHeld()) ? outer : leadership.get();
+			KvOwnership outer = this.threads.get(Thread.currentThread());
+			KvOwnership current = (outer != null && outer.isHeld()) ? outer : leadership.get();
 			if (current == null) {
 				return false;
 			}

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
@@ -235,7 +235,7 @@ class KvLeaderOnlyTests {
 	void pausedContextReleasesLocksAndLeadership() {
 		instance("blue").run((blue) -> {
 			leading(blue);
-			KvHold lock = requireNonNull(blue.getBean(KvLocks.class).tryAcquire("import"));
+			KvOwnership lock = requireNonNull(blue.getBean(KvLocks.class).tryAcquire("import"));
 			blue.getSourceApplicationContext().pause();
 			assertThat(lock.isHeld()).isFalse();
 			assertThat(blue.getBean(KvLeadership.class).leadership("shop")).isNull();

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvTimer;
 import dev.kvserver.spring.cache.SharedValues.Found;
 import org.apache.commons.logging.Log;
@@ -167,7 +167,7 @@ final class CacheLoads {
 				return CompletableFuture.completedFuture(found);
 			}
 			long beginNanos = this.timer.nanoTime();
-			CompletableFuture<KvHold> lock = this.locks
+			CompletableFuture<KvOwnership> lock = this.locks
 				.acquireAsync(this.cache + "/" + URLEncoder.encode(load.miss.id(), UTF_8));
 			limit(lock, beginNanos);
 			return lock.<Found>handle((hold, failure) -> {
@@ -179,7 +179,7 @@ final class CacheLoads {
 	}
 
 	/** Cancels the lock request after the maximum wait, or if the store is down. */
-	private void limit(CompletableFuture<KvHold> lock, long beginNanos) {
+	private void limit(CompletableFuture<KvOwnership> lock, long beginNanos) {
 		Runnable cancel = this.timer.schedule(() -> {
 			// Stages that depend on the lock must not run on the thread of the timer.
 			var unused = this.feed.confirm().thenAcceptAsync((epoch) -> {
@@ -197,7 +197,7 @@ final class CacheLoads {
 	/** Called when the value of a load was stored, or the load has failed. */
 	void end(Load load) {
 		this.running.remove(load.miss.id(), load);
-		KvHold hold = load.hold;
+		KvOwnership hold = load.hold;
 		if (hold != null) {
 			hold.close();
 		}
@@ -213,7 +213,7 @@ final class CacheLoads {
 
 		private final Miss miss;
 
-		private volatile @Nullable KvHold hold;
+		private volatile @Nullable KvOwnership hold;
 
 		Load(Miss miss, @Nullable Thread thread) {
 			this.miss = miss;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvTimer;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -97,7 +97,7 @@ final class ChangeFeed implements AutoCloseable {
 
 	/** The operation that tells all instances of a change. */
 	RequestOp announce(Change change) {
-		return QueueKeys.put(this.key, ByteString.copyFromUtf8(change.text()), 0);
+		return LockKeys.put(this.key, ByteString.copyFromUtf8(change.text()), 0);
 	}
 
 	/** The current epoch, even if it is not confirmed. */

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.DeadlineLeases;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -79,7 +79,7 @@ final class SharedValues {
 
 	CompletableFuture<Found> read(Miss miss) {
 		return this.client
-			.txnAsync(TxnRequest.newBuilder().addSuccess(QueueKeys.get(QueueKeys.one(valueKey(miss)))).build())
+			.txnAsync(TxnRequest.newBuilder().addSuccess(LockKeys.get(LockKeys.one(valueKey(miss)))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
@@ -88,9 +88,9 @@ final class SharedValues {
 		return this.client
 			.txnAsync(MARKER_TIME,
 					(lease) -> TxnRequest.newBuilder()
-						.addSuccess(QueueKeys.get(QueueKeys.one(valueKey(miss))))
-						.addSuccess(QueueKeys.put(markerKey(miss), ByteString.EMPTY, lease))
-						.addSuccess(QueueKeys.get(QueueKeys.one(markerKey(miss))))
+						.addSuccess(LockKeys.get(LockKeys.one(valueKey(miss))))
+						.addSuccess(LockKeys.put(markerKey(miss), ByteString.EMPTY, lease))
+						.addSuccess(LockKeys.get(LockKeys.one(markerKey(miss))))
 						.build())
 			.thenApply((response) -> found(miss, response,
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
@@ -140,9 +140,9 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> fill(Miss miss, ByteString value) {
 		return this.client.txnAsync(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
-					.addCompare(QueueKeys.createdAt(markerKey(miss), miss.marker()))
+					.addCompare(LockKeys.createdAt(markerKey(miss), miss.marker()))
 					.addCompare(CacheRequests.notSetAfter(valueKey(miss), miss.revision()))
-					.addSuccess(QueueKeys.put(valueKey(miss), value, lease))
+					.addSuccess(LockKeys.put(valueKey(miss), value, lease))
 					.build());
 	}
 
@@ -153,8 +153,8 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> put(Miss miss, ByteString value, RequestOp announcement) {
 		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
-					(miss.marker() > 0) ? List.of(QueueKeys.createdAt(markerKey(miss), miss.marker())) : List.of())
-			.addSuccess(QueueKeys.put(valueKey(miss), value, lease))
+					(miss.marker() > 0) ? List.of(LockKeys.createdAt(markerKey(miss), miss.marker())) : List.of())
+			.addSuccess(LockKeys.put(valueKey(miss), value, lease))
 			.addSuccess(announcement)
 			.addFailure(CacheRequests.delete(this.values, miss.id()))
 			// A load that is running may have read the old value.

@@ -3,9 +3,8 @@ package dev.kvserver.spring.cloud;
 import java.net.URI;
 import java.util.Map;
 
-import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServiceInstance;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
@@ -17,24 +16,24 @@ public final class ApplicationInstance implements Registration {
 
 	private final String service;
 
-	private volatile @Nullable KvInstance instance;
+	private volatile @Nullable KvServiceInstance instance;
 
 	ApplicationInstance(String service) {
 		this.service = service;
 	}
 
 	/** Called when the server has started. */
-	void setInstance(KvInstance started) {
+	void setInstance(KvServiceInstance started) {
 		this.instance = started;
 	}
 
 	/** Returns the instance, or {@code null} before the server has started. */
-	@Nullable KvInstance instance() {
+	@Nullable KvServiceInstance instance() {
 		return this.instance;
 	}
 
 	private DefaultServiceInstance current() {
-		KvInstance found = this.instance;
+		KvServiceInstance found = this.instance;
 		return (found != null) ? HttpServices.of(this.service, found)
 				: new DefaultServiceInstance(this.service, this.service, "", 0, false);
 	}

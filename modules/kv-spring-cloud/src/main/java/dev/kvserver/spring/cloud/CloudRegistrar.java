@@ -2,8 +2,8 @@ package dev.kvserver.spring.cloud;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrar;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class CloudRegistrar implements KvRegistrar, AutoServiceRegistration {
 	}
 
 	@Override
-	public KvRegistration register(String service, KvInstance instance) {
+	public KvRegistration register(String service, KvServiceInstance instance) {
 		if (!service.equals(this.httpPrefix + this.application.getServiceId())) {
 			return this.services.register(service, instance);
 		}

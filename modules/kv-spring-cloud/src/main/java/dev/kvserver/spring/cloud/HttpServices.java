@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServiceListener;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvWatch;
 import dev.kvserver.client.KvWatchListener;
 import dev.kvserver.client.KvWatchRequest;
-
-import org.springframework.cloud.client.DefaultServiceInstance;
-import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Services with web servers, by their names in Spring Cloud. Reports changes of services
@@ -81,7 +81,7 @@ final class HttpServices {
 		});
 	}
 
-	static DefaultServiceInstance of(String service, KvInstance instance) {
+	static DefaultServiceInstance of(String service, KvServiceInstance instance) {
 		String host = instance.host();
 		return new DefaultServiceInstance(instance.id(), service, host.contains(":") ? "[" + host + "]" : host,
 				instance.port(), Boolean.parseBoolean(instance.metadata().get("secure")), instance.metadata());
@@ -115,7 +115,7 @@ final class HttpServices {
 		}
 
 		@Override
-		public void onInstances(List<KvInstance> instances) {
+		public void onInstances(List<KvServiceInstance> instances) {
 			HttpServices.this.onChange.accept(this.service);
 		}
 

@@ -5,11 +5,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
@@ -60,7 +59,7 @@ public final class KvServiceRegistry implements ServiceRegistry<ApplicationInsta
 	}
 
 	private void update(ApplicationInstance registration) {
-		KvInstance instance = registration.instance();
+		KvServiceInstance instance = registration.instance();
 		boolean wanted = this.ready.contains(registration) && !this.outOfService.contains(registration);
 		if (wanted && instance != null && !this.registrations.containsKey(registration)) {
 			this.registrations.put(registration,

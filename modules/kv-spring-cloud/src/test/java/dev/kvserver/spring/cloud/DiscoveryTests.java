@@ -7,16 +7,14 @@ import java.util.stream.IntStream;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvWatchPublisher;
 import dev.kvserver.client.KvWatchRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import reactor.adapter.JdkFlowAdapter;
-
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
@@ -26,6 +24,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
+import reactor.adapter.JdkFlowAdapter;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -71,10 +70,10 @@ class DiscoveryTests {
 
 	@Test
 	void loadBalancerDoesNotUseARemovedInstance() {
-		KvRegistration other = this.services.register("http/stock", KvInstance.of("127.0.0.1:1"));
+		KvRegistration other = this.services.register("http/stock", KvServiceInstance.of("127.0.0.1:1"));
 		other.registered().join();
 		assertThat(port("stock")).isEqualTo(1);
-		KvRegistration another = this.services.register("http/stock", KvInstance.of("127.0.0.1:2"));
+		KvRegistration another = this.services.register("http/stock", KvServiceInstance.of("127.0.0.1:2"));
 		another.registered().join();
 		other.close();
 		// The cache would contain the removed instance for 35 seconds.

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -59,7 +59,7 @@ final class SessionLeases {
 			.setKey(ByteString.copyFromUtf8(this.keys.leasePrefix()))
 			.setRangeEnd(ByteString.copyFromUtf8(this.keys.leases(lastSeconds + 1)))
 			.setLimit(SWEPT_MAX);
-		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(QueueKeys.get(soon.build())).build())
+		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(LockKeys.get(soon.build())).build())
 			.thenCompose((response) -> revokeOverdue(response.getResponses(0).getResponseRange()))
 			.exceptionally((failure) -> {
 				logger.debug("Overdue sessions were not deleted", failure);

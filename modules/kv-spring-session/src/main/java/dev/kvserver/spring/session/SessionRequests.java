@@ -1,7 +1,7 @@
 package dev.kvserver.spring.session;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -26,15 +26,15 @@ final class SessionRequests {
 	}
 
 	static RequestOp get(String key) {
-		return QueueKeys.get(QueueKeys.one(ByteString.copyFromUtf8(key)));
+		return LockKeys.get(LockKeys.one(ByteString.copyFromUtf8(key)));
 	}
 
 	static RequestOp put(String key, ByteString value, long lease) {
-		return QueueKeys.put(ByteString.copyFromUtf8(key), value, lease);
+		return LockKeys.put(ByteString.copyFromUtf8(key), value, lease);
 	}
 
 	static RequestOp delete(String key) {
-		return QueueKeys.delete(ByteString.copyFromUtf8(key));
+		return LockKeys.delete(ByteString.copyFromUtf8(key));
 	}
 
 	/** Returns the result of the {@link #get} at a position, or {@code null}. */

@@ -13,8 +13,8 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvReadWriteLock;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.CommandLine;
@@ -58,13 +58,13 @@ class KvCoordinationCasesTests {
 				KvClient client = KvClient.builder(store).build();
 				KvClient another = KvClient.builder(store).build()) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
-			KvHold first = new KvLocks(client).acquire("lock");
+			KvOwnership first = new KvLocks(client).acquire("lock");
 			try (CommandLine.Running second = etcdctl.start("lock", "lock")) {
 				etcdctl.awaitKeys("lock/", 2);
 				ListenableFuture<LockResponse> third = LockGrpc.newFutureStub(store.channel())
 					.lock(LockRequest.newBuilder().setName(name).build());
 				etcdctl.awaitKeys("lock/", 3);
-				CompletableFuture<KvHold> fourth = new KvLocks(another).acquireAsync("lock");
+				CompletableFuture<KvOwnership> fourth = new KvLocks(another).acquireAsync("lock");
 				etcdctl.awaitKeys("lock/", 4);
 				first.close();
 				second.readUntil((line) -> line.startsWith("lock/"));
@@ -86,8 +86,8 @@ class KvCoordinationCasesTests {
 				KvClient client = KvClient.builder(store).build()) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
 			KvReadWriteLock lock = new KvLocks(client).readWriteLock("rw");
-			KvHold reading = lock.acquireRead();
-			CompletableFuture<KvHold> writing;
+			KvOwnership reading = lock.acquireRead();
+			CompletableFuture<KvOwnership> writing;
 			try (CommandLine.Running reader = rwMutex("read", server)) {
 				reader.readUntil("held");
 				reading.close();
@@ -96,13 +96,13 @@ class KvCoordinationCasesTests {
 				etcdctl.awaitKeys("rw/write/", 1);
 				reader.interrupt();
 			}
-			KvHold written = writing.get(30, TimeUnit.SECONDS);
+			KvOwnership written = writing.get(30, TimeUnit.SECONDS);
 			try (CommandLine.Running writer = rwMutex("write", server)) {
 				etcdctl.awaitKeys("rw/write/", 2);
 				written.close();
 				writer.readUntil("held");
 				assertThat(lock.tryAcquireRead()).isNull();
-				CompletableFuture<KvHold> later = lock.acquireReadAsync();
+				CompletableFuture<KvOwnership> later = lock.acquireReadAsync();
 				writer.interrupt();
 				assertThat(later.get(30, TimeUnit.SECONDS).token()).isGreaterThan(written.token());
 			}
@@ -117,13 +117,13 @@ class KvCoordinationCasesTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void electionIsSharedWithEtcdctl(boolean real) throws Exception {
-		BlockingQueue<KvHold> terms = new LinkedBlockingQueue<>();
+		BlockingQueue<KvOwnership> terms = new LinkedBlockingQueue<>();
 		try (ServerUnderTest server = start(real);
 				GrpcKvStore store = store(server);
 				KvClient client = KvClient.builder(store).build();
 				KvElection first = KvElection.join(client, "election", "ours", terms::add)) {
 			Etcdctl etcdctl = new Etcdctl(EtcdBinary.etcdctl(), server.port());
-			KvHold before = terms.poll(30, TimeUnit.SECONDS);
+			KvOwnership before = terms.poll(30, TimeUnit.SECONDS);
 			assertThat(before).isNotNull();
 			try (CommandLine.Running observer = etcdctl.start("elect", "--listen", "election");
 					CommandLine.Running second = etcdctl.start("elect", "election", "theirs")) {
@@ -142,7 +142,7 @@ class KvCoordinationCasesTests {
 
 	@Test
 	void restartOfTheServerLeavesOneLeader() throws Exception {
-		BlockingQueue<KvHold> terms = new LinkedBlockingQueue<>();
+		BlockingQueue<KvOwnership> terms = new LinkedBlockingQueue<>();
 		try (EtcdProcess server = EtcdProcess.startFast(EtcdBinary.reference());
 				GrpcKvStore store = store(server);
 				KvClient client = KvClient.builder(store).build();
@@ -150,7 +150,7 @@ class KvCoordinationCasesTests {
 						Duration.ofSeconds(1), terms::add);
 				KvElection second = KvElection.join(client, "election", "b", Duration.ofSeconds(3),
 						Duration.ofSeconds(1), terms::add)) {
-			KvHold leader = terms.poll(30, TimeUnit.SECONDS);
+			KvOwnership leader = terms.poll(30, TimeUnit.SECONDS);
 			CompletableFuture<Void> lost = new CompletableFuture<>();
 			assertThat(leader).isNotNull();
 			leader.onLost(() -> lost.complete(null));

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.CommandLine;
@@ -70,7 +70,7 @@ class NamingTests {
 			String address = go.readUntil((line) -> line.startsWith("127.0.0.1:")).get(0);
 			KvServices services = new KvServices(client);
 			assertThat(services.instances("orders"))
-				.containsExactly(KvInstance.of(address).withMetadata(Map.of("language", "go")));
+				.containsExactly(KvServiceInstance.of(address).withMetadata(Map.of("language", "go")));
 			ManagedChannel channel = ManagedChannelBuilder.forTarget("etcd:///orders")
 				.setNameResolverArg(KvServices.NAME_RESOLVER_ARG, services)
 				.usePlaintext()
@@ -92,7 +92,8 @@ class NamingTests {
 				KvServer two = instance()) {
 			KvServices services = new KvServices(client);
 			List<String> addresses = List.of("127.0.0.1:" + one.port(), "127.0.0.1:" + two.port());
-			addresses.forEach((address) -> services.register("orders", KvInstance.of(address)).registered().join());
+			addresses
+				.forEach((address) -> services.register("orders", KvServiceInstance.of(address)).registered().join());
 			CommandLine.Result result = CommandLine
 				.run(List.of(GO.toString(), "call", "127.0.0.1:" + server.port(), "orders", "100"), "");
 			assertThat(result.errors()).isEmpty();

@@ -32,8 +32,8 @@ import dev.kvserver.backup.BackupStore;
 import dev.kvserver.backup.Backups;
 import dev.kvserver.backup.s3.S3Location;
 import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.client.KvCache;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvMirror;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.CommandProcess;
 import dev.kvserver.conformance.process.S3Process;
@@ -137,7 +137,7 @@ class S3BackupTests {
 		List<String> endpoints = startCluster(flags);
 		try (GrpcKvStore store = GrpcKvStore.builder(endpoints).requestTimeout(Duration.ofMinutes(1)).build();
 				KvClient client = KvClient.builder(store).build();
-				KvCache cache = KvCache.open(client, "k/");
+				KvMirror cache = KvMirror.open(client, "k/");
 				CommandLine.Running watcher = CommandLine
 					.start(concat(List.of("etcd/bin/mirror"), endpoints.toArray(String[]::new)))) {
 			long first = client.put("k/a", "1");
@@ -213,7 +213,7 @@ class S3BackupTests {
 		}
 	}
 
-	private static void awaitContent(KvCache cache, CommandLine.Running watcher, String content) {
+	private static void awaitContent(KvMirror cache, CommandLine.Running watcher, String content) {
 		await("the cache").until(() -> cache.getAll()
 			.stream()
 			.map((entry) -> entry.keyText() + ":" + entry.text())

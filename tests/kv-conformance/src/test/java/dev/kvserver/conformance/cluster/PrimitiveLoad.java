@@ -17,9 +17,9 @@ import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCounter;
 import dev.kvserver.client.KvCounters;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvSemaphore;
 import dev.kvserver.conformance.cluster.PrimitiveHistory.Count;
 import dev.kvserver.conformance.cluster.PrimitiveHistory.Kind;
@@ -140,7 +140,7 @@ final class PrimitiveLoad implements AutoCloseable {
 	}
 
 	private void hold(KvClient client, KvSemaphore semaphore) {
-		try (KvHold permit = semaphore.tryAcquire(TIMEOUT)) {
+		try (KvOwnership permit = semaphore.tryAcquire(TIMEOUT)) {
 			if (permit == null) {
 				return;
 			}

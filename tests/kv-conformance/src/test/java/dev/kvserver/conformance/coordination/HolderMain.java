@@ -8,9 +8,9 @@ import java.util.List;
 
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 
 /**
  * A process that acquires a lock repeatedly, and increments a number in a file while it
@@ -36,7 +36,7 @@ final class HolderMain {
 		KvLocks locks = new KvLocks(KvClient.builder(store).build(), "", Duration.ofSeconds(2), new KvLockListener() {
 		});
 		while (end.isAlive()) {
-			try (KvHold hold = locks.acquire(NAME)) {
+			try (KvOwnership hold = locks.acquire(NAME)) {
 				for (int i = 0; i < writes && hold.isHeld(); i++) {
 					long number = file.last().number();
 					file.write(new FencedFile.Line(hold.token(), number + 1, self));

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
-import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -28,17 +28,17 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 	CampaignCall(KvStore store, OpenCalls calls, CampaignRequest request) {
 		super(store, calls);
 		this.request = request;
-		this.prefix = QueueKeys.prefix(request.getName());
+		this.prefix = LockKeys.prefix(request.getName());
 	}
 
 	@Override
 	CompletableFuture<CampaignResponse> run() {
 		return session(store(), this.request.getLease()).thenCompose((lease) -> {
-			ByteString key = QueueKeys.key(this.prefix, lease);
+			ByteString key = LockKeys.key(this.prefix, lease);
 			TxnRequest enter = TxnRequest.newBuilder()
-				.addCompare(QueueKeys.createdAt(key, 0))
-				.addSuccess(QueueKeys.put(key, this.request.getValue(), lease))
-				.addFailure(QueueKeys.get(QueueKeys.one(key)))
+				.addCompare(LockKeys.createdAt(key, 0))
+				.addSuccess(LockKeys.put(key, this.request.getValue(), lease))
+				.addFailure(LockKeys.get(LockKeys.one(key)))
 				.build();
 			return store().txn(enter).thenCompose((entered) -> entered(key, lease, entered));
 		});
@@ -61,7 +61,7 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 
 	private CompletableFuture<CampaignResponse> await(LeaderKey own, ResponseHeader header) {
 		CampaignResponse response = CampaignResponse.newBuilder().setHeader(header).setLeader(own).build();
-		CompletableFuture<CampaignResponse> outcome = await(new Turn(store(), this.prefix, own.getRev()))
+		CompletableFuture<CampaignResponse> outcome = await(new PredecessorWait(store(), this.prefix, own.getRev()))
 			.thenApply((turn) -> response);
 		return undoing(outcome, (failure) -> isCancelled(), () -> Candidacy.resign(store(), own));
 	}

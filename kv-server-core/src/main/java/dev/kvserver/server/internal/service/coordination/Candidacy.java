@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.v3electionpb.LeaderKey;
@@ -18,8 +18,8 @@ final class Candidacy {
 	/** Sets another value; fails if the key was deleted or replaced. */
 	static CompletableFuture<ResponseHeader> proclaim(KvStore store, LeaderKey own, ByteString value) {
 		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(QueueKeys.createdAt(own.getKey(), own.getRev()))
-			.addSuccess(QueueKeys.put(own.getKey(), value, own.getLease()))
+			.addCompare(LockKeys.createdAt(own.getKey(), own.getRev()))
+			.addSuccess(LockKeys.put(own.getKey(), value, own.getLease()))
 			.build();
 		return store.txn(txn).thenApply((response) -> {
 			if (!response.getSucceeded()) {
@@ -32,8 +32,8 @@ final class Candidacy {
 	/** Deletes the key, unless it was deleted or replaced. */
 	static CompletableFuture<ResponseHeader> resign(KvStore store, LeaderKey own) {
 		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(QueueKeys.createdAt(own.getKey(), own.getRev()))
-			.addSuccess(QueueKeys.delete(own.getKey()))
+			.addCompare(LockKeys.createdAt(own.getKey(), own.getRev()))
+			.addSuccess(LockKeys.delete(own.getKey()))
 			.build();
 		return store.txn(txn).thenApply((response) -> response.getHeader());
 	}

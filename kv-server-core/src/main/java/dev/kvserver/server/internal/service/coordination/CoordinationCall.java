@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -30,7 +30,7 @@ abstract class CoordinationCall<T> {
 
 	private volatile boolean cancelled;
 
-	private volatile @Nullable Turn turn;
+	private volatile @Nullable PredecessorWait turn;
 
 	CoordinationCall(KvStore store, OpenCalls calls) {
 		this.store = store;
@@ -61,27 +61,27 @@ abstract class CoordinationCall<T> {
 	}
 
 	/** Waits to be first in the queue, unless the call is cancelled or drained. */
-	final CompletableFuture<Void> await(Turn waiting) {
+	final CompletableFuture<Void> await(PredecessorWait waiting) {
 		this.turn = waiting;
 		CompletableFuture<Void> outcome = waiting.await();
 		if (this.cancelled) {
-			giveUp(waiting);
+			abort(waiting);
 		}
-		Runnable stop = () -> waiting.giveUp(EtcdError.STOPPED.exception());
+		Runnable stop = () -> waiting.abort(EtcdError.STOPPED.exception());
 		this.calls.add(stop);
 		return outcome.whenComplete((turn, failure) -> this.calls.remove(stop));
 	}
 
 	private void cancel() {
 		this.cancelled = true;
-		Turn waiting = this.turn;
+		PredecessorWait waiting = this.turn;
 		if (waiting != null) {
-			giveUp(waiting);
+			abort(waiting);
 		}
 	}
 
-	private static void giveUp(Turn waiting) {
-		waiting.giveUp(new CancellationException("the call was cancelled"));
+	private static void abort(PredecessorWait waiting) {
+		waiting.abort(new CancellationException("the call was cancelled"));
 	}
 
 	/**

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.v3electionpb.CampaignRequest;
 import dev.kvserver.proto.v3electionpb.CampaignResponse;
@@ -58,7 +58,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
 	@Override
 	public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-		RangeRequest oldest = QueueKeys.oldest(QueueKeys.prefix(request.getName()));
+		RangeRequest oldest = LockKeys.oldest(LockKeys.prefix(request.getName()));
 		Futures.respond(this.stores.get().range(oldest).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.noLeader();

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
-import dev.kvserver.api.coordination.Turn;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PredecessorWait;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
@@ -29,24 +29,24 @@ final class LockCall extends CoordinationCall<LockResponse> {
 	LockCall(KvStore store, OpenCalls calls, LockRequest request) {
 		super(store, calls);
 		this.lease = request.getLease();
-		this.prefix = QueueKeys.prefix(request.getName());
+		this.prefix = LockKeys.prefix(request.getName());
 	}
 
 	@Override
 	CompletableFuture<LockResponse> run() {
 		return session(store(), this.lease).thenCompose((id) -> {
-			ByteString key = QueueKeys.key(this.prefix, id);
+			ByteString key = LockKeys.key(this.prefix, id);
 			return store().txn(enter(key, id)).thenCompose((entered) -> entered(key, entered));
 		});
 	}
 
 	private TxnRequest enter(ByteString key, long id) {
 		return TxnRequest.newBuilder()
-			.addCompare(QueueKeys.createdAt(key, 0))
-			.addSuccess(QueueKeys.put(key, ByteString.EMPTY, id))
-			.addSuccess(QueueKeys.get(QueueKeys.oldest(this.prefix)))
-			.addFailure(QueueKeys.get(QueueKeys.one(key)))
-			.addFailure(QueueKeys.get(QueueKeys.oldest(this.prefix)))
+			.addCompare(LockKeys.createdAt(key, 0))
+			.addSuccess(LockKeys.put(key, ByteString.EMPTY, id))
+			.addSuccess(LockKeys.get(LockKeys.oldest(this.prefix)))
+			.addFailure(LockKeys.get(LockKeys.one(key)))
+			.addFailure(LockKeys.get(LockKeys.oldest(this.prefix)))
 			.build();
 	}
 
@@ -58,13 +58,13 @@ final class LockCall extends CoordinationCall<LockResponse> {
 			return undoing(CompletableFuture.completedFuture(response(entered.getHeader(), key)),
 					(failure) -> isCancelled() && entered.getSucceeded(), () -> release(key));
 		}
-		return undoing(await(new Turn(store(), this.prefix, own)).thenCompose((turn) -> stillThere(key)),
+		return undoing(await(new PredecessorWait(store(), this.prefix, own)).thenCompose((turn) -> stillThere(key)),
 				(failure) -> failure != null || isCancelled(), () -> release(key));
 	}
 
 	/** The lease may have expired during the wait, which deletes the key. */
 	private CompletableFuture<LockResponse> stillThere(ByteString key) {
-		return store().range(QueueKeys.one(key)).thenApply((found) -> {
+		return store().range(LockKeys.one(key)).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.expired();
 			}

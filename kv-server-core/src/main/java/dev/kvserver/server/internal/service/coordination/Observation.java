@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -59,7 +59,7 @@ final class Observation {
 	Observation(KvStore store, OpenCalls calls, ByteString name, ServerCallStreamObserver<LeaderResponse> observer) {
 		this.store = store;
 		this.calls = calls;
-		this.prefix = QueueKeys.prefix(name);
+		this.prefix = LockKeys.prefix(name);
 		this.observer = observer;
 	}
 
@@ -105,7 +105,7 @@ final class Observation {
 
 	private void readLeader() {
 		if (!this.ended) {
-			Futures.onDone(this.store.range(QueueKeys.oldest(this.prefix)), this::onLeader);
+			Futures.onDone(this.store.range(LockKeys.oldest(this.prefix)), this::onLeader);
 		}
 	}
 
@@ -117,7 +117,7 @@ final class Observation {
 			watch(new FirstCandidate(),
 					WatchCreateRequest.newBuilder()
 						.setKey(this.prefix)
-						.setRangeEnd(QueueKeys.end(this.prefix))
+						.setRangeEnd(LockKeys.end(this.prefix))
 						.setFragment(true)
 						.setStartRevision(found.getHeader().getRevision()));
 		}

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
@@ -105,7 +105,7 @@ public final class MethodEffects {
 
 	/** A contender that is cancelled deletes its key, also one that existed before. */
 	private static void contend(Effect effect, ByteString name, long lease, ByteString value) {
-		KvKeyRange own = (lease != 0) ? single(QueueKeys.key(QueueKeys.prefix(name), lease)) : queue(name);
+		KvKeyRange own = (lease != 0) ? single(LockKeys.key(LockKeys.prefix(name), lease)) : queue(name);
 		session(effect, lease).add(Operation.READ, queue(name)).addLeasedPut(own, value).add(Operation.DELETE, own);
 	}
 
@@ -121,7 +121,7 @@ public final class MethodEffects {
 	}
 
 	private static KvKeyRange queue(ByteString name) {
-		return KvKeyRange.ofPrefix(QueueKeys.prefix(name));
+		return KvKeyRange.ofPrefix(LockKeys.prefix(name));
 	}
 
 	static KvKeyRange single(ByteString key) {

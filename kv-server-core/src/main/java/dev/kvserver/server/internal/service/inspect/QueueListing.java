@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.inspectpb.Queue;
 import dev.kvserver.proto.inspectpb.QueuesRequest;
 import dev.kvserver.proto.inspectpb.QueuesResponse;
@@ -72,7 +72,7 @@ final class QueueListing {
 
 	/** The prefix of a key's queue, {@code null} if it is in none. */
 	private static @Nullable ByteString queueOf(ByteString key, long lease) {
-		ByteString end = QueueKeys.key(SLASH, lease);
+		ByteString end = LockKeys.key(SLASH, lease);
 		if (!key.endsWith(end)) {
 			return null;
 		}

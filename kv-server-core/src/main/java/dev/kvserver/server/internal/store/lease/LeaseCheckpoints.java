@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.server.internal.store.lease.PendingRenewals.PendingRenewal;
 import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import dev.kvserver.api.DeadlineLeases;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
 import dev.kvserver.server.internal.support.loop.ManualClock;

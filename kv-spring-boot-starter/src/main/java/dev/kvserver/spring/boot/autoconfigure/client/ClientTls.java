@@ -4,7 +4,7 @@ import java.util.List;
 
 import javax.net.ssl.SSLException;
 
-import dev.kvserver.api.tls.ServerTrust;
+import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -59,7 +59,7 @@ final class ClientTls {
 
 	/** Returns a context that trusts the default certificates of the JVM. */
 	static SslContext ofJava() {
-		return build(builder().trustManager(ServerTrust.of(null)[0]));
+		return build(builder().trustManager(ServerTrustManager.of(null)[0]));
 	}
 
 	static SslContext context(SslBundle bundle) {
@@ -68,7 +68,7 @@ final class ClientTls {
 			builder.keyManager(bundle.getManagers().getKeyManagerFactory());
 		}
 		boolean trusting = bundle.getStores().getTrustStore() != null;
-		builder.trustManager(ServerTrust.of(trusting ? bundle.getManagers().getTrustManagers() : null)[0]);
+		builder.trustManager(ServerTrustManager.of(trusting ? bundle.getManagers().getTrustManagers() : null)[0]);
 		SslOptions options = bundle.getOptions();
 		String[] protocols = options.getEnabledProtocols();
 		if (protocols != null) {
@@ -81,7 +81,7 @@ final class ClientTls {
 		return build(builder);
 	}
 
-	/** BoringSSL would refuse key usages that {@link ServerTrust} accepts. */
+	/** BoringSSL would refuse key usages that {@link ServerTrustManager} accepts. */
 	private static SslContextBuilder builder() {
 		return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
 	}

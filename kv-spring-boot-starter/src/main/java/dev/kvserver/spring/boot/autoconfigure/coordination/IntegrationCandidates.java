@@ -99,7 +99,7 @@ final class IntegrationCandidates implements SmartInitializingSingleton {
 			else {
 				logger.error("The candidate '" + candidate.getId() + "' has failed, and steps down", ex);
 			}
-			this.leadership.giveUp(event.role(), event.leadership());
+			this.leadership.stepDownAfterFailure(event.role(), event.leadership());
 		}
 	}
 

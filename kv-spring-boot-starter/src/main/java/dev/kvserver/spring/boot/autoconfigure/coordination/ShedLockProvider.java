@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvTracer;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -89,15 +89,15 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
 		ByteString name = ByteString.copyFromUtf8(this.prefix + LockNames.escape(configuration.getName()));
-		ByteString queue = QueueKeys.prefix(name);
+		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {
 			return Optional.empty();
 		}
 		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
-		ByteString key = QueueKeys.key(queue, lease);
+		ByteString key = LockKeys.key(queue, lease);
 		TxnRequest take = TxnRequest.newBuilder()
-			.addCompare(QueueKeys.none(queue))
-			.addSuccess(QueueKeys.put(key, end(configuration.getLockAtMostUntil()), lease))
+			.addCompare(LockKeys.none(queue))
+			.addSuccess(LockKeys.put(key, end(configuration.getLockAtMostUntil()), lease))
 			.build();
 		Optional<SimpleLock> taken = Optional.empty();
 		try {
@@ -124,7 +124,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 	}
 
 	private boolean isTaken(ByteString queue) {
-		List<KeyValue> oldest = await(limited(this.client.store().range(QueueKeys.oldest(queue))),
+		List<KeyValue> oldest = await(limited(this.client.store().range(LockKeys.oldest(queue))),
 				"The lock cannot be read")
 			.getKvsList();
 		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
@@ -151,7 +151,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 				.setKey(key.getKey())
 				.setTarget(Compare.CompareTarget.MOD)
 				.setModRevision(key.getModRevision()))
-			.addSuccess(QueueKeys.delete(key.getKey()))
+			.addSuccess(LockKeys.delete(key.getKey()))
 			.build()).getSucceeded();
 	}
 
@@ -286,7 +286,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 			if (!ClockProvider.now().isBefore(until)) {
 				// The key may have another lease if the result of an extension was
 				// unknown.
-				return writeIfHeld(QueueKeys.delete(this.key)).thenApply((held) -> {
+				return writeIfHeld(LockKeys.delete(this.key)).thenApply((held) -> {
 					revokeLater(this.lease);
 					return held;
 				});
@@ -317,7 +317,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 		 */
 		private CompletableFuture<Long> move(Instant until) {
 			return grant(until)
-				.thenCompose((next) -> writeIfHeld(QueueKeys.put(this.key, end(until), next)).thenApply((held) -> {
+				.thenCompose((next) -> writeIfHeld(LockKeys.put(this.key, end(until), next)).thenApply((held) -> {
 					revokeLater(held ? this.lease : next);
 					return held ? next : 0L;
 				}));
@@ -325,7 +325,7 @@ final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
 		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
 			TxnRequest request = TxnRequest.newBuilder()
-				.addCompare(QueueKeys.createdAt(this.key, this.token))
+				.addCompare(LockKeys.createdAt(this.key, this.token))
 				.addSuccess(write)
 				.build();
 			return limited(ShedLockProvider.this.client.store().txn(request)).thenApply(TxnResponse::getSucceeded);

@@ -2,8 +2,8 @@ package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
 import java.util.List;
 
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration.Service;
 import dev.kvserver.spring.boot.leader.KvLeadership;
@@ -23,7 +23,7 @@ public record CoordinationReport(String identity, List<Role> roles, List<Lock> l
 			@Nullable ApplicationRegistration registration) {
 		return new CoordinationReport(leadership.identity(),
 				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
-				locks.holds().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
+				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),
 				(registration != null) ? registration.services() : List.of());
 	}
 
@@ -38,7 +38,7 @@ public record CoordinationReport(String identity, List<Role> roles, List<Lock> l
 	public record Role(String name, @Nullable Long token, List<String> candidates) {
 
 		static Role of(KvLeadership leadership, String name) {
-			KvHold leading = leadership.leadership(name);
+			KvOwnership leading = leadership.leadership(name);
 			return new Role(name, (leading != null) ? leading.token() : null, leadership.candidates(name));
 		}
 

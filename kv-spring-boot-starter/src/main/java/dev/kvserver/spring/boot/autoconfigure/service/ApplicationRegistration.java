@@ -7,11 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
@@ -92,7 +91,7 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 		if (!this.running || !this.ready || !this.registrations.isEmpty()) {
 			return;
 		}
-		Map<String, KvInstance> found = this.instances.find();
+		Map<String, KvServiceInstance> found = this.instances.find();
 		if (found.isEmpty()) {
 			logger.warn("The application is not registered as a service, since it has neither a web nor a gRPC server. "
 					+ "Set 'kv.registration.address' to its address and port if it runs in a servlet container");

@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.service;
 
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 
 /**
  * Registers the web server and the gRPC server of this application when it accepts
@@ -17,6 +17,6 @@ public interface KvRegistrar {
 	 * @param instance the address and metadata of the server
 	 * @return the registration, which is closed when traffic is no longer accepted
 	 */
-	KvRegistration register(String service, KvInstance instance);
+	KvRegistration register(String service, KvServiceInstance instance);
 
 }

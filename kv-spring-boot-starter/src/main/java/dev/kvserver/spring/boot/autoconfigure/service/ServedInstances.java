@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.server.options.DefaultHost;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -46,9 +46,9 @@ final class ServedInstances {
 	}
 
 	/** Returns the instances by service name. Called after all servers have started. */
-	Map<String, KvInstance> find() {
-		Map<String, KvInstance> found = new LinkedHashMap<>();
-		KvInstance web = web();
+	Map<String, KvServiceInstance> find() {
+		Map<String, KvServiceInstance> found = new LinkedHashMap<>();
+		KvServiceInstance web = web();
 		if (web != null) {
 			found.put(this.properties.getHttpPrefix() + this.service, web);
 		}
@@ -59,9 +59,9 @@ final class ServedInstances {
 		return found;
 	}
 
-	private @Nullable KvInstance web() {
+	private @Nullable KvServiceInstance web() {
 		String address = this.properties.getAddress();
-		int port = (address != null) ? KvInstance.of(address).port() : 0;
+		int port = (address != null) ? KvServiceInstance.of(address).port() : 0;
 		if (port == 0) {
 			port = this.environment.getProperty("local.server.port", Integer.class, 0);
 		}
@@ -76,17 +76,17 @@ final class ServedInstances {
 						|| this.environment.containsProperty("server.ssl.certificate"));
 	}
 
-	private KvInstance instance(String host, int port, Map<String, String> more) {
+	private KvServiceInstance instance(String host, int port, Map<String, String> more) {
 		Map<String, String> metadata = new TreeMap<>(more);
 		metadata.putAll(this.properties.getMetadata());
-		return KvInstance.of((host.contains(":") ? "[" + host + "]" : host) + ":" + port).withMetadata(metadata);
+		return KvServiceInstance.of((host.contains(":") ? "[" + host + "]" : host) + ":" + port).withMetadata(metadata);
 	}
 
 	/** Uses the bound address, unless it is a wildcard. */
 	private String host(String bound) {
 		String address = this.properties.getAddress();
 		if (address != null) {
-			return KvInstance.of(address).host();
+			return KvServiceInstance.of(address).host();
 		}
 		boolean any = bound.isEmpty() || bound.equals("*") || bound.equals("0.0.0.0") || bound.matches("::|0(:0){7}");
 		return any ? DefaultHost.address().getHostAddress() : bound;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
@@ -62,7 +62,7 @@ class FailingHoldersTests {
 	private void assertThatAnotherInstanceLeads(ApplicationContextRunner application) {
 		application.run((context) -> {
 			assertThat(this.failed).succeedsWithin(TIMEOUT);
-			CompletableFuture<KvHold> granted = new CompletableFuture<>();
+			CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
 			KvElection election = KvElection.join(this.other, "leaders/files", "other", granted::complete);
 			assertThat(granted).succeedsWithin(TIMEOUT);
 			await().until(() -> election.candidates().size() == 2);

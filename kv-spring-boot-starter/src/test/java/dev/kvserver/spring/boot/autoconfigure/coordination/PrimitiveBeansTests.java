@@ -5,14 +5,13 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvCounters;
 import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvQueue;
 import dev.kvserver.client.KvQueues;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -30,7 +29,7 @@ class PrimitiveBeansTests {
 	void beansHaveTheirPrefixesAndReleaseEverythingWhenTheContextStops() {
 		this.runner.run((context) -> {
 			context.getBean(KvCounters.class).counter("visits").incrementAndGet();
-			KvHold permit = context.getBean(KvLocks.class).semaphore("exports", 2).acquire();
+			KvOwnership permit = context.getBean(KvLocks.class).semaphore("exports", 2).acquire();
 			KvQueue<String> mails = context.getBean(KvQueues.class).queue("mails", KvCodec.text());
 			mails.add("hello");
 			KvClaim<String> claim = mails.take();

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerStatus;
@@ -168,7 +168,7 @@ class KvEndpointAutoConfigurationTests {
 					"spring.application.name=orders", "kv.registration.enabled=true",
 					"kv.registration.address=127.0.0.1:8080", "kv.registration.drain-delay=0")
 			.run((context) -> {
-				KvHold lock = requireNonNull(context.getBean(KvLocks.class).tryAcquire("import"));
+				KvOwnership lock = requireNonNull(context.getBean(KvLocks.class).tryAcquire("import"));
 				context.getBean(KvLeadership.class).leadership("job");
 				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
 						ReadinessState.ACCEPTING_TRAFFIC);

@@ -14,12 +14,12 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
-import dev.kvserver.client.KvCache;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvHold;
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvMirror;
+import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvTracer;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -42,7 +42,6 @@ import io.micrometer.observation.ObservationPredicate;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
@@ -171,8 +170,9 @@ class ClientTracesTests {
 				.withConfiguration(AutoConfigurations.of(KvRemoteHealthContributorAutoConfiguration.class))
 				.run((context) -> {
 					KvClient client = context.getBean(KvClient.class);
-					KvCache cache = KvCache.open(client, "");
-					new KvServices(client, Duration.ofSeconds(2)).register("orders", KvInstance.of("localhost:1"));
+					KvMirror cache = KvMirror.open(client, "");
+					new KvServices(client, Duration.ofSeconds(2)).register("orders",
+							KvServiceInstance.of("localhost:1"));
 					await("a registration").until(() -> !cache.getAll().isEmpty());
 					await("a renewal").until(() -> served.contains("LeaseKeepAlive"));
 					assertThat(requireNonNull(context.getBean(HealthIndicator.class).health()).getDetails())
@@ -219,7 +219,7 @@ class ClientTracesTests {
 				Observation.createNotStarted("caller", context.getBean(ObservationRegistry.class))
 					.observeChecked(() -> {
 						client.put("a", "1");
-						CompletableFuture<KvHold> lock = context.getBean(KvLocks.class).acquireAsync("a");
+						CompletableFuture<KvOwnership> lock = context.getBean(KvLocks.class).acquireAsync("a");
 						assertThat((Object) lock).isExactlyInstanceOf(CompletableFuture.class);
 						lock.get().close();
 					});

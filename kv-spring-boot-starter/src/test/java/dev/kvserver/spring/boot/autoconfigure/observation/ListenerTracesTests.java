@@ -8,9 +8,9 @@ import java.util.concurrent.CompletionStage;
 import brave.handler.MutableSpan;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.KvCache;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.KvMirror;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
 import io.micrometer.observation.Observation;
@@ -59,7 +59,7 @@ class ListenerTracesTests {
 		this.traces.embedded().run((context) -> {
 			KvClient client = context.getBean(KvClient.class);
 			client.background().put("a", "1");
-			KvCache.open(client, "a", (changes) -> client.get("b")).started().get();
+			KvMirror.open(client, "a", (changes) -> client.get("b")).started().get();
 			MutableSpan call = this.traces.only("listener ListenerTracesTests");
 			assertThat(this.traces.below(call)).containsExactly("Range");
 			assertThat(this.traces.roots()).containsExactly(call);

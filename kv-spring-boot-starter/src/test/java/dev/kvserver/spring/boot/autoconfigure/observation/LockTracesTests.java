@@ -14,15 +14,14 @@ import brave.handler.MutableSpan;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvHold;
 import dev.kvserver.client.KvLockListener;
 import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-
 import org.springframework.integration.support.locks.LockRegistry;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -41,7 +40,7 @@ class LockTracesTests {
 		this.traces.embedded().run((context) -> {
 			KvLocks locks = context.getBean(KvLocks.class);
 			KvClient client = context.getBean(KvClient.class);
-			AtomicReference<KvHold> held = new AtomicReference<>();
+			AtomicReference<KvOwnership> held = new AtomicReference<>();
 			MutableSpan holder = this.traces.trace(context, "holder", () -> held.set(locks.acquire("secret")));
 			List<CompletableFuture<?>> work = new ArrayList<>();
 			MutableSpan waiter = this.traces.trace(context, "waiter",
@@ -64,12 +63,12 @@ class LockTracesTests {
 	@Test
 	void waitingInTheQueueOfAnExternalServerIsPartOfTheTrace() {
 		this.traces.server().run((server) -> this.traces.clientOf(server).run((context) -> {
-			KvHold held = new KvLocks(server.getBean(KvClient.class).background(), "locks/", Duration.ofMinutes(5),
+			KvOwnership held = new KvLocks(server.getBean(KvClient.class).background(), "locks/", Duration.ofMinutes(5),
 					new KvLockListener() {
 					})
 				.acquire("a");
 			MutableSpan waiter = this.traces.trace(context, "waiter", () -> {
-				CompletableFuture<KvHold> lock = context.getBean(KvLocks.class).acquireAsync("a");
+				CompletableFuture<KvOwnership> lock = context.getBean(KvLocks.class).acquireAsync("a");
 				// The server's span and the client's: the waiter has found the holder.
 				this.traces.named("etcdserverpb.KV/Range", 2);
 				new Thread(held::close).start();

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvInstance;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
@@ -108,7 +107,7 @@ class KvRegistrationTests {
 					"orders/127.0.0.1:" + grpc,
 					"http/orders/127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
 			assertThat(new KvServices(this.client).instances("orders"))
-				.containsExactly(KvInstance.of("127.0.0.1:" + grpc).withMetadata(Map.of("zone", "a")));
+				.containsExactly(KvServiceInstance.of("127.0.0.1:" + grpc).withMetadata(Map.of("zone", "a")));
 			AvailabilityChangeEvent.publish(context, new IllegalStateException("no database"),
 					ReadinessState.REFUSING_TRAFFIC);
 			assertThat(List.of(next().isDelete(), next().isDelete())).containsExactly(true, true);
@@ -214,7 +213,7 @@ class KvRegistrationTests {
 			GrpcServerServicesAutoConfiguration.class, TomcatServletWebServerAutoConfiguration.class })
 	static class Application {
 
-		private final List<KvInstance> seenByRunner = new ArrayList<>();
+		private final List<KvServiceInstance> seenByRunner = new ArrayList<>();
 
 		@Bean
 		BindableService numberService() {

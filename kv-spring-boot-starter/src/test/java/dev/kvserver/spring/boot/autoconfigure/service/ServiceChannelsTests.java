@@ -29,13 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientProperties;
 import org.springframework.mock.env.MockEnvironment;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvInstance;
 import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -78,7 +77,7 @@ class ServiceChannelsTests {
 				.build()
 				.start();
 			this.servers.add(server);
-			this.services.register("orders", KvInstance.of("127.0.0.1:" + server.getPort())).registered().join();
+			this.services.register("orders", KvServiceInstance.of("127.0.0.1:" + server.getPort())).registered().join();
 		}
 		ServiceChannels<NettyChannelBuilder> customizer = new ServiceChannels<>(this.services,
 				new GrpcClientProperties(), new MockEnvironment(), attempts, Duration.ofMillis(250));
@@ -142,7 +141,7 @@ class ServiceChannelsTests {
 			}
 		});
 		for (int i = 0; i < CHANGES; i++) {
-			KvRegistration registration = this.services.register("orders", KvInstance.of("127.0.0.2:1"));
+			KvRegistration registration = this.services.register("orders", KvServiceInstance.of("127.0.0.2:1"));
 			registration.registered().join();
 			registration.close();
 		}

@@ -9,7 +9,7 @@ import dev.kvserver.api.KvStore;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvHold;
+import dev.kvserver.client.KvOwnership;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.options.AuthOptions;
 import org.junit.jupiter.api.Tag;
@@ -55,9 +55,9 @@ class KvTestClusterTests {
 				GrpcKvStore store = GrpcKvStore.builder(cluster.endpoints()).build();
 				KvClient client = KvClient.builder(store).build()) {
 			for (int i = 0; i < 30; i++) {
-				CompletableFuture<KvHold> granted = new CompletableFuture<>();
+				CompletableFuture<KvOwnership> granted = new CompletableFuture<>();
 				try (KvElection candidate = KvElection.join(client, "election" + i, "candidate", granted::complete)) {
-					KvHold leadership = granted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+					KvOwnership leadership = granted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 					for (int member = 0; member < 3; member++) {
 						client.get("key");
 					}

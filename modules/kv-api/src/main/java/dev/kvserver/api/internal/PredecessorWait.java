@@ -1,4 +1,4 @@
-package dev.kvserver.api.coordination;
+package dev.kvserver.api.internal;
 
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * permits are watched, since one of these has to go first. So the release of a lock wakes
  * up one waiter and not all of them. Thread-safe.
  */
-public final class Turn {
+public final class PredecessorWait {
 
 	private final KvStore store;
 
@@ -40,7 +40,7 @@ public final class Turn {
 	 * @param prefix the prefix of all keys of the queue
 	 * @param createRevision the revision that created the own key
 	 */
-	public Turn(KvStore store, ByteString prefix, long createRevision) {
+	public PredecessorWait(KvStore store, ByteString prefix, long createRevision) {
 		this(store, prefix, createRevision, 1);
 	}
 
@@ -51,7 +51,7 @@ public final class Turn {
 	 * @param createRevision the revision that created the own key
 	 * @param permits the number of holders at a time, above 0
 	 */
-	public Turn(KvStore store, ByteString prefix, long createRevision, int permits) {
+	public PredecessorWait(KvStore store, ByteString prefix, long createRevision, int permits) {
 		this.permits = permits;
 		this.store = store;
 		this.prefix = prefix;
@@ -62,7 +62,7 @@ public final class Turn {
 	 * Starts to wait; called once. The own key may have been deleted meanwhile, which the
 	 * caller has to check.
 	 * @return completes on a thread of the store; fails if a request fails, or with the
-	 * reason of {@link #giveUp}
+	 * reason of {@link #abort}
 	 */
 	public CompletableFuture<Void> await() {
 		findOlder();
@@ -73,7 +73,7 @@ public final class Turn {
 	 * Stops waiting. Has no effect if the future is already done.
 	 * @param reason the exception for the future
 	 */
-	public void giveUp(Throwable reason) {
+	public void abort(Throwable reason) {
 		this.done.completeExceptionally(reason);
 		Deletion deletion = this.awaited;
 		if (deletion != null) {
@@ -84,7 +84,7 @@ public final class Turn {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void findOlder() {
 		if (!this.done.isDone()) {
-			this.store.range(QueueKeys.newestBefore(this.prefix, this.createRevision, this.permits))
+			this.store.range(LockKeys.newestBefore(this.prefix, this.createRevision, this.permits))
 				.whenComplete(this::found);
 		}
 	}
@@ -112,7 +112,7 @@ public final class Turn {
 
 		private final Set<ByteString> keys;
 
-		private volatile boolean over;
+		private volatile boolean ended;
 
 		private volatile KvStore.@Nullable Watch watch;
 
@@ -126,20 +126,20 @@ public final class Turn {
 				request.setKey(this.keys.iterator().next());
 			}
 			else {
-				request.setKey(Turn.this.prefix)
-					.setRangeEnd(QueueKeys.end(Turn.this.prefix))
+				request.setKey(PredecessorWait.this.prefix)
+					.setRangeEnd(LockKeys.end(PredecessorWait.this.prefix))
 					.addFilters(WatchCreateRequest.FilterType.NOPUT)
 					.setFragment(true);
 			}
-			this.watch = Turn.this.store.watch(request.build(), this);
-			if (this.over) {
+			this.watch = PredecessorWait.this.store.watch(request.build(), this);
+			if (this.ended) {
 				end();
 			}
 		}
 
 		/** If the watch is not assigned yet, {@link #await} closes it. */
 		void end() {
-			this.over = true;
+			this.ended = true;
 			KvStore.Watch open = this.watch;
 			if (open != null) {
 				open.close();
@@ -152,11 +152,12 @@ public final class Turn {
 		 */
 		@Override
 		public void onResponse(WatchResponse response) {
-			if (!this.over && response.getCreated() && response.getCanceled()) {
+			if (!this.ended && response.getCreated() && response.getCanceled()) {
 				end();
-				Turn.this.done.completeExceptionally(EtcdError.WATCH_CANCELED.exception(response.getCancelReason()));
+				PredecessorWait.this.done
+					.completeExceptionally(EtcdError.WATCH_CANCELED.exception(response.getCancelReason()));
 			}
-			else if (!this.over && (response.getCanceled() || hasDelete(response))) {
+			else if (!this.ended && (response.getCanceled() || hasDelete(response))) {
 				end();
 				findOlder();
 			}
@@ -164,9 +165,9 @@ public final class Turn {
 
 		@Override
 		public void onEnded(RuntimeException cause) {
-			if (!this.over) {
-				this.over = true;
-				Turn.this.done.completeExceptionally(cause);
+			if (!this.ended) {
+				this.ended = true;
+				PredecessorWait.this.done.completeExceptionally(cause);
 			}
 		}
 

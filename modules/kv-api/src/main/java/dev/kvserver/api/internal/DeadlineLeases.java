@@ -1,4 +1,4 @@
-package dev.kvserver.api;
+package dev.kvserver.api.internal;
 
 import java.time.Instant;
 

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 /**
  * Holders that are disconnected from the server, in virtual time.
  */
-class LostHoldTests {
+class LostOwnershipTests {
 
 	private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -38,12 +38,12 @@ class LostHoldTests {
 
 		@Override
 		public void onAcquired(String name, Duration waited) {
-			LostHoldTests.this.notifications.add(name + " after " + waited);
+			LostOwnershipTests.this.notifications.add(name + " after " + waited);
 		}
 
 		@Override
 		public void onLost(String name) {
-			LostHoldTests.this.notifications.add(name + " lost");
+			LostOwnershipTests.this.notifications.add(name + " lost");
 		}
 
 	});
@@ -61,8 +61,8 @@ class LostHoldTests {
 
 	@Test
 	void holderIsNotifiedBeforeThereIsAnotherOne() throws Exception {
-		KvHold first = this.locks.acquire("a");
-		CompletableFuture<KvHold> waiting = this.others.acquireAsync("a");
+		KvOwnership first = this.locks.acquire("a");
+		CompletableFuture<KvOwnership> waiting = this.others.acquireAsync("a");
 		EventLog.awaitKey(this.other, "locks/a/", 2);
 		List<Boolean> othersWhenLost = new CopyOnWriteArrayList<>();
 		first.onLost(() -> othersWhenLost.add(waiting.isDone()));
@@ -71,7 +71,7 @@ class LostHoldTests {
 		assertThat(othersWhenLost).containsExactly(false);
 		assertThat(first.isHeld()).isFalse();
 		this.timer.advance(TTL.multipliedBy(2));
-		KvHold second = waiting.get(30, TimeUnit.SECONDS);
+		KvOwnership second = waiting.get(30, TimeUnit.SECONDS);
 		assertThat(second.token()).isGreaterThan(first.token());
 		TxnRequest late = TxnRequest.newBuilder().addCompare(first.condition()).build();
 		assertThat(this.other.txn(late).getSucceeded()).isFalse();

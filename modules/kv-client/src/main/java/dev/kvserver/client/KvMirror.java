@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * also if the server has compacted the missed changes, or has lost its data.
  *
  * <pre class="code">
- * KvCache flags = KvCache.open(client, "flags/", (changes) -&gt; changes.forEach(this::log));
+ * KvMirror flags = KvMirror.open(client, "flags/", (changes) -&gt; changes.forEach(this::log));
  * flags.started().join();
  * KvEntry darkMode = flags.get("flags/dark-mode");
  * </pre>
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. The copy is updated until the cache or the client is closed, or the server
  * rejects the watch. It can be read even then.
  */
-public final class KvCache implements KvWatch {
+public final class KvMirror implements KvWatch {
 
 	private final KvWatchListener listener;
 
@@ -37,7 +37,7 @@ public final class KvCache implements KvWatch {
 
 	private final KvWatch watch;
 
-	private KvCache(KvClient client, String prefix, KvWatchListener listener) {
+	private KvMirror(KvClient client, String prefix, KvWatchListener listener) {
 		this.listener = client.traced(listener);
 		this.watch = client.background().watch(KvWatchRequest.prefix(prefix).initialValues(), new Updater());
 	}
@@ -49,7 +49,7 @@ public final class KvCache implements KvWatch {
 	 * @return the cache
 	 * @throws IllegalStateException if the client is closed
 	 */
-	public static KvCache open(KvClient client, String prefix) {
+	public static KvMirror open(KvClient client, String prefix) {
 		return open(client.background(), prefix, (changes) -> {
 		});
 	}
@@ -65,8 +65,8 @@ public final class KvCache implements KvWatch {
 	 * @return the cache
 	 * @throws IllegalStateException if the client is closed
 	 */
-	public static KvCache open(KvClient client, String prefix, KvWatchListener listener) {
-		return new KvCache(client, prefix, listener);
+	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
+		return new KvMirror(client, prefix, listener);
 	}
 
 	/**
@@ -129,18 +129,18 @@ public final class KvCache implements KvWatch {
 		public void onEvents(List<KvEvent> events) {
 			List<KvEvent> changes = apply(events);
 			if (!changes.isEmpty()) {
-				KvCache.this.listener.onEvents(changes);
+				KvMirror.this.listener.onEvents(changes);
 			}
 		}
 
 		@Override
 		public long onCompacted(long compactRevision) {
-			return KvCache.this.listener.onCompacted(compactRevision);
+			return KvMirror.this.listener.onCompacted(compactRevision);
 		}
 
 		@Override
 		public void onFailed(RuntimeException cause) {
-			KvCache.this.listener.onFailed(cause);
+			KvMirror.this.listener.onFailed(cause);
 		}
 
 	}

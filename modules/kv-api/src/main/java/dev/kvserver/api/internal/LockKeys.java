@@ -1,4 +1,4 @@
-package dev.kvserver.api.coordination;
+package dev.kvserver.api.internal;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.Compare;
@@ -11,9 +11,9 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
  * The keys of elections and locks, and requests for them. Each candidate has a key below
  * the name, and the one with the oldest key leads or holds the lock.
  */
-public final class QueueKeys {
+public final class LockKeys {
 
-	private QueueKeys() {
+	private LockKeys() {
 	}
 
 	/**

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * or deleted. The numbers of one object increase. Those that it has not used when its
  * process ends remain unused. Thread-safe.
  */
-public final class KvIds {
+public final class KvIdGenerator {
 
 	private final KvCounter counter;
 
@@ -23,7 +23,7 @@ public final class KvIds {
 	/** All threads wait for the same block. Guarded by this. */
 	private CompletableFuture<Void> reservation = CompletableFuture.completedFuture(null);
 
-	KvIds(KvCounter counter, int blockSize) {
+	KvIdGenerator(KvCounter counter, int blockSize) {
 		if (blockSize < 1) {
 			throw new IllegalArgumentException("blockSize: " + blockSize + " (expected: above 0)");
 		}
@@ -49,7 +49,7 @@ public final class KvIds {
 				}
 				reserved = this.reservation.copy();
 			}
-			Responses.await(reserved);
+			RequestTimeout.await(reserved);
 		}
 	}
 

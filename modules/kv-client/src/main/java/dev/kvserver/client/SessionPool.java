@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides a lease for each hold. If a request has no response, it may have created a
- * key. Its lease is revoked then, which deletes the key; with a shared lease, such a key
- * would block the lock as long as the client runs. A lease that certainly has no key is
- * reused, but only for a while: if the server is restored from a snapshot, a key that was
- * deleted is there again, and blocks its lock as long as its lease is renewed.
+ * Provides a lease for each ownership. If a request has no response, it may have created
+ * a key. Its lease is revoked then, which deletes the key; with a shared lease, such a
+ * key would block the lock as long as the client runs. A lease that certainly has no key
+ * is reused, but only for a while: if the server is restored from a snapshot, a key that
+ * was deleted is there again, and blocks its lock as long as its lease is renewed.
  */
-final class Sessions {
+final class SessionPool {
 
 	/** How long a lease is reused, as a multiple of its time to live. */
 	private static final int REUSED_TTLS = 3;
@@ -36,7 +36,7 @@ final class Sessions {
 	 * @param timeToLive the time to live of each lease, above 0
 	 * @param idleMax the maximum number of unused leases that are kept
 	 */
-	Sessions(KvClient client, Duration timeToLive, int idleMax) {
+	SessionPool(KvClient client, Duration timeToLive, int idleMax) {
 		if (timeToLive.isNegative() || timeToLive.isZero()) {
 			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0)");
 		}
@@ -91,7 +91,7 @@ final class Sessions {
 	}
 
 	/** Takes back a lease that certainly has no key any more. */
-	void giveBack(Session session) {
+	void release(Session session) {
 		synchronized (this.idle) {
 			if (this.idle.size() < this.idleMax && !session.isRetired()) {
 				this.idle.push(session);

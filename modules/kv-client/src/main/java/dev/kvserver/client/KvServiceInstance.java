@@ -12,12 +12,12 @@ import java.util.TreeMap;
  * @param address the address as {@code host:port}, IPv6 addresses in brackets; not empty
  * @param metadata additional properties, sorted by name
  */
-public record KvInstance(String id, String address, Map<String, String> metadata) {
+public record KvServiceInstance(String id, String address, Map<String, String> metadata) {
 
 	/**
 	 * Copies the metadata.
 	 */
-	public KvInstance {
+	public KvServiceInstance {
 		if (id.isEmpty() || address.isEmpty()) {
 			throw new IllegalArgumentException("An instance needs an id and an address");
 		}
@@ -29,8 +29,8 @@ public record KvInstance(String id, String address, Map<String, String> metadata
 	 * @param address the address as {@code host:port}
 	 * @return the instance, without metadata
 	 */
-	public static KvInstance of(String address) {
-		return new KvInstance(address, address, Map.of());
+	public static KvServiceInstance of(String address) {
+		return new KvServiceInstance(address, address, Map.of());
 	}
 
 	/**
@@ -38,8 +38,8 @@ public record KvInstance(String id, String address, Map<String, String> metadata
 	 * @param values the metadata
 	 * @return the changed instance
 	 */
-	public KvInstance withMetadata(Map<String, String> values) {
-		return new KvInstance(this.id, this.address, values);
+	public KvServiceInstance withMetadata(Map<String, String> values) {
+		return new KvServiceInstance(this.id, this.address, values);
 	}
 
 	/**

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key in the queue of a {@link Target}, or the claim of an item. It is lost with its
+ * A key in the queue of a {@link LockSpec}, or the claim of an item. It is lost with its
  * lease, and when the key is deleted or no longer has that lease.
  */
-final class Hold implements KvHold {
+final class OwnedKey implements KvOwnership {
 
-	private static final Logger logger = LoggerFactory.getLogger(Hold.class);
+	private static final Logger logger = LoggerFactory.getLogger(OwnedKey.class);
 
 	private enum State {
 
@@ -31,7 +31,7 @@ final class Hold implements KvHold {
 
 	private final KvClient client;
 
-	private final Sessions sessions;
+	private final SessionPool sessions;
 
 	private final Session session;
 
@@ -52,17 +52,18 @@ final class Hold implements KvHold {
 	private volatile State state = State.HELD;
 
 	/**
-	 * Creates a hold for an existing key.
+	 * Creates an ownership for an existing key.
 	 * @param client the client that created the key
 	 * @param sessions receives the session when the key is deleted
 	 * @param session the session with the lease of the key
 	 * @param name what is held
 	 * @param key the key
 	 * @param token the revision that created the key
-	 * @param onEnd called when the hold is lost, or is closed and the server has
+	 * @param onEnd called when the ownership is lost, or is closed and the server has
 	 * responded
 	 */
-	Hold(KvClient client, Sessions sessions, Session session, String name, ByteString key, long token, Runnable onEnd) {
+	OwnedKey(KvClient client, SessionPool sessions, Session session, String name, ByteString key, long token,
+			Runnable onEnd) {
 		this.client = client;
 		this.sessions = sessions;
 		this.session = session;
@@ -94,13 +95,13 @@ final class Hold implements KvHold {
 	/** Deletes a key that has lost its lease, or it would block the lock forever. */
 	private void deleteOverwritten(long createRevision) {
 		TxnRequest delete = TxnRequest.newBuilder()
-			.addCompare(QueueKeys.createdAt(this.key, createRevision))
-			.addSuccess(QueueKeys.delete(this.key))
+			.addCompare(LockKeys.createdAt(this.key, createRevision))
+			.addSuccess(LockKeys.delete(this.key))
 			.build();
-		Responses.onDone(this.client.txnAsync(delete), (response, failure) -> {
-			if (failure != null && CallFailures.isPassing(CallFailures.unwrap(failure)) && !this.client.isClosed()) {
+		RequestTimeout.onDone(this.client.txnAsync(delete), (response, failure) -> {
+			if (failure != null && CallFailures.isTransient(CallFailures.unwrap(failure)) && !this.client.isClosed()) {
 				KvClient.Parts parts = this.client.parts();
-				parts.timer().schedule(() -> deleteOverwritten(createRevision), parts.longestBackoff());
+				parts.timer().schedule(() -> deleteOverwritten(createRevision), parts.maxBackoff());
 			}
 		});
 	}
@@ -134,7 +135,7 @@ final class Hold implements KvHold {
 
 	@Override
 	public Compare condition() {
-		return QueueKeys.createdAt(this.key, this.token);
+		return LockKeys.createdAt(this.key, this.token);
 	}
 
 	/**
@@ -142,10 +143,7 @@ final class Hold implements KvHold {
 	 * linearizable; otherwise, a lagging member could answer it.
 	 */
 	TxnRequest check() {
-		return TxnRequest.newBuilder()
-			.addCompare(condition())
-			.addSuccess(QueueKeys.get(QueueKeys.one(this.key)))
-			.build();
+		return TxnRequest.newBuilder().addCompare(condition()).addSuccess(LockKeys.get(LockKeys.one(this.key))).build();
 	}
 
 	@Override
@@ -159,12 +157,12 @@ final class Hold implements KvHold {
 		action.run();
 	}
 
-	/** Takes the hold away. Completes when the actions of the holder have run. */
+	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	CompletableFuture<?> revoke() {
 		return CompletableFuture.runAsync(this::lose, this.client.parts().listeners());
 	}
 
-	/** Called when the lease or the key is lost, or the hold is revoked. */
+	/** Called when the lease or the key is lost, or the ownership is revoked. */
 	void lose() {
 		if (!end(State.LOST)) {
 			return;
@@ -189,9 +187,9 @@ final class Hold implements KvHold {
 	}
 
 	/**
-	 * Releases the hold. Completes when the key is deleted, or its lease is being
+	 * Releases the ownership. Completes when the key is deleted, or its lease is being
 	 * revoked.
-	 * @return {@code false} if the hold had ended before, by the client's clock or
+	 * @return {@code false} if the ownership had ended before, by the client's clock or
 	 * according to the server
 	 */
 	CompletableFuture<Boolean> release() {
@@ -203,7 +201,7 @@ final class Hold implements KvHold {
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
 		return this.client.parts()
 			.responses()
-			.withTimeout(Responses.cleanUp(() -> this.client.store().deleteRange(delete)))
+			.withTimeout(RequestTimeout.detached(() -> this.client.store().deleteRange(delete)))
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
@@ -213,9 +211,9 @@ final class Hold implements KvHold {
 	}
 
 	/**
-	 * Releases the hold and runs operations in one transaction, which is sent once. The
-	 * hold ends whatever the outcome is.
-	 * @return {@code false} if the hold had ended before, so that nothing was done
+	 * Releases the ownership and runs operations in one transaction, which is sent once.
+	 * The ownership ends whatever the outcome is.
+	 * @return {@code false} if the ownership had ended before, so that nothing was done
 	 */
 	CompletableFuture<Boolean> releaseWith(List<RequestOp> operations) {
 		if (!end(State.CLOSED)) {
@@ -225,16 +223,16 @@ final class Hold implements KvHold {
 		TxnRequest txn = TxnRequest.newBuilder()
 			.addCompare(condition())
 			.addAllSuccess(operations)
-			.addSuccess(QueueKeys.delete(this.key))
+			.addSuccess(LockKeys.delete(this.key))
 			.build();
-		return Responses.cleanUp(() -> this.client.txnAsync(txn))
+		return RequestTimeout.detached(() -> this.client.txnAsync(txn))
 			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
 			.thenApply(TxnResponse::getSucceeded);
 	}
 
 	private void closed(boolean keyIsDeleted) {
 		if (keyIsDeleted) {
-			this.sessions.giveBack(this.session);
+			this.sessions.release(this.session);
 		}
 		else {
 			this.session.end();
@@ -243,8 +241,8 @@ final class Hold implements KvHold {
 	}
 
 	/**
-	 * Ends the hold; returns whether it had not ended before. Its actions do not change
-	 * afterwards.
+	 * Ends the ownership; returns whether it had not ended before. Its actions do not
+	 * change afterwards.
 	 */
 	private synchronized boolean end(State end) {
 		boolean first = this.state == State.HELD;

@@ -1,4 +1,4 @@
-package dev.kvserver.api.tls;
+package dev.kvserver.api.internal.tls;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * hosts, it accepts the key usages that Go does, see {@link SigningCertificate}.
  * Thread-safe.
  */
-public final class ServerTrust extends X509ExtendedTrustManager {
+public final class ServerTrustManager extends X509ExtendedTrustManager {
 
 	private static final Integer DNS_NAME = 2;
 
 	private final X509ExtendedTrustManager delegate;
 
-	private ServerTrust(X509ExtendedTrustManager delegate) {
+	private ServerTrustManager(X509ExtendedTrustManager delegate) {
 		this.delegate = delegate;
 	}
 
@@ -45,7 +45,8 @@ public final class ServerTrust extends X509ExtendedTrustManager {
 	 */
 	public static TrustManager[] of(TrustManager @Nullable [] managers) {
 		return Stream.of((managers != null) ? managers : ofJava())
-			.map((each) -> (each instanceof X509ExtendedTrustManager extended) ? new ServerTrust(extended) : each)
+			.map((each) -> (each instanceof X509ExtendedTrustManager extended) ? new ServerTrustManager(extended)
+					: each)
 			.toArray(TrustManager[]::new);
 	}
 

@@ -1,4 +1,4 @@
-package dev.kvserver.api.tls;
+package dev.kvserver.api.internal.tls;
 
 import java.math.BigInteger;
 import java.security.InvalidKeyException;

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-import dev.kvserver.api.tls.ServerTrust;
+import dev.kvserver.api.internal.tls.ServerTrustManager;
 import dev.kvserver.server.tls.PemFiles;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsMaterial;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ServerTrustTests {
+class ServerTrustManagerTests {
 
 	@TempDir
 	@SuppressWarnings("NullAway.Init")
@@ -41,7 +41,7 @@ class ServerTrustTests {
 			throws Exception {
 		TlsMaterial server = certificate("server", name);
 		TrustManagerFactory trust = requireNonNull((trusted ? server : certificate("other", name)).trust());
-		assertThat(connects(host, server, ServerTrust.of(trust.getTrustManagers()))).isEqualTo(accepted);
+		assertThat(connects(host, server, ServerTrustManager.of(trust.getTrustManagers()))).isEqualTo(accepted);
 	}
 
 	/** Creates a certificate that is its own authority. */

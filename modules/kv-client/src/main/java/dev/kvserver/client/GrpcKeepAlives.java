@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
  * client knows several addresses. Pending renewals are repeated there, and the first
  * response counts.
  */
-final class GrpcRenewals {
+final class GrpcKeepAlives {
 
 	private final Channel channel;
 
-	private final Responses responses;
+	private final RequestTimeout responses;
 
 	private final Duration responseTimeout;
 
-	private final @Nullable Tokens tokens;
+	private final @Nullable AuthTokens tokens;
 
 	/** The newest stream. Guarded by this. */
 	private @Nullable Stream stream;
@@ -55,9 +55,9 @@ final class GrpcRenewals {
 	 * used
 	 * @param tokens the tokens of the user, {@code null} for none
 	 */
-	GrpcRenewals(Channel channel, Duration timeout, Duration responseTimeout, @Nullable Tokens tokens) {
+	GrpcKeepAlives(Channel channel, Duration timeout, Duration responseTimeout, @Nullable AuthTokens tokens) {
 		this.channel = channel;
-		this.responses = new Responses(timeout, false);
+		this.responses = new RequestTimeout(timeout, false);
 		this.responseTimeout = responseTimeout;
 		this.tokens = tokens;
 	}
@@ -74,14 +74,14 @@ final class GrpcRenewals {
 	private CompletableFuture<LeaseKeepAliveResponse> renewOnce(long id) {
 		return send(id).exceptionallyCompose((failure) -> {
 			RuntimeException cause = CallFailures.unwrap(failure);
-			return (this.tokens != null && CallFailures.isAboutToken(cause)) ? send(id)
+			return (this.tokens != null && CallFailures.isTokenRejection(cause)) ? send(id)
 					: CompletableFuture.failedFuture(cause);
 		});
 	}
 
 	private CompletableFuture<LeaseKeepAliveResponse> send(long id) {
-		Tokens needed = this.tokens;
-		return (needed == null) ? stream(Tokens.NONE).renew(id)
+		AuthTokens needed = this.tokens;
+		return (needed == null) ? stream(AuthTokens.NONE).renew(id)
 				: needed.get().thenCompose((token) -> stream(token).renew(id));
 	}
 
@@ -107,7 +107,7 @@ final class GrpcRenewals {
 		/**
 		 * When the stream began to wait for the next response. Guarded by this.
 		 */
-		private long silentSince;
+		private long waitingSinceNanos;
 
 		/**
 		 * Why it accepts no more requests, {@code null} while it does. Guarded by this.
@@ -116,7 +116,7 @@ final class GrpcRenewals {
 
 		Stream(String token) {
 			this.token = token;
-			this.call = GrpcRenewals.this.channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(),
+			this.call = GrpcKeepAlives.this.channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(),
 					CallOptions.DEFAULT.withWaitForReady());
 			this.call.start(this, GrpcCalls.headers(token));
 			this.call.request(1);
@@ -125,7 +125,7 @@ final class GrpcRenewals {
 		/** Whether it accepts no more requests. Responses may still arrive. */
 		synchronized boolean isEnded() {
 			if (this.end == null && !this.pending.isEmpty()
-					&& System.nanoTime() - this.silentSince >= GrpcRenewals.this.responseTimeout.toNanos()) {
+					&& System.nanoTime() - this.waitingSinceNanos >= GrpcKeepAlives.this.responseTimeout.toNanos()) {
 				this.end = CallFailures
 					.of(Status.UNAVAILABLE.withDescription("The server does not respond to renewals"));
 			}
@@ -139,12 +139,12 @@ final class GrpcRenewals {
 					return CompletableFuture.failedFuture(this.end);
 				}
 				if (this.pending.isEmpty()) {
-					this.silentSince = System.nanoTime();
+					this.waitingSinceNanos = System.nanoTime();
 				}
 				this.pending.computeIfAbsent(id, (any) -> new ArrayDeque<>()).add(renewal);
 				this.call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
 			}
-			return GrpcRenewals.this.responses.withTimeout(renewal).whenComplete((response, failure) -> {
+			return GrpcKeepAlives.this.responses.withTimeout(renewal).whenComplete((response, failure) -> {
 				if (failure != null) {
 					cancel(CallFailures.unwrap(failure));
 				}
@@ -166,17 +166,17 @@ final class GrpcRenewals {
 			if (renewal != null) {
 				renewal.complete(response);
 			}
-			if (isUseless()) {
+			if (isDrained()) {
 				this.call.cancel("Another stream is used", null);
 			}
 		}
 
-		private synchronized boolean isUseless() {
+		private synchronized boolean isDrained() {
 			return this.end != null && this.pending.isEmpty();
 		}
 
 		private synchronized @Nullable CompletableFuture<LeaseKeepAliveResponse> take(long id) {
-			this.silentSince = System.nanoTime();
+			this.waitingSinceNanos = System.nanoTime();
 			Queue<CompletableFuture<LeaseKeepAliveResponse>> waiting = this.pending.get(id);
 			if (waiting == null) {
 				return null;
@@ -192,8 +192,8 @@ final class GrpcRenewals {
 		public void onClose(Status status, Metadata trailers) {
 			RuntimeException cause = CallFailures
 				.of(status.isOk() ? Status.UNAVAILABLE.withDescription("The server has closed the stream") : status);
-			if (GrpcRenewals.this.tokens != null && CallFailures.isAboutToken(cause)) {
-				GrpcRenewals.this.tokens.rejected(this.token);
+			if (GrpcKeepAlives.this.tokens != null && CallFailures.isTokenRejection(cause)) {
+				GrpcKeepAlives.this.tokens.rejected(this.token);
 			}
 			List<CompletableFuture<LeaseKeepAliveResponse>> failed = new ArrayList<>();
 			synchronized (this) {

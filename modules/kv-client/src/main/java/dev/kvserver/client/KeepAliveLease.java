@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * <em>sent</em>. The server counts from its arrival, so listeners have at least the last
  * tenth to stop the work that the lease protects.
  */
-final class SupervisedLease implements KvLease {
+final class KeepAliveLease implements KvLease {
 
-	private static final Logger logger = LoggerFactory.getLogger(SupervisedLease.class);
+	private static final Logger logger = LoggerFactory.getLogger(KeepAliveLease.class);
 
 	private static final int RENEWALS_PER_TTL = 3;
 
@@ -39,7 +39,7 @@ final class SupervisedLease implements KvLease {
 
 	private final KvLeaseListener listener;
 
-	private final Consumer<SupervisedLease> onEnd;
+	private final Consumer<KeepAliveLease> onEnd;
 
 	private final long id;
 
@@ -68,8 +68,8 @@ final class SupervisedLease implements KvLease {
 	 * @param sent when the request was sent
 	 * @param onEnd called when the lease was revoked or is lost
 	 */
-	SupervisedLease(KvClient.Parts client, KvLeaseListener listener, LeaseGrantResponse granted, long sent,
-			Consumer<SupervisedLease> onEnd) {
+	KeepAliveLease(KvClient.Parts client, KvLeaseListener listener, LeaseGrantResponse granted, long sent,
+			Consumer<KeepAliveLease> onEnd) {
 		this.store = client.store();
 		this.timer = client.timer();
 		this.listeners = client.listeners();
@@ -122,7 +122,8 @@ final class SupervisedLease implements KvLease {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	CompletableFuture<?> release() {
 		if (end()) {
-			Responses.cleanUp(() -> this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(this.id).build()))
+			RequestTimeout
+				.detached(() -> this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(this.id).build()))
 				.whenComplete((response, failure) -> {
 					if (failure != null) {
 						logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);

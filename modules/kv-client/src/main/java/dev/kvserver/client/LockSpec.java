@@ -1,7 +1,7 @@
 package dev.kvserver.client;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 
 /**
  * What a {@link Contender} acquires. It holds it when fewer of the keys that it waits for
@@ -16,12 +16,12 @@ import dev.kvserver.api.coordination.QueueKeys;
  * </pre>
  *
  * @param kind the kind
- * @param name the name of the hold
+ * @param name the name of the ownership
  * @param key the prefix of the keys of all contenders, without the slash
  * @param value the value of the own key
  * @param permits the number of permits of a semaphore, otherwise 1
  */
-record Target(Kind kind, String name, String key, ByteString value, int permits) {
+record LockSpec(Kind kind, String name, String key, ByteString value, int permits) {
 
 	/** The prefix of the own key. */
 	ByteString ownPrefix() {
@@ -38,7 +38,7 @@ record Target(Kind kind, String name, String key, ByteString value, int permits)
 	}
 
 	private ByteString prefix(String part) {
-		return QueueKeys.prefix(Keys.of(this.key + part));
+		return LockKeys.prefix(Keys.of(this.key + part));
 	}
 
 	enum Kind {

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Leases with a virtual time for server and client.
  */
-class SupervisedLeaseTests {
+class KeepAliveLeaseTests {
 
 	private static final Duration TTL = Duration.ofSeconds(9);
 

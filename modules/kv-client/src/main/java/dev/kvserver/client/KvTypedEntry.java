@@ -3,7 +3,7 @@ package dev.kvserver.client;
 import java.time.Instant;
 import java.util.NoSuchElementException;
 
-import dev.kvserver.api.DeadlineLeases;
+import dev.kvserver.api.internal.DeadlineLeases;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the value
  */
-public final class KvValue<T> {
+public final class KvTypedEntry<T> {
 
 	private final String key;
 
@@ -21,7 +21,7 @@ public final class KvValue<T> {
 
 	private final KvCodec<T> codec;
 
-	KvValue(String key, KvEntry entry, KvCodec<T> codec) {
+	KvTypedEntry(String key, KvEntry entry, KvCodec<T> codec) {
 		this.key = key;
 		this.entry = entry;
 		this.codec = codec;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.coordination.QueueKeys;
+import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import org.jspecify.annotations.Nullable;
@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * @param timeToLive the new time to live, {@code null} for none
  * @param keepsLease whether the key exists, and keeps its lease instead
  */
-record Write(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive, boolean keepsLease) {
+record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive, boolean keepsLease) {
 
-	static Write put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
-		return new Write(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
+	static BufferedWrite put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
+		return new BufferedWrite(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
 	}
 
-	static Write delete(ByteString key) {
-		return new Write(key, null, null, false);
+	static BufferedWrite delete(ByteString key) {
+		return new BufferedWrite(key, null, null, false);
 	}
 
 	RequestOp toOp(ToLongFunction<Duration> leases) {
 		if (this.value == null) {
-			return QueueKeys.delete(this.key);
+			return LockKeys.delete(this.key);
 		}
 		PutRequest.Builder put = PutRequest.newBuilder()
 			.setKey(this.key)

@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
  * Limits the time between the attempts of a channel to reconnect. gRPC itself waits up to
  * two minutes.
  */
-final class Reconnection implements AutoCloseable {
+final class Reconnector implements AutoCloseable {
 
 	private final ManagedChannel channel;
 
@@ -19,11 +19,11 @@ final class Reconnection implements AutoCloseable {
 	private final Backoff backoff;
 
 	/** Whether the next attempt is scheduled. Guarded by this. */
-	private boolean trying;
+	private boolean scheduled;
 
-	Reconnection(ManagedChannel channel, Duration first, Duration longest) {
+	Reconnector(ManagedChannel channel, Duration initial, Duration max) {
 		this.channel = channel;
-		this.backoff = new Backoff(first, longest, System.nanoTime());
+		this.backoff = new Backoff(initial, max, System.nanoTime());
 	}
 
 	void start() {
@@ -32,21 +32,21 @@ final class Reconnection implements AutoCloseable {
 			return;
 		}
 		if (state == ConnectivityState.TRANSIENT_FAILURE) {
-			tryLater();
+			scheduleRetry();
 		}
 		this.channel.notifyWhenStateChanged(state, this::start);
 	}
 
-	private synchronized void tryLater() {
-		if (!this.trying) {
-			this.trying = true;
-			this.timer.schedule(this::tryNow, this.backoff.next());
+	private synchronized void scheduleRetry() {
+		if (!this.scheduled) {
+			this.scheduled = true;
+			this.timer.schedule(this::reconnect, this.backoff.next());
 		}
 	}
 
-	private void tryNow() {
+	private void reconnect() {
 		synchronized (this) {
-			this.trying = false;
+			this.scheduled = false;
 		}
 		ConnectivityState state = this.channel.getState(false);
 		if (state == ConnectivityState.READY) {
@@ -56,7 +56,7 @@ final class Reconnection implements AutoCloseable {
 		}
 		else if (state != ConnectivityState.SHUTDOWN) {
 			this.channel.resetConnectBackoff();
-			tryLater();
+			scheduleRetry();
 		}
 	}
 

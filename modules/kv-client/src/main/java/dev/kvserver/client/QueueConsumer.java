@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A thread that takes an item from a {@link KvQueue}, from its call to the end of its
  * claim. Other threads wake it up or stop it.
  */
-final class Taker {
+final class QueueConsumer {
 
 	private final KvClient client;
 
@@ -24,7 +24,7 @@ final class Taker {
 	/** Whether the time to wait is above 0. Only used by the thread itself. */
 	private boolean waits = true;
 
-	private volatile boolean late;
+	private volatile boolean expired;
 
 	/** The deadline of requests by the system clock, set when the wait time elapses. */
 	private volatile long deadlineNanos;
@@ -33,17 +33,17 @@ final class Taker {
 
 	private volatile @Nullable RuntimeException failure;
 
-	private volatile @Nullable Hold hold;
+	private volatile @Nullable OwnedKey ownership;
 
-	/** Done when the hold has ended, and the server has responded to its release. */
+	/** Done when the ownership has ended, and the server has responded to its release. */
 	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-	Taker(KvClient client) {
+	QueueConsumer(KvClient client) {
 		this.client = client;
 	}
 
 	/** Blocks until the next signal, unless there was one since the last call. */
-	void sleep() throws InterruptedException {
+	void awaitSignal() throws InterruptedException {
 		this.signals.acquire();
 		this.signals.drainPermits();
 	}
@@ -65,7 +65,7 @@ final class Taker {
 
 	private void expire() {
 		this.deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
-		this.late = true;
+		this.expired = true;
 		wake();
 	}
 
@@ -73,14 +73,14 @@ final class Taker {
 	 * How long the next step may take. All steps after the time to wait share one request
 	 * timeout.
 	 */
-	long patienceNanos() {
-		return this.late ? this.deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
+	long remainingNanos() {
+		return this.expired ? this.deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
 	}
 
 	/** Waits for a future that has a timeout of its own, but not past the deadline. */
 	<T> T await(CompletableFuture<T> response) throws InterruptedException {
 		try {
-			return response.get(patienceNanos(), TimeUnit.NANOSECONDS);
+			return response.get(remainingNanos(), TimeUnit.NANOSECONDS);
 		}
 		catch (TimeoutException ex) {
 			throw new KvTimeoutException("No response in time for a worker of a queue");
@@ -96,14 +96,14 @@ final class Taker {
 			await(others);
 			return;
 		}
-		Responses.onDone(others, (nothing, never) -> wake());
-		while (!others.isDone() && !this.late) {
-			sleep();
+		RequestTimeout.onDone(others, (nothing, never) -> wake());
+		while (!others.isDone() && !this.expired) {
+			awaitSignal();
 		}
 	}
 
-	boolean isLate() {
-		return this.late;
+	boolean isExpired() {
+		return this.expired;
 	}
 
 	void fail(RuntimeException cause) {
@@ -126,9 +126,9 @@ final class Taker {
 	}
 
 	/** Remembers a claim. Call {@link #check()} afterwards. */
-	void claimed(Hold claim, CompletableFuture<Void> end) {
+	void claimed(OwnedKey claim, CompletableFuture<Void> end) {
 		this.ended = end;
-		this.hold = claim;
+		this.ownership = claim;
 	}
 
 	CompletableFuture<Void> ended() {
@@ -136,8 +136,8 @@ final class Taker {
 	}
 
 	/** Whether the claim was closed, or acknowledged. */
-	boolean isLeaving() {
-		Hold claim = this.hold;
+	boolean isReleasing() {
+		OwnedKey claim = this.ownership;
 		return claim != null && claim.isClosed();
 	}
 
@@ -145,7 +145,7 @@ final class Taker {
 	CompletableFuture<?> stop() {
 		this.stopped = true;
 		wake();
-		Hold claim = this.hold;
+		OwnedKey claim = this.ownership;
 		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
 	}
 

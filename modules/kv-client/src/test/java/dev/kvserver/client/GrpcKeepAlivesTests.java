@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Renewals of several leases over one stream.
  */
-class GrpcRenewalsTests {
+class GrpcKeepAlivesTests {
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -56,13 +56,13 @@ class GrpcRenewalsTests {
 		this.server.shutdownNow();
 	}
 
-	private GrpcRenewals renewals(Duration timeout, Duration responseTimeout) {
-		return new GrpcRenewals(this.channel, timeout, responseTimeout, null);
+	private GrpcKeepAlives renewals(Duration timeout, Duration responseTimeout) {
+		return new GrpcKeepAlives(this.channel, timeout, responseTimeout, null);
 	}
 
 	@Test
 	void leasesShareAStreamAndReceiveTheirOwnResponses() throws Exception {
-		GrpcRenewals renewals = renewals(TIMEOUT, TIMEOUT);
+		GrpcKeepAlives renewals = renewals(TIMEOUT, TIMEOUT);
 		CompletableFuture<LeaseKeepAliveResponse> first = renewals.renew(1);
 		CompletableFuture<LeaseKeepAliveResponse> second = renewals.renew(2);
 		CompletableFuture<LeaseKeepAliveResponse> again = renewals.renew(1);
@@ -79,7 +79,7 @@ class GrpcRenewalsTests {
 
 	@Test
 	void streamIsReopenedAfterTheServerHasClosedIt() throws Exception {
-		GrpcRenewals renewals = renewals(TIMEOUT, TIMEOUT);
+		GrpcKeepAlives renewals = renewals(TIMEOUT, TIMEOUT);
 		CompletableFuture<LeaseKeepAliveResponse> unanswered = renewals.renew(1);
 		this.service.next().onError(Status.UNAVAILABLE.asRuntimeException());
 		assertThat(unanswered).failsWithin(TIMEOUT)
@@ -96,7 +96,7 @@ class GrpcRenewalsTests {
 		assertThat(renewals(TIMEOUT, TIMEOUT).renew(2)).isNotDone();
 		// The channel is connected now, which may take longer than the timeout below.
 		this.service.next();
-		GrpcRenewals renewals = renewals(Duration.ofSeconds(1), TIMEOUT);
+		GrpcKeepAlives renewals = renewals(Duration.ofSeconds(1), TIMEOUT);
 		CompletableFuture<LeaseKeepAliveResponse> late = renewals.renew(1);
 		StreamObserver<LeaseKeepAliveResponse> silent = this.service.next();
 		assertThat(late).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(KvTimeoutException.class);
@@ -107,7 +107,7 @@ class GrpcRenewalsTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void anotherStreamIsUsedIfThereIsNoResponse(boolean gone) throws Exception {
-		GrpcRenewals renewals = renewals(TIMEOUT, Duration.ofMillis(50));
+		GrpcKeepAlives renewals = renewals(TIMEOUT, Duration.ofMillis(50));
 		CompletableFuture<LeaseKeepAliveResponse> renewed = renewals.renew(1);
 		StreamObserver<LeaseKeepAliveResponse> silent = this.service.next();
 		StreamObserver<LeaseKeepAliveResponse> other = this.service.next();

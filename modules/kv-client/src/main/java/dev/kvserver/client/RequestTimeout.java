@@ -14,7 +14,7 @@ import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the request timeout to futures, and waits for them. */
-final class Responses {
+final class RequestTimeout {
 
 	private final Duration timeout;
 
@@ -27,12 +27,12 @@ final class Responses {
 	 * @param timeout the request timeout
 	 * @param bounded whether the store applies the timeout itself
 	 */
-	Responses(Duration timeout, boolean bounded) {
+	RequestTimeout(Duration timeout, boolean bounded) {
 		this(timeout, bounded, CompletableFuture.completedFuture(true));
 	}
 
 	/** Creates it for a store that sends no request before a start. */
-	Responses(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
+	RequestTimeout(Duration timeout, boolean bounded, CompletableFuture<Boolean> start) {
 		this.timeout = timeout;
 		this.bounded = bounded;
 		this.start = start;
@@ -95,7 +95,7 @@ final class Responses {
 	 * Sends a request that releases something. The caller may be a gRPC service whose own
 	 * call was cancelled, which would cancel this request as well.
 	 */
-	static <T> CompletableFuture<T> cleanUp(Supplier<CompletableFuture<T>> request) {
+	static <T> CompletableFuture<T> detached(Supplier<CompletableFuture<T>> request) {
 		Context previous = Context.ROOT.attach();
 		try {
 			return request.get();

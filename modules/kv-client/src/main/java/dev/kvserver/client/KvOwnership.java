@@ -7,13 +7,13 @@ import dev.kvserver.proto.etcdserverpb.Compare;
  * and close it, and no method blocks.
  * <p>
  * It has a lease that is renewed in the background. If the server cannot be reached until
- * the lease expires, the hold is lost. A process that was suspended may notice that too
- * late and still write. The hold is also lost if somebody deletes or overwrites its key,
- * or revokes its lease, and if the server is restored without the key. The holder is
- * notified of that a moment later. {@link #condition()} prevents late writes to the same
- * store, and {@link #token()} to other systems.
+ * the lease expires, the ownership is lost. A process that was suspended may notice that
+ * too late and still write. The ownership is also lost if somebody deletes or overwrites
+ * its key, or revokes its lease, and if the server is restored without the key. The
+ * holder is notified of that a moment later. {@link #condition()} prevents late writes to
+ * the same store, and {@link #token()} to other systems.
  */
-public interface KvHold extends AutoCloseable {
+public interface KvOwnership extends AutoCloseable {
 
 	/**
 	 * The name of the lock, semaphore, queue or election.
@@ -32,8 +32,8 @@ public interface KvHold extends AutoCloseable {
 	long token();
 
 	/**
-	 * Whether the hold is valid: its lease cannot have expired by the client's clock, and
-	 * the server has not reported that its key is gone. There is no request.
+	 * Whether the ownership is valid: its lease cannot have expired by the client's
+	 * clock, and the server has not reported that its key is gone. There is no request.
 	 * @return {@code false} once it was closed or is lost
 	 */
 	boolean isHeld();
@@ -45,17 +45,17 @@ public interface KvHold extends AutoCloseable {
 	Compare condition();
 
 	/**
-	 * Registers an action for the loss of the hold. If the lease expires, it runs before
-	 * another client can hold the same name, unless this process was suspended. It does
-	 * not run after {@link #close()}.
+	 * Registers an action for the loss of the ownership. If the lease expires, it runs
+	 * before another client can hold the same name, unless this process was suspended. It
+	 * does not run after {@link #close()}.
 	 * @param action runs once on a thread of the client's listeners, and may block; if
-	 * the hold is already lost, it runs immediately on the calling thread
+	 * the ownership is already lost, it runs immediately on the calling thread
 	 */
 	void onLost(Runnable action);
 
 	/**
-	 * Releases the hold without waiting for the server. Has no effect if it is already
-	 * lost or closed.
+	 * Releases the ownership without waiting for the server. Has no effect if it is
+	 * already lost or closed.
 	 */
 	@Override
 	void close();

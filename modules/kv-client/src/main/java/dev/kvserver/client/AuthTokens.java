@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The token of a user. It is requested when it is first needed, and used until a server
  * rejects it.
  */
-final class Tokens {
+final class AuthTokens {
 
 	/** Stands for no token, if authentication is not enabled on the server. */
 	static final String NONE = "";
@@ -19,7 +19,7 @@ final class Tokens {
 
 	private @Nullable CompletableFuture<String> current;
 
-	Tokens(Supplier<CompletableFuture<String>> login) {
+	AuthTokens(Supplier<CompletableFuture<String>> login) {
 		this.login = login;
 	}
 

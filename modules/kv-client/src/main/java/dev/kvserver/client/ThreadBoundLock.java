@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own: all
  * held locks are in a map, so names that are not in use need no memory.
  */
-final class KvLock implements Lock {
+final class ThreadBoundLock implements Lock {
 
 	private final KvLocks locks;
 
@@ -21,7 +21,7 @@ final class KvLock implements Lock {
 
 	private final LockOwners owners;
 
-	KvLock(KvLocks locks, String name, LockOwners owners) {
+	ThreadBoundLock(KvLocks locks, String name, LockOwners owners) {
 		this.locks = locks;
 		this.name = name;
 		this.owners = owners;
@@ -36,19 +36,19 @@ final class KvLock implements Lock {
 		if (held == null) {
 			return false;
 		}
-		if (!held.hold().isHeld()) {
+		if (!held.ownership().isHeld()) {
 			throw new ConcurrentModificationException(
 					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
 		}
-		this.owners.put(this.name, new Owned(held.hold(), held.times() + 1));
+		this.owners.put(this.name, new Owned(held.ownership(), held.times() + 1));
 		return true;
 	}
 
-	private boolean own(@Nullable KvHold hold) {
-		if (hold == null) {
+	private boolean own(@Nullable KvOwnership ownership) {
+		if (ownership == null) {
 			return false;
 		}
-		this.owners.put(this.name, new Owned(hold, 1));
+		this.owners.put(this.name, new Owned(ownership, 1));
 		return true;
 	}
 
@@ -83,11 +83,11 @@ final class KvLock implements Lock {
 			throw new IllegalMonitorStateException("This thread does not hold the lock '" + this.name + "'");
 		}
 		if (held.times() > 1) {
-			this.owners.put(this.name, new Owned(held.hold(), held.times() - 1));
+			this.owners.put(this.name, new Owned(held.ownership(), held.times() - 1));
 			return;
 		}
 		this.owners.remove(this.name);
-		if (!((Hold) held.hold()).release().join()) {
+		if (!((OwnedKey) held.ownership()).release().join()) {
 			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
 		}
 	}
@@ -99,7 +99,7 @@ final class KvLock implements Lock {
 
 	@Override
 	public String toString() {
-		return "KvLock[name=" + this.name + "]";
+		return "ThreadBoundLock[name=" + this.name + "]";
 	}
 
 }

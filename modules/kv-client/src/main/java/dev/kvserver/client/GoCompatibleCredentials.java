@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
-import dev.kvserver.api.tls.ServerTrust;
+import dev.kvserver.api.internal.tls.ServerTrustManager;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.GrpcSslContexts;
@@ -25,12 +25,12 @@ import io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes TLS credentials accept the servers that Go does, see {@link ServerTrust}. They
- * use the JDK even if BoringSSL is available, which checks the key usage by itself.
+ * Makes TLS credentials accept the servers that Go does, see {@link ServerTrustManager}.
+ * They use the JDK even if BoringSSL is available, which checks the key usage by itself.
  */
-final class AnyHostCredentials {
+final class GoCompatibleCredentials {
 
-	private AnyHostCredentials() {
+	private GoCompatibleCredentials() {
 	}
 
 	/** Returns credentials with the same keys and authorities. */
@@ -47,7 +47,7 @@ final class AnyHostCredentials {
 				copy.keyManager(new ByteArrayInputStream(chain), new ByteArrayInputStream(key),
 						given.getPrivateKeyPassword());
 			}
-			copy.trustManager(Stream.of(ServerTrust.of(trust(given)))
+			copy.trustManager(Stream.of(ServerTrustManager.of(trust(given)))
 				.filter(X509TrustManager.class::isInstance)
 				.findFirst()
 				.orElseThrow(() -> new GeneralSecurityException("there is no trust manager for X.509")));
