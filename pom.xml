@@ -36,6 +36,7 @@
 		<module>proto</module>
 		<module>modules/kv-api</module>
 		<module>tests/kv-test-support</module>
+		<module>tests/kv-lint</module>
 		<module>kv-server-core</module>
 		<module>modules/kv-client</module>
 		<module>modules/kv-server-raft</module>

@@ -31,7 +31,7 @@ class TidyTests {
 		assertThat(SourceFile.ofRepository()).extracting(SourceFile::path)
 			.contains("pom.xml", ".ci/run", "proto/src/main/proto/etcdserverpb/rpc.proto",
 					"kv-server-core/src/main/java/dev/kvserver/server/package-info.java",
-					"kv-server-core/src/test/java/dev/kvserver/tidy/TidyTests.java",
+					"tests/kv-lint/src/test/java/dev/kvserver/tidy/TidyTests.java",
 					"sample-app/src/main/java/dev/kvserver/sample/SampleApplication.java")
 			.noneMatch((path) -> path.contains("/target/"));
 	}
