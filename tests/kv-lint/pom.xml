@@ -12,10 +12,18 @@
 	<description>Checks the sources and documents of all modules</description>
 
 	<properties>
+		<!-- The last version that runs on Java 17. -->
+		<checkstyle.version>12.3.1</checkstyle.version>
 		<maven.deploy.skip>true</maven.deploy.skip>
 	</properties>
 
 	<dependencies>
+		<dependency>
+			<groupId>com.puppycrawl.tools</groupId>
+			<artifactId>checkstyle</artifactId>
+			<version>${checkstyle.version}</version>
+			<scope>test</scope>
+		</dependency>
 		<dependency>
 			<groupId>org.assertj</groupId>
 			<artifactId>assertj-core</artifactId>

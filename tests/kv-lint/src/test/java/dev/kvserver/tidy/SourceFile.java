@@ -24,7 +24,7 @@ record SourceFile(String path, String text) {
 			"node_modules", "bin");
 
 	private static final Set<String> TEXT_ENDINGS = Set.of("java", "proto", "xml", "yml", "yaml", "properties", "md",
-			"sh", "go", "mod", "txt", "json", "imports", "config", "js", "css");
+			"sh", "go", "mod", "txt", "json", "imports", "config", "js", "ts", "css", "gradle");
 
 	/**
 	 * Reads every text file of the repository that the tests run in, build products left
@@ -66,11 +66,6 @@ record SourceFile(String path, String text) {
 
 	List<String> lines() {
 		return this.text.lines().toList();
-	}
-
-	/** Says what is wrong at a line, counted from 1. */
-	String complaint(long line, String what) {
-		return this.path + ":" + line + ": " + what;
 	}
 
 	private static boolean isText(String path) {
