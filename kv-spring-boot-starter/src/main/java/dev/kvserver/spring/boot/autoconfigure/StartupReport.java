@@ -62,7 +62,6 @@ final class StartupReport {
 			logger.info("Writes are acknowledged before they are synced to disk (kv.server.store.fsync=interval): "
 					+ "a power failure can lose the last ones");
 		}
-		VulnerableLibraries.warnings().forEach(logger::warn);
 	}
 
 	private String listenAddresses(List<InetSocketAddress> bound) {
