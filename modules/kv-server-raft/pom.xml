@@ -140,7 +140,7 @@
 						</goals>
 						<configuration>
 							<includeArtifactIds>jraft-core,asm,commons-lang3,disruptor,jctools-core,metrics-core</includeArtifactIds>
-							<includes>com/**,org/**,raft.desc,META-INF/services/*ServiceFactory,META-INF/services/*TimerFactory</includes>
+							<includes>com/**,org/**,raft.desc,META-INF/services/*ServiceFactory</includes>
 							<outputDirectory>${project.build.outputDirectory}</outputDirectory>
 						</configuration>
 					</execution>
