@@ -19,7 +19,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.store.lease.Lease;
-import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
 
 /**
  * Controls a server in tests, beyond what clients can do. Does not check permissions.
@@ -66,7 +66,7 @@ public final class KvServerControls {
 	}
 
 	private void awaitTurns(long deadline) {
-		for (LoopThread loop : this.engine.get().loops()) {
+		for (AgentRunner loop : this.engine.get().loops()) {
 			// Wait for two iterations: the current one may predate this call.
 			long target = loop.turns() + 2;
 			loop.wakeUp();

@@ -56,7 +56,7 @@ class ExitOnFailureTests {
 				.clock(clock)
 				.build());
 			Runtime.getRuntime().addShutdownHook(new Thread(() -> close(server, Path.of(args[0]))));
-			clock.failOnce("kv-lease", new OutOfMemoryError("on purpose"));
+			clock.failOnce("kv-scheduler", new OutOfMemoryError("on purpose"));
 			// Wakes up the thread, which then reads the clock.
 			Future<?> granting = server.store().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
 			assertThat(granting).isNotNull();

@@ -97,11 +97,11 @@ class FullHistoryTests {
 	void retentionContinuesAfterRestarts() throws IOException {
 		assertThat(restartAt(0)).isNotPositive();
 		assertThat(restartAt(40)).isNotPositive();
-		assertThat(restartAt(80)).isEqualTo(1);
-		assertThat(restartAt(120)).isEqualTo(2);
-		Files.write(this.directory.resolve("times"), new byte[20]);
-		assertThat(restartAt(160)).isEqualTo(2);
-		assertThat(restartAt(220)).isEqualTo(5);
+		assertThat(restartAt(80)).isEqualTo(2);
+		assertThat(restartAt(120)).isEqualTo(3);
+		Files.write(this.directory.resolve("revision-times"), new byte[20]);
+		assertThat(restartAt(160)).isEqualTo(3);
+		assertThat(restartAt(220)).isEqualTo(6);
 	}
 
 	@Test

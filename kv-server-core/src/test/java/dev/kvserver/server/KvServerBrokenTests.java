@@ -74,7 +74,7 @@ class KvServerBrokenTests {
 	void embeddedStoreRejectsCalls() {
 		try (KvServer server = open()) {
 			breakDown(server);
-			assertThat(server.health().reason()).isEqualTo("kv-lease: broken on purpose");
+			assertThat(server.health().reason()).isEqualTo("kv-scheduler: broken on purpose");
 			for (boolean serializable : new boolean[] { true, false }) {
 				RangeRequest read = RangeRequest.newBuilder().setKey(KEY).setSerializable(serializable).build();
 				assertThatExceptionOfType(ExecutionException.class)
@@ -124,7 +124,7 @@ class KvServerBrokenTests {
 	}
 
 	private long nanoTime() {
-		if (this.broken && Thread.currentThread().getName().equals("kv-lease")) {
+		if (this.broken && Thread.currentThread().getName().equals("kv-scheduler")) {
 			throw new IllegalStateException("broken on purpose");
 		}
 		return System.nanoTime();

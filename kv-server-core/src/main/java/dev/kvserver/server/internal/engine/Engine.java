@@ -22,7 +22,7 @@ import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
-import dev.kvserver.server.internal.replication.compact.ChangeTimes;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
@@ -46,7 +46,7 @@ import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.store.storage.DataFile;
-import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
@@ -79,7 +79,9 @@ public final class Engine implements AutoCloseable {
 
 	private final Replication replication;
 
-	private final ChangeTimes changeTimes;
+	private final RevisionTimes revisionTimes;
+
+	private final AgentRunner timesWriter;
 
 	private final AuthParts auth;
 
@@ -113,7 +115,9 @@ public final class Engine implements AutoCloseable {
 
 		MvccStore store = this.state.store();
 		Consensus consensus = this.replication.consensus();
-		this.changeTimes = resources.closer().add(loadTimes(options, this.data, background, store));
+		this.revisionTimes = loadTimes(options, this.data, store);
+		this.timesWriter = resources.scheduler().blocking("kv-revision-times", this.revisionTimes);
+		this.timesWriter.start();
 		this.auth = new AuthParts(options.auth(), options.cluster(), this.state.auth(), resources.closer());
 		this.headers = new ResponseHeaders(this.data.clusterId(), this.data.memberId(), () -> store.view().revision(),
 				consensus.leadership()::term);
@@ -136,7 +140,8 @@ public final class Engine implements AutoCloseable {
 		EngineResources resources = new EngineResources(options, new EngineFailure(onFailure));
 		try {
 			Engine engine = new Engine(options, opener, resources);
-			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space);
+			engine.replication.start(engine::published, engine.watches::sentRevision, engine.space,
+					engine.revisionTimes);
 			if (engine.backup != null) {
 				engine.backup.start(engine);
 			}
@@ -152,17 +157,18 @@ public final class Engine implements AutoCloseable {
 		}
 	}
 
-	private static ChangeTimes loadTimes(KvServerOptions options, OpenedData data, Executor background,
-			MvccStore store) {
+	private static RevisionTimes loadTimes(KvServerOptions options, OpenedData data, MvccStore store) {
 		CheckpointFile index = data.checkpoint();
-		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.APPLIED.fileName())
+		TimesFile file = (index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.TIMES.fileName())
 				: null;
-		return new ChangeTimes(options.clock(), file, background, store.view().revision());
+		return new RevisionTimes(options.clock(), file, store.view().revision());
 	}
 
 	private void published(StoreView view, List<EventBatch> batches) {
 		this.watches.published(view, batches);
-		this.changeTimes.applied(view.revision(), hasCaughtUp());
+		if (this.revisionTimes.applied(view.revision(), hasCaughtUp())) {
+			this.timesWriter.wakeUp();
+		}
 	}
 
 	private static WatchLoop startWatches(KvServerOptions options, MvccStore store, ResponseHeaders headers,
@@ -172,7 +178,7 @@ public final class Engine implements AutoCloseable {
 			.withProgressInterval(options.watchProgressNotifyInterval().toNanos());
 		WatchLoop loop = new WatchLoop(store::view, headers::withoutRevision, watchOptions, options.clock(), memberId);
 		resources.heap().count(loop::heapBytes);
-		LoopThread thread = resources.make("kv-watch", loop);
+		AgentRunner thread = resources.scheduler().dedicated("kv-watch", loop);
 		loop.onWork(thread::wakeUp);
 		thread.start();
 		if (options.cluster().autopilot() != null) {
@@ -203,8 +209,8 @@ public final class Engine implements AutoCloseable {
 		return this.resources.failure();
 	}
 
-	public List<LoopThread> loops() {
-		return this.resources.loops();
+	public List<AgentRunner> loops() {
+		return this.resources.scheduler().runners();
 	}
 
 	public Clock clock() {
@@ -286,8 +292,8 @@ public final class Engine implements AutoCloseable {
 	}
 
 	/** Returns when revisions were applied. */
-	public ChangeTimes changeTimes() {
-		return this.changeTimes;
+	public RevisionTimes revisionTimes() {
+		return this.revisionTimes;
 	}
 
 	public Lessor lessor() {

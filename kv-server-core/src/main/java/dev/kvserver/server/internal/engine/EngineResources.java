@@ -1,13 +1,8 @@
 package dev.kvserver.server.internal.engine;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.Closer;
-import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
@@ -18,7 +13,7 @@ import dev.kvserver.server.options.MemoryShare;
  * What all parts of an engine share: its threads, its memory, its failure, and the list
  * of what has to be closed.
  */
-final class EngineResources implements LoopThreads {
+final class EngineResources {
 
 	private final Clock clock;
 
@@ -32,7 +27,7 @@ final class EngineResources implements LoopThreads {
 
 	private final Closer closer = new Closer();
 
-	private final List<LoopThread> loops = new ArrayList<>();
+	private final Scheduler scheduler;
 
 	EngineResources(KvServerOptions options, EngineFailure failure) {
 		this.clock = options.clock();
@@ -41,20 +36,11 @@ final class EngineResources implements LoopThreads {
 		this.heap = new HeapQuota(plan.bytes(MemoryShare.DATA));
 		this.memory = new MemoryBudget(plan.bytes(MemoryShare.RESPONSES));
 		this.workers = new Workers(plan, this.memory);
+		this.scheduler = new Scheduler(this.clock, this.closer, failure::report);
 	}
 
-	@Override
-	public LoopThread make(String name, Agent agent) {
-		LoopThread thread = new LoopThread(name, agent, (cause) -> this.failure.report(name, cause));
-		Runnable unregister = this.clock.onMove(thread::wakeUp);
-		this.closer.add(unregister::run);
-		this.loops.add(thread);
-		return this.closer.add(thread);
-	}
-
-	/** Returns the threads of {@link #make}. */
-	List<LoopThread> loops() {
-		return this.loops;
+	Scheduler scheduler() {
+		return this.scheduler;
 	}
 
 	Clock clock() {

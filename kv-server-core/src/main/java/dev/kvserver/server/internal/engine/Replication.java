@@ -19,7 +19,6 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
 import dev.kvserver.server.internal.replication.compact.EarlyCompactor;
 import dev.kvserver.server.internal.replication.compact.RevisionTimes;
-import dev.kvserver.server.internal.replication.compact.TimesFile;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
@@ -28,10 +27,8 @@ import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.service.rpc.HashComparison;
 import dev.kvserver.server.internal.service.rpc.LeaderCalls;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
-import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
-import dev.kvserver.server.internal.store.storage.DataFile;
-import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
@@ -42,7 +39,7 @@ import dev.kvserver.server.options.PeerOptions;
 
 /**
  * How writes reach the state of an engine: the consensus orders them, and the apply loop
- * applies them. Includes the threads that propose writes by themselves.
+ * applies them. Includes the agents that propose writes by themselves.
  */
 final class Replication {
 
@@ -65,7 +62,7 @@ final class Replication {
 	private final DeclaredAuth declared;
 
 	/** None for a single server. */
-	private final @Nullable LoopThread declaredThread;
+	private final @Nullable AgentRunner declaredRunner;
 
 	private final StartCheck check;
 
@@ -80,7 +77,7 @@ final class Replication {
 
 	private final LeaderDuties duties;
 
-	private final LoopThread dutiesThread;
+	private final AgentRunner dutiesRunner;
 
 	/**
 	 * Opens the consensus, and replays the log of a single server. Nothing else is
@@ -106,11 +103,12 @@ final class Replication {
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
 		this.opener = new ConsensusOpener(options, data, state, this.apply);
 		this.consensus = resources.closer()
-			.add(this.opener.open(source, this::handle, resources,
+			.add(this.opener.open(source, this::handle, resources.scheduler(),
 					(cause) -> resources.failure().report("kv-consensus", cause)));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
-		this.declaredThread = this.consensus.leadership().isAlone() ? null : resources.make("kv-auth", this.declared);
+		this.declaredRunner = this.consensus.leadership().isAlone() ? null
+				: resources.scheduler().blocking("kv-auth", this.declared);
 		this.check = new StartCheck(options, source, data.launch(), state, this.consensus);
 		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
@@ -122,7 +120,7 @@ final class Replication {
 		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
 				cluster.electionTimeout().toNanos());
 		this.duties = new LeaderDuties(options, this.consensus, state, this.leaderInterceptor);
-		this.dutiesThread = resources.make("kv-lease", this.duties);
+		this.dutiesRunner = resources.scheduler().shared(this.duties);
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -136,19 +134,20 @@ final class Replication {
 	 * @param events receives the changes of keys
 	 * @param sentRevision returns up to which revision they were sent to watchers
 	 * @param space counts the writes of other members
+	 * @param times the times of revisions, for periodic compaction
 	 */
-	void start(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+	void start(EventSink events, LongSupplier sentRevision, SpaceLimits space, RevisionTimes times) {
 		// The replay repeats logins, but tokens do not survive a restart.
 		this.state.auth().tokens().invalidateAll();
 		this.resources.failure().onBroken(this.barrier::close);
 		this.apply.metrics().slow().limit(this.options.requestLog().slowApply());
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(space.quota()::stored);
-		LoopThread spaceThread = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
-		LeaderDuties.wake(this.dutiesThread::wakeUp, this.consensus, this.state);
-		if (this.declaredThread != null) {
-			this.declared.onWork(this.declaredThread::wakeUp);
-			this.declaredThread.start();
+		AgentRunner spaceRunner = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
+		LeaderDuties.wake(this.dutiesRunner::wakeUp, this.consensus, this.state);
+		if (this.declaredRunner != null) {
+			this.declared.onWork(this.declaredRunner::wakeUp);
+			this.declaredRunner.start();
 		}
 		this.opener.start(this.consensus);
 		// Closed before everything that receives entries and events.
@@ -157,65 +156,60 @@ final class Replication {
 			this.check.complete();
 		}
 		else if (!this.check.hasPassed()) {
-			this.resources.make("kv-start-check", this.check).start();
+			this.resources.scheduler().blocking("kv-start-check", this.check).start();
 		}
-		this.dutiesThread.start();
-		if (this.declaredThread == null) {
+		this.dutiesRunner.start();
+		if (this.declaredRunner == null) {
 			this.declared.complete();
 		}
 		startCorruptionCheck();
-		startCompactor();
-		if (spaceThread != null) {
+		startCompactor(times);
+		if (spaceRunner != null) {
 			this.gate.awaitWithoutTimeout(ReadBarrier.Reader.of(space.alarm()::adopt, (stopped) -> {
 			}));
-			spaceThread.start();
+			spaceRunner.start();
 		}
 	}
 
-	/** Returns the thread, which is woken up by the write that makes it necessary. */
-	private LoopThread compactEarly(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
+	/** Returns the runner, which is woken up by the write that makes it necessary. */
+	private AgentRunner compactEarly(EventSink events, LongSupplier sentRevision, SpaceLimits space) {
 		MvccStore store = this.state.store();
 		HeapQuota heap = this.resources.heap();
 		EarlyCompactor compactor = new EarlyCompactor(store::historySize,
 				new EarlyCompactor.Limits(space.quota().bytesMax(), heap.bytesMax(), heap::free),
 				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
-		LoopThread thread = this.resources.make("kv-space", new TurnAgent(compactor,
-				new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
+		AgentRunner runner = this.resources.scheduler()
+			.shared(new TurnAgent(compactor,
+					new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
 		compactor.waitFor(sentRevision);
 		this.apply.hurryWhile(compactor::isUrgent);
 		this.apply.publishTo((view, batches) -> {
 			events.published(view, batches);
 			if (compactor.hasWork()) {
-				thread.wakeUp();
+				runner.wakeUp();
 			}
 		});
-		return thread;
+		return runner;
 	}
 
 	private void startCorruptionCheck() {
 		PeerOptions peers = this.options.cluster().peers();
 		if (peers != null && CorruptionCheck.isEnabled(peers)) {
-			LoopThread check = this.resources.make("kv-corrupt-check", new CorruptionCheck(peers, this.consensus,
-					this.state.store(), this.data.memberId(), this.options.clock()));
+			AgentRunner check = this.resources.scheduler()
+				.blocking("kv-corrupt-check", new CorruptionCheck(peers, this.consensus, this.state.store(),
+						this.data.memberId(), this.options.clock()));
 			this.consensus.leadership().onChange(check::wakeUp);
 			check.start();
 		}
 	}
 
-	private void startCompactor() {
-		CompactionPolicy policy = this.options.compaction().policy();
-		if (!(policy instanceof CompactionPolicy.None)) {
-			MvccStore store = this.state.store();
-			// Without early compaction, a restart resets the retention, as in etcd.
-			CheckpointFile index = this.options.compaction().early() ? this.data.checkpoint() : null;
-			RevisionTimes times = new RevisionTimes(this.options.clock(),
-					(index != null) ? new TimesFile(index.disk(), index.directory(), DataFile.TIMES.fileName()) : null,
-					store.view().revision());
-			LoopThread thread = this.resources.make("kv-compactor",
-					new AutoCompactor(policy, () -> store.view().revision(), times, this.consensus.proposer(),
-							this.consensus.leadership()::isLeading, this.options.clock()));
-			this.consensus.leadership().onChange(thread::wakeUp);
-			thread.start();
+	private void startCompactor(RevisionTimes times) {
+		if (!(this.options.compaction().policy() instanceof CompactionPolicy.None)) {
+			AgentRunner runner = this.resources.scheduler()
+				.shared(new AutoCompactor(this.options.compaction(), () -> this.state.store().view().revision(), times,
+						this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock()));
+			this.consensus.leadership().onChange(runner::wakeUp);
+			runner.start();
 		}
 	}
 
@@ -225,7 +219,7 @@ final class Replication {
 
 	void advertise(List<String> clientUrls) {
 		this.duties.advertise(clientUrls);
-		this.dutiesThread.wakeUp();
+		this.dutiesRunner.wakeUp();
 	}
 
 	Consensus consensus() {

@@ -50,8 +50,7 @@ final class SpaceRecovery implements Agent {
 	public int doWork() {
 		HistorySize now = this.store.historySize();
 		if (!now.removing() && !this.defragmenting && now.compactRevision() != this.checkedRevision) {
-			this.checkedRevision = now.compactRevision();
-			defragmentIfWorthIt();
+			defragmentLater(now.compactRevision());
 		}
 		// With less room, the next writes would raise the alarm again.
 		if (now.liveBytes() < this.quota.bytesMax() - this.quota.bytesMax() / 16 && !this.quota.isOutOfSpace()) {
@@ -60,13 +59,12 @@ final class SpaceRecovery implements Agent {
 		return 0;
 	}
 
-	private void defragmentIfWorthIt() {
-		if (this.storage.sizeBytes() - this.store.sizeInUseBytes() <= this.quota.reportedBytes() / 4) {
-			return;
-		}
+	/** Even the size of the database is read under a lock that can wait for the disk. */
+	private void defragmentLater(long compactRevision) {
 		this.defragmenting = true;
 		try {
-			this.maintenance.execute(this::defragment);
+			this.maintenance.execute(this::defragmentIfWorthIt);
+			this.checkedRevision = compactRevision;
 		}
 		catch (RejectedExecutionException ex) {
 			// The engine is closing, or clients have requested defragmentations.
@@ -74,9 +72,11 @@ final class SpaceRecovery implements Agent {
 		}
 	}
 
-	private void defragment() {
+	private void defragmentIfWorthIt() {
 		try {
-			this.store.metrics().maintenance().defragment(this.storage::defragment);
+			if (this.storage.sizeBytes() - this.store.sizeInUseBytes() > this.quota.reportedBytes() / 4) {
+				this.store.metrics().maintenance().defragment(this.storage::defragment);
+			}
 		}
 		catch (StorageException ex) {
 			logger.warn("The database could not be defragmented: {}", ex.getMessage());

@@ -26,7 +26,7 @@ public final class FailingClock implements Clock {
 
 	@Override
 	public long nanoTime() {
-		if (this.failing && Thread.currentThread().getName().equals("kv-lease")) {
+		if (this.failing && Thread.currentThread().getName().equals("kv-scheduler")) {
 			throw new OutOfMemoryError("on purpose");
 		}
 		return System.nanoTime();

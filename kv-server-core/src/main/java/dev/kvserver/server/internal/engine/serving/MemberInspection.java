@@ -198,7 +198,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		long oldest = Math.max(1, view.compactRevision());
 		response.setRevision(view.revision())
 			.setOldestRevision(oldest)
-			.setOldest(this.engine.changeTimes().period(oldest))
+			.setOldest(this.engine.revisionTimes().period(oldest))
 			.setKeyCount(caller.readable().stream().mapToLong(view::count).sum())
 			.setDataBytes(caller.readable().stream().mapToLong(view::dataBytes).sum());
 	}

@@ -189,7 +189,7 @@ public final class Services {
 	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
 		LimitedReads reads = new LimitedReads(this.engine.auth().access(), this.engine.workers().inspection(),
 				this.engine.memory());
-		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.changeTimes(),
+		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.revisionTimes(),
 				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster, reads))
 			.bindService();
 	}

@@ -23,8 +23,8 @@ import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
+import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
@@ -53,7 +53,7 @@ public final class ConsensusOpener {
 	private final LongSupplier appliedIndex;
 
 	/** Removes compacted revisions; none if the thread of the log does that. */
-	private @Nullable LoopThread remover;
+	private @Nullable AgentRunner remover;
 
 	public ConsensusOpener(KvServerOptions options, OpenedData data, ReplicatedState state, ApplyLoop apply) {
 		this.options = options;
@@ -68,15 +68,15 @@ public final class ConsensusOpener {
 	}
 
 	/** Opens the consensus that the options ask for. Blocks on the disk. */
-	public Consensus open(DataOpener source, LeaderCallHandler leaderCalls, LoopThreads threads,
+	public Consensus open(DataOpener source, LeaderCallHandler leaderCalls, Scheduler scheduler,
 			Consumer<Throwable> onFailure) {
 		ConsensusProvider provider = source.consensus(this.options);
-		return (provider == null) ? standalone(source.segmentBytes(), leaderCalls, threads)
-				: clustered(provider, source.disk(), leaderCalls, threads, onFailure);
+		return (provider == null) ? standalone(source.segmentBytes(), leaderCalls, scheduler)
+				: clustered(provider, source.disk(), leaderCalls, scheduler, onFailure);
 	}
 
 	/** Opens the consensus of a single server and begins a new term. */
-	private Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, LoopThreads threads) {
+	private Consensus standalone(long segmentBytes, LeaderCallHandler leaderCalls, Scheduler scheduler) {
 		Log log = requireNonNull(this.data.log());
 		log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
 		List<LogEntry> entries = TermStart.entries(log, this.state.membership(), this.options.name(),
@@ -86,7 +86,7 @@ public final class ConsensusOpener {
 		Agent retention = this.data.durable() ? new LogRetention(log, this.data.storage(), this.appliedIndex,
 				segmentBytes, this.options.log().flush()) : null;
 		return new StandaloneConsensus(log, this.apply, this.data.memberId(), this.limits, this.options.log().sync(),
-				this.options.clock(), retention, leaderCalls, threads);
+				this.options.clock(), retention, leaderCalls, scheduler);
 	}
 
 	/** Starts the consensus when everything that receives entries and events is ready. */
@@ -99,7 +99,7 @@ public final class ConsensusOpener {
 
 	/** Opens the consensus of a member of a cluster. */
 	private Consensus clustered(ConsensusProvider provider, Disk disk, LeaderCallHandler leaderCalls,
-			LoopThreads threads, Consumer<Throwable> onFailure) {
+			Scheduler scheduler, Consumer<Throwable> onFailure) {
 		Log log = this.data.log();
 		if (log != null) {
 			log.replay(this.appliedIndex.getAsLong(), this.apply::apply);
@@ -108,7 +108,7 @@ public final class ConsensusOpener {
 		MemberStateMachine replicated = new MemberStateMachine(this.state, this.data.storage(), this.data::acknowledged,
 				this.apply, leaderCalls, onFailure);
 		replicated.verifyAfterDamage();
-		this.remover = threads.make("kv-apply", replicated);
+		this.remover = scheduler.blocking("kv-compaction", replicated);
 		this.apply.onCompacting(this.remover::wakeUp);
 		ClusterOptions cluster = this.options.cluster();
 		PeerOptions peers = requireNonNull(this.data.launch().peers(cluster))

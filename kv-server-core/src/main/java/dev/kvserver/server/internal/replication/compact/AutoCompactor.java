@@ -12,6 +12,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * {@code v3compactor}.
  *
  * <pre>
- *   periodic    The interval is the retention period, but at most an hour. The revision is
- *               recorded ten times per interval. Once per interval, the history before
- *               the revision that was recorded a period ago is compacted.
+ *   periodic    The interval is the retention period, but at most an hour. Once per
+ *               interval, the history before the revision of a period ago is compacted.
+ *               That revision is checked ten times per interval.
  *   revisions   Every five minutes, all but the configured number of revisions are
  *               compacted.
  * </pre>
@@ -71,26 +72,26 @@ public final class AutoCompactor implements Agent {
 
 	/**
 	 * Creates the agent. Its thread has to be woken up when the leader changes.
-	 * @param policy which revisions to keep
+	 * @param options which revisions to keep
 	 * @param revision returns the current revision
-	 * @param times periodic: records the revisions
+	 * @param times the times of the revisions
 	 * @param proposer proposes the compactions
 	 * @param leading whether this member is the leader
 	 * @param clock the source of time
 	 */
-	public AutoCompactor(CompactionPolicy policy, LongSupplier revision, RevisionTimes times, Proposer proposer,
+	public AutoCompactor(CompactionOptions options, LongSupplier revision, RevisionTimes times, Proposer proposer,
 			BooleanSupplier leading, Clock clock) {
-		this.policy = policy;
+		this.policy = options.policy();
 		this.revision = revision;
 		this.times = times;
 		this.proposer = proposer;
 		this.leading = leading;
 		this.clock = clock;
 		long now = clock.nanoTime();
-		if (policy instanceof CompactionPolicy.Periodic periodic) {
+		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
 			this.checkNanos = interval(periodic).toNanos() / CHECKS_PER_INTERVAL;
-			this.notBeforeNanos = now;
-			times.record(revision.getAsLong());
+			// Like etcd, a server without early compactions waits a whole retention.
+			this.notBeforeNanos = options.early() ? now : now + periodic.retention().toNanos();
 			this.due = times.newestOfAge(periodic.retention());
 		}
 		else {
@@ -112,7 +113,6 @@ public final class AutoCompactor implements Agent {
 		}
 		if (this.policy instanceof CompactionPolicy.Periodic periodic) {
 			if (checking) {
-				this.times.record(this.revision.getAsLong());
 				this.due = this.times.newestOfAge(periodic.retention());
 			}
 			if (((checking && this.failed) || now - this.notBeforeNanos >= 0) && this.due > this.compacted

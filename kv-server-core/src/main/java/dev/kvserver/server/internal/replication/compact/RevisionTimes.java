@@ -1,89 +1,247 @@
 package dev.kvserver.server.internal.replication.compact;
 
+import java.nio.LongBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 
+import com.google.common.collect.Lists;
 import dev.kvserver.api.Clock;
+import dev.kvserver.proto.inspectpb.Period;
+import dev.kvserver.server.internal.support.loop.Agent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which revisions the store had at earlier times. etcd keeps these in memory, and so
- * never compacts if it is restarted more often than its retention. Here they are also in
- * a file: pairs of milliseconds since 1970 and revision, and a checksum. Without the
- * file, the history is only kept for one more retention, so failures are just logged.
+ * When this member has applied each revision, for periodic compaction and the console.
+ * etcd keeps such times in memory, and so never compacts if it is restarted more often
+ * than its retention. Here, the agent saves them, at most every ten seconds.
  * <p>
- * Used by one thread at a time; blocks on the disk.
+ * A row covers a second of activity, until the table is full and old rows are merged. A
+ * row never ends before its revision was applied, so a loss of precision or of the file
+ * can only delay a compaction. Thread-safe.
  */
-public final class RevisionTimes {
+public final class RevisionTimes implements Agent {
+
+	static final int ROWS_MAX = 4096;
+
+	/** The numbers of a {@link Row} in the file. */
+	static final int COLUMNS = 4;
+
+	private static final long ROW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
 	private final Clock clock;
 
 	private final @Nullable TimesFile file;
 
-	/** Oldest first, with ascending revisions. */
-	private final Deque<Recorded> recorded = new ArrayDeque<>();
+	/** The end of the last row from the file, 0 for none. Replayed changes are newer. */
+	private final long savedMillis;
+
+	/** Oldest first, and never empty. Guarded by this, like the next two fields. */
+	private final List<Row> rows = new ArrayList<>();
+
+	/** Until when the last row is extended. */
+	private long extendUntilNanos;
+
+	private boolean caughtUp;
+
+	private volatile boolean unsaved;
+
+	private long nextSaveNanos;
 
 	/**
-	 * Reads the times that were recorded before.
+	 * Reads the times that were saved before. Blocks on the disk.
 	 * @param clock the source of time
 	 * @param file the file, {@code null} for data in memory
-	 * @param revision the current revision; later ones were lost, and are ignored
+	 * @param revision the current revision; later ones are removed from the file
 	 */
 	public RevisionTimes(Clock clock, @Nullable TimesFile file, long revision) {
 		this.clock = clock;
 		this.file = file;
-		if (file != null) {
-			load(file.read(2), revision);
+		long[] saved = (file != null) ? file.read(COLUMNS) : new long[0];
+		long nowMillis = clock.now().toEpochMilli();
+		long nowNanos = clock.nanoTime();
+		this.extendUntilNanos = nowNanos;
+		this.nextSaveNanos = nowNanos;
+		for (int at = 0; at < saved.length && saved[at] <= revision; at += COLUMNS) {
+			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - saved[at + 3]));
+			this.rows.add(new Row(saved[at], saved[at + 1], saved[at + 2], nowNanos - ageNanos));
+		}
+		this.savedMillis = this.rows.isEmpty() ? 0 : last().toMillis;
+		if (this.rows.isEmpty() || last().revision < revision) {
+			add(revision, nowNanos);
+		}
+		// The numbers of lost revisions are used again, and must not keep their old
+		// times.
+		if (revision != ((saved.length > 0) ? saved[saved.length - COLUMNS] : 1)) {
+			save();
 		}
 	}
 
-	private void load(long[] pairs, long revision) {
-		long nowMillis = this.clock.now().toEpochMilli();
+	/**
+	 * Notes that a batch was applied. Does not wait for the disk.
+	 * @param revision the revision after the batch
+	 * @param caughtUp {@code false} if the batch may have been applied before the start
+	 * @return whether the agent has to be woken up
+	 */
+	public synchronized boolean applied(long revision, boolean caughtUp) {
+		Row last = last();
+		if (revision <= last.revision) {
+			return false;
+		}
 		long nowNanos = this.clock.nanoTime();
-		for (int at = 0; at < pairs.length && pairs[at + 1] <= revision; at += 2) {
-			long ageNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - pairs[at]));
-			this.recorded.add(new Recorded(nowNanos - ageNanos, pairs[at + 1]));
+		if (caughtUp == this.caughtUp && nowNanos - this.extendUntilNanos < 0) {
+			last.revision = revision;
+			last.extendedNanos += nowNanos - last.endNanos;
+			last.endNanos = nowNanos;
+		}
+		else {
+			this.caughtUp = caughtUp;
+			this.extendUntilNanos = nowNanos + ROW_NANOS;
+			add(revision, nowNanos);
+		}
+		if (this.unsaved || this.file == null) {
+			return false;
+		}
+		this.unsaved = true;
+		return true;
+	}
+
+	/**
+	 * When a revision was applied.
+	 * @param revision a revision of the store
+	 * @return the period; it starts at 0 if its start is not known
+	 */
+	public synchronized Period period(long revision) {
+		if (revision > last().revision) {
+			// Readers see a batch just before it is noted here.
+			return period(last().endMillis(), Math.max(last().endMillis(), this.clock.now().toEpochMilli()));
+		}
+		int found = Collections.binarySearch(Lists.transform(this.rows, (each) -> each.revision), revision);
+		Row row = this.rows.get((found >= 0) ? found : -found - 1);
+		return period(row.fromMillis, row.endMillis());
+	}
+
+	private static Period period(long fromMillis, long toMillis) {
+		return Period.newBuilder().setFromMillis(fromMillis).setToMillis(toMillis).build();
+	}
+
+	/** Returns the newest revision that is known to have at least this age, or 0. */
+	synchronized long newestOfAge(Duration age) {
+		long nowNanos = this.clock.nanoTime();
+		long newest = 0;
+		for (int i = 0; i < this.rows.size() && nowNanos - this.rows.get(i).endNanos >= age.toNanos(); i++) {
+			newest = this.rows.get(i).revision;
+		}
+		return newest;
+	}
+
+	private Row last() {
+		return this.rows.get(this.rows.size() - 1);
+	}
+
+	private void add(long revision, long nowNanos) {
+		if (this.rows.size() >= ROWS_MAX) {
+			mergeNearest(nowNanos);
+		}
+		long nowMillis = this.clock.now().toEpochMilli();
+		long fromMillis = this.caughtUp ? nowMillis : Math.min(this.savedMillis, nowMillis);
+		this.rows.add(new Row(revision, fromMillis, nowMillis, nowNanos));
+	}
+
+	/**
+	 * Merges the two neighbors in the older half that cover the least time for their age.
+	 * A compaction is then late by at most about a hundredth of any retention.
+	 */
+	private void mergeNearest(long nowNanos) {
+		int nearest = 1;
+		double least = Double.MAX_VALUE;
+		for (int i = 1; i < this.rows.size() / 2; i++) {
+			long endNanos = this.rows.get(i + 1).endNanos;
+			double share = (endNanos - this.rows.get(i - 1).endNanos) / (nowNanos - endNanos + 1.0);
+			if (share < least) {
+				least = share;
+				nearest = i;
+			}
+		}
+		Row older = this.rows.remove(nearest);
+		Row newer = this.rows.get(nearest);
+		// The clock can have been set back between the two.
+		this.rows.set(nearest, new Row(newer.revision, Math.min(older.fromMillis, newer.fromMillis),
+				Math.max(older.endMillis(), newer.endMillis()), newer.endNanos));
+	}
+
+	@Override
+	public int doWork() {
+		if (this.unsaved && this.clock.nanoTime() - this.nextSaveNanos >= 0) {
+			this.nextSaveNanos = this.clock.nanoTime() + SAVE_NANOS;
+			save();
+		}
+		return 0;
+	}
+
+	@Override
+	public long idleNanos() {
+		return this.unsaved ? Math.max(1, this.nextSaveNanos - this.clock.nanoTime()) : Long.MAX_VALUE;
+	}
+
+	@Override
+	public void onClose() {
+		if (this.unsaved) {
+			save();
 		}
 	}
 
-	/** Records the current revision. */
-	void record(long revision) {
-		if (!this.recorded.isEmpty() && this.recorded.getLast().revision() >= revision) {
-			return;
-		}
-		this.recorded.add(new Recorded(this.clock.nanoTime(), revision));
+	private void save() {
 		if (this.file != null) {
-			save(this.file);
+			this.file.write(encode());
 		}
 	}
 
-	private void save(TimesFile file) {
+	private synchronized long[] encode() {
+		this.unsaved = false;
+		long nowNanos = this.clock.nanoTime();
 		long nowMillis = this.clock.now().toEpochMilli();
-		long nowNanos = this.clock.nanoTime();
-		file.write(this.recorded.stream()
-			.flatMapToLong((each) -> LongStream.of(nowMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - each.nanos()),
-					each.revision()))
-			.toArray());
+		LongBuffer numbers = LongBuffer.allocate(this.rows.size() * COLUMNS);
+		for (Row row : this.rows) {
+			numbers.put(row.revision).put(row.fromMillis).put(row.endMillis());
+			numbers.put(nowMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - row.endNanos));
+		}
+		return numbers.array();
 	}
 
-	/** Returns the newest revision of at least this age or 0, and forgets older ones. */
-	long newestOfAge(Duration age) {
-		long nowNanos = this.clock.nanoTime();
-		Recorded newest = null;
-		while (!this.recorded.isEmpty() && nowNanos - this.recorded.getFirst().nanos() >= age.toNanos()) {
-			newest = this.recorded.remove();
-		}
-		if (newest == null) {
-			return 0;
-		}
-		this.recorded.addFirst(newest);
-		return newest.revision();
-	}
+	/** The period in which the revisions after the previous row were applied. */
+	private static final class Row {
 
-	private record Recorded(long nanos, long revision) {
+		private final long fromMillis;
+
+		private final long toMillis;
+
+		private long extendedNanos;
+
+		private long revision;
+
+		/**
+		 * Compactions use the monotonic clock, since the time of day can be set ahead.
+		 */
+		private long endNanos;
+
+		Row(long revision, long fromMillis, long toMillis, long endNanos) {
+			this.revision = revision;
+			this.fromMillis = fromMillis;
+			this.toMillis = toMillis;
+			this.endNanos = endNanos;
+		}
+
+		/** The time of day was rounded down, so an extension is rounded up. */
+		long endMillis() {
+			return this.toMillis
+					+ ((this.extendedNanos > 0) ? TimeUnit.NANOSECONDS.toMillis(this.extendedNanos) + 1 : 0);
+		}
+
 	}
 
 }

@@ -22,8 +22,7 @@ public record TimesFile(Disk disk, Path directory, String name) {
 
 	private static final Logger logger = LimitedLogger.getLogger(TimesFile.class);
 
-	/** More than a retention of 100 years needs. */
-	private static final int BYTES_MAX = 256 << 20;
+	private static final int BYTES_MAX = 1 << 20;
 
 	/** Returns the numbers of all rows; none if the file is missing or damaged. */
 	long[] read(int columns) {

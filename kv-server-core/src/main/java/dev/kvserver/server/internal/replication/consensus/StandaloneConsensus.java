@@ -15,8 +15,8 @@ import dev.kvserver.server.internal.replication.log.LogSync;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
-import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.LoopThreads;
+import dev.kvserver.server.internal.support.loop.AgentRunner;
+import dev.kvserver.server.internal.support.loop.Scheduler;
 import dev.kvserver.server.internal.support.loop.Progress;
 import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
@@ -50,7 +50,7 @@ public final class StandaloneConsensus implements Consensus {
 
 	private final LeaderCallHandler leaderCalls;
 
-	private final LoopThreads threads;
+	private final Scheduler scheduler;
 
 	private final Progress progress = new Progress("writing the log or applying entries");
 
@@ -64,10 +64,10 @@ public final class StandaloneConsensus implements Consensus {
 	 * @param clock the source of time
 	 * @param retention deletes old log segments, {@code null} for a log in memory
 	 * @param leaderCalls processes calls for the leader
-	 * @param threads creates the threads
+	 * @param scheduler creates the threads
 	 */
 	public StandaloneConsensus(Log log, ApplyLoop apply, long memberId, LogLimits limits, SyncPolicy syncPolicy,
-			Clock clock, @Nullable Agent retention, LeaderCallHandler leaderCalls, LoopThreads threads) {
+			Clock clock, @Nullable Agent retention, LeaderCallHandler leaderCalls, Scheduler scheduler) {
 		this.log = log;
 		this.apply = apply;
 		this.loop = new LogLoop(log, apply, limits);
@@ -77,17 +77,18 @@ public final class StandaloneConsensus implements Consensus {
 		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
 		this.clusterMetrics = new ClusterMetrics(memberId);
 		this.leaderCalls = leaderCalls;
-		this.threads = threads;
+		this.scheduler = scheduler;
 	}
 
 	@Override
 	public void start() {
-		LoopThread thread = this.threads.make("kv-apply", this.progress.of(new TurnAgent(this.writer, this.apply)));
+		AgentRunner thread = this.scheduler.dedicated("kv-apply",
+				this.progress.of(new TurnAgent(this.writer, this.apply)));
 		this.loop.onProposed(thread::wakeUp);
 		this.apply.onCompacting(thread::wakeUp);
 		thread.start();
 		if (this.retention != null) {
-			this.threads.make("kv-retention", this.retention).start();
+			this.scheduler.dedicated("kv-retention", this.retention).start();
 		}
 	}
 

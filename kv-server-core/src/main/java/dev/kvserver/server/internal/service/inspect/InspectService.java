@@ -28,7 +28,7 @@ import dev.kvserver.proto.inspectpb.QueuesRequest;
 import dev.kvserver.proto.inspectpb.QueuesResponse;
 import dev.kvserver.proto.inspectpb.SearchRequest;
 import dev.kvserver.proto.inspectpb.SearchResponse;
-import dev.kvserver.server.internal.replication.compact.ChangeTimes;
+import dev.kvserver.server.internal.replication.compact.RevisionTimes;
 import dev.kvserver.server.internal.service.rpc.CallerRanges;
 import dev.kvserver.server.internal.service.rpc.LimitedReads;
 import dev.kvserver.server.internal.store.key.KeyRanges;
@@ -54,7 +54,7 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 
 	private final Lessor lessor;
 
-	private final ChangeTimes times;
+	private final RevisionTimes times;
 
 	private final Clock clock;
 
@@ -69,7 +69,7 @@ public final class InspectService extends InspectGrpc.InspectImplBase {
 	 * @param clock limits the duration of a search, and says what has expired
 	 * @param member implements Overview, Load and BackUp, which need the whole engine
 	 */
-	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, ChangeTimes times, Clock clock,
+	public InspectService(LimitedReads reads, MvccStore store, Lessor lessor, RevisionTimes times, Clock clock,
 			InspectGrpc.AsyncService member) {
 		this.reads = reads;
 		this.store = store;

@@ -18,11 +18,8 @@ public enum DataFile {
 	/** A checkpoint of the index, for a faster start. It may be deleted. */
 	INDEX("index", true),
 
-	/** When the store had which revision, for compactions. It may be deleted. */
-	TIMES("times", true),
-
-	/** When revisions were applied, for the console. It may be deleted. */
-	APPLIED("applied", true),
+	/** When revisions were applied, for compactions and the console. May be deleted. */
+	TIMES("revision-times", true),
 
 	/** The snapshots that members send to each other. */
 	SNAPSHOT("snapshot", true),

@@ -1,9 +1,9 @@
 package dev.kvserver.server.internal.support.loop;
 
 /**
- * The work of one thread, divided into short iterations called turns. A
- * {@link LoopThread} runs them. Simulations call them directly, which tests the same code
- * without threads.
+ * The work of one thread, divided into short iterations called turns. An
+ * {@link AgentRunner} runs them. Simulations call them directly, which tests the same
+ * code without threads.
  */
 public interface Agent {
 
@@ -24,8 +24,8 @@ public interface Agent {
 	}
 
 	/**
-	 * Called on the thread when the loop has ended. If this fails, it is called once more
-	 * by {@link LoopThread#close()}.
+	 * Called after the last turn. If this fails, it is called once more by
+	 * {@link AgentRunner#close()}.
 	 */
 	default void onClose() {
 	}

@@ -15,7 +15,7 @@ import dev.kvserver.api.internal.DaemonThreads;
  * <p>
  * An exception of the agent ends the thread and is reported to the owner.
  */
-public final class LoopThread implements AutoCloseable {
+public final class LoopThread implements AgentRunner {
 
 	private final Agent agent;
 
@@ -50,31 +50,18 @@ public final class LoopThread implements AutoCloseable {
 		this.thread.start();
 	}
 
-	/**
-	 * Wakes up the thread if it sleeps. Any thread; does not block. The work must have
-	 * been added with a volatile write, an atomic update or a lock, or the thread may
-	 * miss it.
-	 */
+	@Override
 	public void wakeUp() {
 		if (this.asleep.get() && this.asleep.compareAndSet(true, false)) {
 			LockSupport.unpark(this.thread);
 		}
 	}
 
-	/**
-	 * Returns the number of completed turns. When it has grown by two, at least one
-	 * complete turn has run in between.
-	 * @return the number; {@link Long#MAX_VALUE} when the loop has ended
-	 */
+	@Override
 	public long turns() {
 		return this.turns;
 	}
 
-	/**
-	 * Ends the loop after its current turn and waits until the thread has ended. If
-	 * {@link Agent#onClose()} failed on the thread, it is called again. Must not be
-	 * called on the thread itself.
-	 */
 	@Override
 	public void close() {
 		this.closed = true;

@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.support.loop.ManualClock;
+import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.CompactionPolicy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,8 @@ class AutoCompactorTests implements Proposer {
 	private boolean leading = true;
 
 	private long revision = 1;
+
+	private final RevisionTimes times = new RevisionTimes(this.clock, null, 1);
 
 	private @Nullable EtcdException refusal;
 
@@ -105,7 +108,7 @@ class AutoCompactorTests implements Proposer {
 	}
 
 	private AutoCompactor compactor(CompactionPolicy policy) {
-		return new AutoCompactor(policy, () -> this.revision, new RevisionTimes(this.clock, null, this.revision), this,
+		return new AutoCompactor(CompactionOptions.DEFAULTS.withPolicy(policy), () -> this.revision, this.times, this,
 				() -> this.leading, this.clock);
 	}
 
@@ -113,7 +116,7 @@ class AutoCompactorTests implements Proposer {
 	private void pass(AutoCompactor compactor, Duration time) {
 		for (long minute = 0; minute < time.toMinutes(); minute++) {
 			this.clock.advance(Duration.ofMinutes(1));
-			this.revision++;
+			this.times.applied(++this.revision, true);
 			while (compactor.doWork() > 0) {
 				// Until there is nothing to do.
 			}

@@ -1,8 +1,8 @@
 package dev.kvserver.server.internal.replication.compact;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -15,17 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class ChangeTimesTests implements Clock {
-
-	private final List<Runnable> saves = new ArrayList<>();
-
-	private final List<Runnable> pauses = new ArrayList<>();
+class RevisionTimesTests implements Clock {
 
 	private final TimesFile file;
 
 	private long millis = 1000;
 
-	ChangeTimesTests(@TempDir Path directory) {
+	/** By how much the time of day was set ahead. */
+	private long aheadMillis;
+
+	RevisionTimesTests(@TempDir Path directory) {
 		this.file = new TimesFile(new FileDisk(), directory, "applied");
 	}
 
@@ -36,19 +35,19 @@ class ChangeTimesTests implements Clock {
 
 	@Override
 	public Instant now() {
-		return Instant.ofEpochMilli(this.millis);
+		return Instant.ofEpochMilli(this.millis + this.aheadMillis);
 	}
 
-	private ChangeTimes open(long revision) {
-		return new ChangeTimes(this, this.file, this.saves::add, this.pauses::add, revision);
+	private RevisionTimes open(long revision) {
+		return new RevisionTimes(this, this.file, revision);
 	}
 
-	private void apply(ChangeTimes times, long revision, long atMillis) {
+	private void apply(RevisionTimes times, long revision, long atMillis) {
 		this.millis = atMillis;
 		times.applied(revision, true);
 	}
 
-	private static List<String> periods(ChangeTimes times, long... revisions) {
+	private static List<String> periods(RevisionTimes times, long... revisions) {
 		return LongStream.of(revisions)
 			.mapToObj(times::period)
 			.map((period) -> period.getFromMillis() + "-" + period.getToMillis())
@@ -57,7 +56,7 @@ class ChangeTimesTests implements Clock {
 
 	@Test
 	void rowCoversASecondOfActivity() {
-		ChangeTimes times = open(1);
+		RevisionTimes times = open(1);
 		apply(times, 3, 2000);
 		apply(times, 4, 2900);
 		apply(times, 4, 2950);
@@ -69,75 +68,105 @@ class ChangeTimesTests implements Clock {
 
 	@Test
 	void repeatedChangesBeginAtTheLastSavedTime() {
-		try (ChangeTimes times = open(1)) {
-			apply(times, 2, 2000);
-		}
+		RevisionTimes before = open(1);
+		apply(before, 2, 2000);
+		before.onClose();
 		this.millis = 50_000;
-		ChangeTimes times = open(4);
+		RevisionTimes times = open(4);
 		this.millis = 51_000;
 		times.applied(5, false);
 		this.millis = 52_000;
 		times.applied(6, false);
 		apply(times, 7, 52_100);
-		assertThat(periods(times, 2, 3, 5, 6, 7)).containsExactly("2000-2000", "2000-50000", "2000-52000", "2000-52000",
+		assertThat(periods(times, 2, 3, 5, 6, 7)).containsExactly("2000-2000", "2000-50000", "2000-51000", "2000-52000",
 				"52100-52100");
 	}
 
 	@Test
 	void timesOfLostRevisionsAreIgnored() {
-		try (ChangeTimes times = open(1)) {
-			apply(times, 2, 2000);
-			apply(times, 9, 4000);
-		}
-		ChangeTimes times = open(2);
+		RevisionTimes before = open(1);
+		apply(before, 2, 2000);
+		apply(before, 9, 4000);
+		before.onClose();
+		RevisionTimes times = open(2);
 		apply(times, 3, 7000);
 		assertThat(periods(times, 2, 3)).containsExactly("2000-2000", "7000-7000");
+		assertThat(open(9).newestOfAge(Duration.ofSeconds(1))).isEqualTo(2);
 	}
 
 	@Test
 	void writeIsSavedIfTheLastSaveWasTenSecondsAgo() {
-		ChangeTimes times = open(1);
+		RevisionTimes times = open(1);
 		apply(times, 2, 2000);
-		this.saves.remove(0).run();
+		times.doWork();
 		apply(times, 3, 11_999);
-		assertThat(this.saves).isEmpty();
+		times.doWork();
 		assertThat(periods(open(3), 2, 3)).containsExactly("2000-2000", "2000-11999");
 		apply(times, 4, 13_000);
-		this.saves.remove(0).run();
+		times.doWork();
 		assertThat(periods(open(4), 3, 4)).containsExactly("11999-11999", "13000-13000");
 	}
 
 	@Test
 	void endOfABurstIsSavedAfterAPause() {
-		ChangeTimes times = open(1);
+		RevisionTimes times = open(1);
 		apply(times, 2, 2000);
-		this.saves.remove(0).run();
+		times.doWork();
 		apply(times, 3, 4000);
 		apply(times, 4, 6000);
-		this.millis = 14_000;
-		this.pauses.remove(0).run();
-		this.saves.remove(0).run();
-		assertThat(this.pauses).isEmpty();
+		assertThat(times.idleNanos()).isEqualTo(TimeUnit.SECONDS.toNanos(6));
+		this.millis = 12_000;
+		times.doWork();
+		assertThat(times.idleNanos()).isEqualTo(Long.MAX_VALUE);
 		assertThat(periods(open(4), 3, 4)).containsExactly("4000-4000", "6000-6000");
 	}
 
 	@Test
 	void fullTableLosesPrecisionOnlyInOldRowsThatAreClose() {
-		int last = 2 * ChangeTimes.ROWS_MAX;
-		try (ChangeTimes times = open(1)) {
-			apply(times, 2, 500_000);
-			for (int revision = 3; revision <= last; revision++) {
-				apply(times, revision, 1_000_000 + revision * 1000L);
-			}
+		int last = 2 * RevisionTimes.ROWS_MAX;
+		RevisionTimes before = open(1);
+		apply(before, 2, 500_000);
+		for (int revision = 3; revision <= last; revision++) {
+			apply(before, revision, 1_000_000 + revision * 1000L);
 		}
-		assertThat(this.file.read(3)).hasSize(3 * ChangeTimes.ROWS_MAX);
-		ChangeTimes times = open(last);
+		before.onClose();
+		assertThat(this.file.read(RevisionTimes.COLUMNS)).hasSize(RevisionTimes.COLUMNS * RevisionTimes.ROWS_MAX);
+		RevisionTimes times = open(last);
 		assertThat(periods(times, 2)).containsExactly("500000-500000");
 		for (int revision = 3; revision <= last; revision++) {
 			Period period = times.period(revision);
 			assertThat(1_000_000 + revision * 1000L).isBetween(period.getFromMillis(), period.getToMillis());
 			assertThat(period.getToMillis() - period.getFromMillis())
-				.isLessThanOrEqualTo((revision > last - 2000) ? 0 : 4000);
+				.isLessThanOrEqualTo((revision > last - 2000) ? 0 : (last - revision) * 1000L / 500);
+		}
+	}
+
+	@Test
+	void ageIsNeverOverestimatedAndRemainsPreciseAfterAYear() {
+		RevisionTimes times = open(1);
+		// Each revision is the second of its write: one per hour, and then one per
+		// second.
+		long year = Duration.ofDays(365).toSeconds();
+		for (long second = 3600; second <= year + 10_000; second += (second < year) ? 3600 : 1) {
+			apply(times, second, second * 1000);
+		}
+		for (long age : new long[] { 1, 60, 3600, 7200, year / 12, year / 2 }) {
+			long exact = year + 10_000 - age;
+			assertThat(times.newestOfAge(Duration.ofSeconds(age))).isBetween(exact - age / 100, exact);
+		}
+	}
+
+	@Test
+	void rowIsAsOldAsItsLastRevisionAlsoIfTheTimeOfDayIsSetAhead() {
+		RevisionTimes times = open(1);
+		apply(times, 2, 2000);
+		apply(times, 3, 2900);
+		this.aheadMillis = Duration.ofDays(1).toMillis();
+		this.millis = 7900;
+		times.onClose();
+		for (RevisionTimes each : List.of(times, open(3))) {
+			assertThat(each.newestOfAge(Duration.ofMillis(5001))).isEqualTo(1);
+			assertThat(each.newestOfAge(Duration.ofMillis(5000))).isEqualTo(3);
 		}
 	}
 

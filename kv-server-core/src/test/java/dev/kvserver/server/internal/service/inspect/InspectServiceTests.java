@@ -212,14 +212,14 @@ class InspectServiceTests {
 			server.put("a", "A Needle", 0);
 			applied = server.anonymous().history(history).getTransactions(0).getApplied();
 			assertThat(applied.getFromMillis()).isPositive();
-			await("the times are saved").until(() -> Files.exists(directory.resolve("applied")));
+			await("the times are saved").until(() -> Files.exists(directory.resolve("revision-times")));
 		}
 		try (InspectedServer server = new InspectedServer(KvServerOptions.builder().dataDirectory(directory))) {
 			assertThat(server.anonymous().history(history).getTransactions(0).getApplied()).isEqualTo(applied);
 			SearchRequest search = SearchRequest.newBuilder().setText(bytes("nEEdle")).setInValues(true).build();
 			assertThat(server.anonymous().search(search).getMatchesCount()).isOne();
 		}
-		Files.write(directory.resolve("applied"), new byte[28]);
+		Files.write(directory.resolve("revision-times"), new byte[36]);
 		try (InspectedServer server = new InspectedServer(KvServerOptions.builder().dataDirectory(directory))) {
 			assertThat(server.anonymous().history(history).getTransactions(0).getApplied().getFromMillis()).isZero();
 		}
