@@ -147,7 +147,8 @@ class DurabilityOptionsTests {
 
 	private KvServer open(FaultyDisk disk, int writesMax) {
 		SyncPolicy policy = new SyncPolicy.Interval(Duration.ofMillis(100), writesMax);
-		return KvServer.open(options().log(LogOptions.of(policy)).build(), new DiskOptions(disk, 64 << 10));
+		return KvServer.open(options().log(new LogOptions(policy, FlushPolicy.DEFAULTS)).build(),
+				new DiskOptions(disk, 64 << 10));
 	}
 
 	/** Returns the failure, if there is one. */

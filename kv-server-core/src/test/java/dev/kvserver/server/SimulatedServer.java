@@ -39,7 +39,6 @@ import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.mvcc.KvHash;
-import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
@@ -79,9 +78,9 @@ final class SimulatedServer {
 
 	private final MvccStore store;
 
-	private final Lessor lessor = new Lessor(2);
+	private final Lessor lessor = new Lessor(2, true);
 
-	private final AuthStore auth = new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0));
+	private final AuthStore auth = new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false);
 
 	private final ApplyLoop apply;
 
@@ -103,7 +102,7 @@ final class SimulatedServer {
 
 	/** With {@code syncedLater}, the log is only synced by {@link #sync()}. */
 	SimulatedServer(SimulatedDisk disk, SimulatedStorage storage, boolean fresh, boolean syncedLater) {
-		this(disk, storage, fresh, syncedLater, new ManualClock(0), WatchOptions.defaults(), false);
+		this(disk, storage, fresh, syncedLater, new ManualClock(0), Fixtures.WATCH_OPTIONS, false);
 	}
 
 	SimulatedServer(SimulatedDisk disk, SimulatedStorage storage, boolean fresh, boolean syncedLater, Clock clock,
@@ -112,7 +111,7 @@ final class SimulatedServer {
 		disk.createDirectories(LOG);
 		disk.createDirectories(DATA);
 		this.log = SegmentLog.open(disk, LOG, SEGMENT_BYTES, fresh, syncedLater, AppliedIndex.read(storage));
-		this.store = MvccStore.open(storage, MvccOptions.defaults(), this.background::add,
+		this.store = MvccStore.open(storage, Fixtures.MVCC_OPTIONS, this.background::add,
 				new CheckpointFile(disk, INDEX, CHANGES_PER_CHECKPOINT));
 		this.lessor.load(storage);
 		this.store.forEachAttached((key, lease) -> this.lessor.attach(lease, key));
@@ -238,7 +237,7 @@ final class SimulatedServer {
 		}
 		leases.sort(null);
 		// Uses a new store, since this one can have cached the hash of a compaction.
-		KvHash hash = MvccStore.open(this.storage, MvccOptions.defaults()).hash(0);
+		KvHash hash = Fixtures.openStore(this.storage, Fixtures.MVCC_OPTIONS).hash(0);
 		StringBuilder dump = new StringBuilder("revision " + hash.currentRevision() + ", compacted "
 				+ hash.compactRevision() + ", hash " + hash.hash() + ", leases " + leases + ", " + range(0, false));
 		long last = this.store.view().revision();

@@ -11,13 +11,4 @@ public record LogOptions(SyncPolicy sync, FlushPolicy flush) {
 	/** Syncs every write. */
 	public static final LogOptions DEFAULTS = new LogOptions(SyncPolicy.ALWAYS, FlushPolicy.DEFAULTS);
 
-	/**
-	 * Options with another sync policy.
-	 * @param value the policy
-	 * @return the options
-	 */
-	public static LogOptions of(SyncPolicy value) {
-		return new LogOptions(value, FlushPolicy.DEFAULTS);
-	}
-
 }

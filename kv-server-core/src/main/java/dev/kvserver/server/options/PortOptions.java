@@ -61,16 +61,6 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	}
 
 	/**
-	 * The same options with other limits for clients.
-	 * @param others the limits
-	 * @return the options
-	 */
-	public PortOptions withLimits(PortLimits others) {
-		return new PortOptions(this.listenAddresses, this.http, this.httpAccess, this.tls, others, this.keepalive,
-				this.sockets, this.handshakeTimeout, this.httpIdleTimeout, this.reflection);
-	}
-
-	/**
 	 * The network addresses that serve something.
 	 * @param serves what is served
 	 * @return the addresses in their order, without unix sockets

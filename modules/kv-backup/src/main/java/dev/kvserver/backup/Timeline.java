@@ -1,6 +1,5 @@
 package dev.kvserver.backup;
 
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,12 +160,6 @@ final class Timeline {
 					Stream.concat(this.snapshots.stream(), this.segments.stream()).map(BackupObject::end))
 			.max(Comparator.comparingLong((each) -> each.position().index()))
 			.orElse(null);
-	}
-
-	Instant lastUse() {
-		StoreMoment end = end();
-		return (this.manifest != null) ? this.manifest.lastUse()
-				: (end != null) ? end.time() : Manifest.start(this.name);
 	}
 
 	/** Describes the timeline by the names of its objects. */

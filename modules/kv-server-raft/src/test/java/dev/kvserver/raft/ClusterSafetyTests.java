@@ -44,7 +44,6 @@ import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
-import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.PeerOptions;
@@ -277,9 +276,7 @@ class ClusterSafetyTests {
 				new PeerRequests(() -> null, () -> 0, new NoLeader(), Runnable::run), (sink) -> {
 				}, peers);
 		PeerService service = new PeerService(() -> receiver, Runnable::run);
-		try (peers;
-				KvPort first = new KvPort(port(0), List.of(service.definition()), new HttpRoutes(List.of()),
-						List.of())) {
+		try (peers; KvPort first = ToyMember.newPort(port(0), List.of(service.definition()))) {
 			first.start();
 			this.cluster.customize((options) -> {
 				ClusterOptions own = options.build().cluster();

@@ -16,6 +16,7 @@ import dev.kvserver.server.options.CompactionOptions;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.tls.SelfSigned;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.server.tls.TlsVersion;
@@ -74,7 +75,11 @@ class MixedSettingsTests {
 	}
 
 	private static KvServerOptions.Builder restricted(KvServerOptions.Builder options) {
-		return options.port(options.build().port().withLimits(PortLimits.DEFAULTS.withMaxRequestBytes(1_000)))
+		return options
+			.port(PortOptions.builder()
+				.listenAddresses(options.build().port().listenAddresses())
+				.limits(PortLimits.DEFAULTS.withMaxRequestBytes(1_000))
+				.build())
 			.maxTxnOps(2)
 			.lease(new LeaseOptions(true, true))
 			.compaction(CompactionOptions.DEFAULTS.withBatchLimit(1));

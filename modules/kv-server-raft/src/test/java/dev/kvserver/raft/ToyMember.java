@@ -25,8 +25,15 @@ import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
+import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
+import dev.kvserver.server.internal.transport.http2.Http2Memory;
 import dev.kvserver.server.internal.transport.port.KvPort;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PeerOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
@@ -88,7 +95,7 @@ final class ToyMember implements AutoCloseable {
 			.stream()
 			.map((service) -> ServerInterceptors.intercept(service, this.dropped))
 			.toList();
-		this.port = new KvPort(options, services, new HttpRoutes(List.of()), List.of());
+		this.port = newPort(options, services);
 		this.port.start();
 	}
 
@@ -230,6 +237,15 @@ final class ToyMember implements AutoCloseable {
 		if (open != null) {
 			open.close();
 		}
+	}
+
+	/** Creates a port for the services without opening it. */
+	static KvPort newPort(PortOptions options, List<ServerServiceDefinition> services) {
+		MemoryPlan plan = MemoryPlan.of(KvServerOptions.builder().build());
+		return new KvPort(options, new HttpRoutes(List.of(), List.of(), () -> false, null), services,
+				new CallMetrics(false),
+				Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES))),
+				new Holdings(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
 	}
 
 	@Override

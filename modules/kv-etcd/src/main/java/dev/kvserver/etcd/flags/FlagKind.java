@@ -15,52 +15,41 @@ import dev.kvserver.server.flags.GoText;
 public enum FlagKind {
 
 	/** Any text, read as a {@link String}. */
-	TEXT("string", "a text"),
+	TEXT("string"),
 	/** Comma-separated texts, read as a {@link List} in the same order. */
-	TEXTS("[]string", "a comma-separated list"),
+	TEXTS("[]string"),
 	/** Comma-separated texts, read as a sorted {@link List} without duplicates. */
-	NAMES("[]string", "a comma-separated list"),
+	NAMES("[]string"),
 	/** A boolean, read as a {@link Boolean}. */
-	BOOLEAN("bool", "true or false"),
+	BOOLEAN("bool"),
 	/** An integer, read as a {@link Long}. */
-	INT("int", "a number"),
+	INT("int"),
 	/** An integer, read as a {@link Long}. */
-	INT64("int64", "a number"),
+	INT64("int64"),
 	/** An unsigned integer, read as a {@link Long} of at most {@link Long#MAX_VALUE}. */
-	UINT("uint", "a number, at least 0"),
+	UINT("uint"),
 	/** An unsigned integer, read as a {@link Long} of at most {@link Long#MAX_VALUE}. */
-	UINT64("uint64", "a number, at least 0"),
+	UINT64("uint64"),
 	/** An unsigned integer of 32 bits, read as a {@link Long}. */
-	UINT32("uint32", "a number from 0 to 4294967295"),
+	UINT32("uint32"),
 	/** A duration, read as a {@link Duration}. */
-	DURATION("time.Duration", "a duration with a unit, as in 10s"),
+	DURATION("time.Duration"),
 	/** Comma-separated URLs, read as a sorted {@link List} of {@link EtcdUrl}. */
-	URLS("string", "a comma-separated list of URLs"),
+	URLS("string"),
 	/** The same as {@link #URLS}, or {@code *}, which is read as an empty list. */
-	ORIGINS("string", "a comma-separated list of URLs"),
+	ORIGINS("string"),
 	/** Feature gates, read as {@link FeatureGates}. */
-	GATES("string", "true or false for each gate, as in LeaseCheckpoint=true");
+	GATES("string");
 
 	private final String goType;
 
-	private final String expected;
-
-	FlagKind(String goType, String expected) {
+	FlagKind(String goType) {
 		this.goType = goType;
-		this.expected = expected;
 	}
 
 	/** The type in etcd, which is part of its errors for configuration files. */
 	public String goType() {
 		return this.goType;
-	}
-
-	/**
-	 * A description of valid values for error messages.
-	 * @return a noun phrase
-	 */
-	public String expected() {
-		return this.expected;
 	}
 
 	/**

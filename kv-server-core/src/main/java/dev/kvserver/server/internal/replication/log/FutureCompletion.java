@@ -23,11 +23,6 @@ public final class FutureCompletion<T extends Message> implements Completion {
 		return this.future;
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
-	public void onDone(Runnable action) {
-		this.future.whenComplete((response, failure) -> action.run());
-	}
-
 	@Override
 	public void done(Message response) {
 		this.future.complete(this.type.cast(response));

@@ -2,7 +2,6 @@ package dev.kvserver.server.internal.service.watch;
 
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 
@@ -47,11 +46,6 @@ public record WatchOptions(int queueRevisionsMax, long queueBytesMax, int histor
 	/** Raises the interval to its minimum. */
 	public WatchOptions {
 		progressIntervalNanos = Math.max(progressIntervalNanos, PROGRESS_INTERVAL_NANOS_MIN);
-	}
-
-	/** The defaults of a server in an application. */
-	public static WatchOptions defaults() {
-		return of(MemoryPlan.of(KvServerOptions.builder().build()));
 	}
 
 	/**

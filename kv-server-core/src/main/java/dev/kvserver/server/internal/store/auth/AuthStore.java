@@ -52,14 +52,6 @@ public final class AuthStore {
 	/**
 	 * Creates an empty store with auth disabled.
 	 * @param tokens issues and verifies tokens
-	 */
-	public AuthStore(TokenProvider tokens) {
-		this(tokens, false);
-	}
-
-	/**
-	 * Creates an empty store with auth disabled.
-	 * @param tokens issues and verifies tokens
 	 * @param required whether this member declares auth as enabled
 	 */
 	public AuthStore(TokenProvider tokens, boolean required) {

@@ -74,17 +74,9 @@ public final class Lessor {
 	};
 
 	/**
-	 * Creates an empty lessor that stores checkpoints.
+	 * Creates an empty lessor.
 	 * @param minTtlSeconds the minimum for {@link #ttlToGrant}, at least 1; etcd's is 1.5
 	 * election timeouts, 2 by default
-	 */
-	public Lessor(long minTtlSeconds) {
-		this(minTtlSeconds, true);
-	}
-
-	/**
-	 * Creates an empty lessor.
-	 * @param minTtlSeconds the minimum for {@link #ttlToGrant}, at least 1
 	 * @param checkpointsStored whether {@link #checkpoint} stores the remaining time of
 	 * leases; if not, it is lost with the entry in the log
 	 */

@@ -30,7 +30,7 @@ final class Compaction {
 
 	private final Replaced replaced;
 
-	private final @Nullable CompactionHashes hashes;
+	private final CompactionHashes hashes;
 
 	private final Runnable whenReady;
 
@@ -76,12 +76,12 @@ final class Compaction {
 
 	/**
 	 * Creates a compaction without work.
-	 * @param hashes stores the hash of each compaction, {@code null} to compute none
+	 * @param hashes stores the hash of each compaction
 	 * @param whenReady called on any thread when {@link #isReady} becomes true
 	 * @param replaced called for each replaced state of a key
 	 * @param metrics counts the removed revisions
 	 */
-	Compaction(@Nullable CompactionHashes hashes, Runnable whenReady, Replaced replaced, CompactionMetrics metrics) {
+	Compaction(CompactionHashes hashes, Runnable whenReady, Replaced replaced, CompactionMetrics metrics) {
 		this.metrics = metrics;
 		this.hashes = hashes;
 		this.whenReady = whenReady;
@@ -128,7 +128,7 @@ final class Compaction {
 			return;
 		}
 		this.published = true;
-		if (this.hashes == null || this.previous == NOT_HASHED) {
+		if (this.previous == NOT_HASHED) {
 			skipHash();
 			return;
 		}
@@ -208,9 +208,7 @@ final class Compaction {
 		this.metrics.ended(this.begin, this.busyNanos);
 		this.busyNanos = -1;
 		batch.put(Bucket.META, MetaKeys.FINISHED_COMPACT_REV, Revision.encode(this.active, 0, false));
-		if (this.hashes != null) {
-			this.hashes.finished(this.active);
-		}
+		this.hashes.finished(this.active);
 		List<Runnable> done = this.waiting;
 		this.active = this.next;
 		this.previous = NOT_HASHED;

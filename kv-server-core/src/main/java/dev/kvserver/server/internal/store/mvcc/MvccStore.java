@@ -129,8 +129,8 @@ public final class MvccStore implements AutoCloseable {
 		this.compactRevision = loaded.compactions().scheduled();
 		this.jobs = new BackgroundJobs(background);
 		this.hashes = new CompactionHashes(this.jobs);
-		this.compaction = new Compaction(options.compactionHashes() ? this.hashes : null,
-				() -> this.whenCompacting.run(), this::compacted, this.metrics.compaction());
+		this.compaction = new Compaction(this.hashes, () -> this.whenCompacting.run(), this::compacted,
+				this.metrics.compaction());
 		this.compaction.resume(loaded.compactions().unfinished());
 		this.checkpoints = (checkpoint != null) ? new Checkpoints(checkpoint, storage, this.jobs, loaded) : null;
 		this.checkpointRevision = loaded.checkpointRevision();
@@ -143,16 +143,6 @@ public final class MvccStore implements AutoCloseable {
 		this.heapBytes = this.indexBytes + this.reservedBytes + storage.heapBytes();
 		this.view = newView(loaded.index(), AppliedIndex.read(storage), AppliedIndex.readTerm(storage));
 		this.compaction.published(this.view);
-	}
-
-	/**
-	 * Opens the store. The apply thread runs its background jobs.
-	 * @param storage the open storage
-	 * @param options the limits
-	 * @return the store, not yet owned by any thread
-	 */
-	public static MvccStore open(Storage storage, MvccOptions options) {
-		return open(storage, options, Runnable::run, null);
 	}
 
 	/**

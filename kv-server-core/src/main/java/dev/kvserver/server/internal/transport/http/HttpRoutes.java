@@ -46,24 +46,6 @@ public final class HttpRoutes {
 	/**
 	 * Creates the table.
 	 * @param routes the routes, no two for the same method and path
-	 */
-	public HttpRoutes(List<HttpRoute> routes) {
-		this(routes, List.of());
-	}
-
-	/**
-	 * Creates the table.
-	 * @param routes the routes, no two for the same method and path
-	 * @param trees the routes below prefixes, for paths that have no route; no two for
-	 * the same prefix
-	 */
-	public HttpRoutes(List<HttpRoute> routes, List<HttpTree> trees) {
-		this(routes, trees, () -> false, null);
-	}
-
-	/**
-	 * Creates the table.
-	 * @param routes the routes, no two for the same method and path
 	 * @param trees the routes below prefixes, for paths that have no route; no two for
 	 * the same prefix
 	 * @param authEnabled whether authentication is enabled. The gateway then refuses

@@ -9,12 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.support.memory.Holdings;
-import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Limits;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
-import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
 import dev.kvserver.server.options.PortAddress;
@@ -72,24 +70,6 @@ public final class KvPort implements AutoCloseable {
 
 	/** Guarded by the lock. */
 	private boolean started;
-
-	/**
-	 * Creates the port without opening it, with the default memory of a server.
-	 * @param options the addresses and the limits
-	 * @param services the gRPC services; calls of others fail as unknown
-	 * @param routes the HTTP routes
-	 * @param interceptors called in this order for every call of a known method
-	 */
-	public KvPort(PortOptions options, List<ServerServiceDefinition> services, HttpRoutes routes,
-			List<ServerInterceptor> interceptors) {
-		this(options, routes, intercept(services, interceptors), MemoryPlan.of(KvServerOptions.builder().build()));
-	}
-
-	private KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, MemoryPlan plan) {
-		this(options, routes, services, new CallMetrics(false),
-				Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES))),
-				new Holdings(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
-	}
 
 	/**
 	 * Creates the port without opening it.

@@ -111,7 +111,7 @@ class MemberInspectionTests {
 		services.add(etcd.inspect(() -> null));
 		List<ServerInterceptor> interceptors = Services.interceptors(options, this.engine, List.of(),
 				(call, headers) -> headers.get(USER), null);
-		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of()),
+		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(options), this.engine.memory()),
 				new Holdings(1 << 30, 0, () -> true));

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import dev.kvserver.server.internal.store.mvcc.MvccOptions;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
@@ -32,7 +32,7 @@ class ReceivedStateTests {
 	@BeforeEach
 	void save() {
 		try (Storage storage = RocksStorage.open(this.directory.resolve("db"), RocksOptions.DEFAULTS);
-				MvccStore store = MvccStore.open(storage, MvccOptions.defaults())) {
+				MvccStore store = Fixtures.openStore(storage, Fixtures.MVCC_OPTIONS)) {
 			store.commit(INDEX, 1);
 			storage.save(files());
 		}

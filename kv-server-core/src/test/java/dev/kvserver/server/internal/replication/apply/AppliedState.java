@@ -31,7 +31,7 @@ final class AppliedState {
 
 	private final MvccStore store;
 
-	private final Lessor lessor = new Lessor(2);
+	private final Lessor lessor = new Lessor(2, true);
 
 	private final ApplyLoop loop;
 
@@ -41,7 +41,7 @@ final class AppliedState {
 		this.store = MvccStore.open(storage, new MvccOptions(0, 1_000), background, null);
 		this.loop = new ApplyLoop(
 				ReplicatedState.load(storage, this.store, this.lessor, Membership.load(storage, 2, List.of(), "3.7.0"),
-						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))),
+						new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)),
 				1, 2);
 		this.loop.reportTo(BackupJournal.open(storage, this.store, KvServerOptions.builder().build()));
 	}

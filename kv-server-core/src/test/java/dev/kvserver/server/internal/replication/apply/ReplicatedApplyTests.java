@@ -16,13 +16,12 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.membershippb.Attributes;
 import dev.kvserver.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.kvserver.proto.membershippb.ClusterVersionSetRequest;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
 import dev.kvserver.server.internal.store.lease.Lessor;
-import dev.kvserver.server.internal.store.mvcc.MvccOptions;
-import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -102,10 +101,9 @@ class ReplicatedApplyTests {
 
 	private static ApplyLoop loop(Storage storage, Membership membership) {
 		long memberId = membership.memberId();
-		return new ApplyLoop(
-				ReplicatedState.load(storage, MvccStore.open(storage, MvccOptions.defaults()), new Lessor(memberId),
-						membership, new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))),
-				1, memberId);
+		return new ApplyLoop(ReplicatedState.load(storage, Fixtures.openStore(storage, Fixtures.MVCC_OPTIONS),
+				new Lessor(memberId, true), membership,
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, memberId);
 	}
 
 	private static List<String> stateAfter(List<InternalRaftRequest> requests, long memberId) {

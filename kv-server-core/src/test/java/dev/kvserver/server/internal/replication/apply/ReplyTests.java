@@ -15,6 +15,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.auth.AuthStore;
@@ -52,11 +53,11 @@ class ReplyTests {
 
 	private final MemoryStorage storage = new MemoryStorage();
 
-	private final MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 100));
+	private final MvccStore store = Fixtures.openStore(this.storage, new MvccOptions(0, 100));
 
-	private final ApplyLoop loop = new ApplyLoop(ReplicatedState.load(this.storage, this.store, new Lessor(2),
+	private final ApplyLoop loop = new ApplyLoop(ReplicatedState.load(this.storage, this.store, new Lessor(2, true),
 			Membership.load(this.storage, 2, List.of(), "3.7.0"),
-			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))), 1, 2);
+			new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 1, 2);
 
 	@Test
 	void requestIsAppliedIfItsResponseIsTooLarge() {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -17,9 +18,9 @@ class TxnApplierTests {
 
 	private static final byte[] KEY = "key".getBytes(StandardCharsets.UTF_8);
 
-	private final MvccStore store = MvccStore.open(new MemoryStorage(), new MvccOptions(0, 100));
+	private final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(0, 100));
 
-	private final Lessor lessor = new Lessor(2);
+	private final Lessor lessor = new Lessor(2, true);
 
 	@Test
 	void putAttachesRestoredKeyToLeaseThatWasGrantedLater() {

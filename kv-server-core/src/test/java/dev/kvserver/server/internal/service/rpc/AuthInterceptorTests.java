@@ -72,7 +72,7 @@ class AuthInterceptorTests {
 
 	private static final long APPLIED = 100;
 
-	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000));
+	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000), false);
 
 	private final WriteBatch batch = new MemoryStorage().newBatch();
 
@@ -140,8 +140,9 @@ class AuthInterceptorTests {
 	@Test
 	void aWriteOfTheApplicationIsPermittedIfAuthIsEnabledBeforeItIsApplied() {
 		List<InternalRaftRequest> proposed = new ArrayList<>();
-		new Access(new AuthStore(new SimpleTokens(300, 1_000))).propose((request, completion) -> proposed.add(request),
-				Credentials.EMBEDDER, InternalRaftRequest.newBuilder(), new FutureCompletion<>(RangeResponse.class));
+		new Access(new AuthStore(new SimpleTokens(300, 1_000), false)).propose(
+				(request, completion) -> proposed.add(request), Credentials.EMBEDDER, InternalRaftRequest.newBuilder(),
+				new FutureCompletion<>(RangeResponse.class));
 		RequestHeader header = proposed.get(0).getHeader();
 		assertThat(this.auth.state().isAdmin(new AuthInfo(header.getUsername(), header.getAuthRevision()))).isTrue();
 	}

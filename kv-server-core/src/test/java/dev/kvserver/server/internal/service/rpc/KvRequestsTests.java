@@ -26,12 +26,12 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.auth.AuthStore;
 import dev.kvserver.server.internal.store.auth.TokenProvider;
-import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
@@ -65,7 +65,7 @@ class KvRequestsTests {
 	@BeforeEach
 	void openCold() {
 		try (Storage written = RocksStorage.open(this.directory, RocksOptions.DEFAULTS)) {
-			MvccStore store = MvccStore.open(written, MvccOptions.defaults());
+			MvccStore store = Fixtures.openStore(written, Fixtures.MVCC_OPTIONS);
 			WriteTxn txn = store.begin();
 			txn.put(bytes("k"), bytes("v"), 0);
 			for (int i = 0; i < 100; i++) {
@@ -191,13 +191,13 @@ class KvRequestsTests {
 	}
 
 	private KvRequests requests(Executor readers) {
-		MvccStore store = MvccStore.open(this.storage, MvccOptions.defaults());
+		MvccStore store = Fixtures.openStore(this.storage, Fixtures.MVCC_OPTIONS);
 		return new KvRequests(store, (request, completion) -> this.proposed.add(completion),
 				new ReadBarrier(ReadBarrier.Reader::ready),
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
 				}, new HeapQuota(1 << 30)), readers, new MemoryBudget(1 << 30),
-				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))));
+				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 	}
 
 	private static byte[] bytes(String text) {

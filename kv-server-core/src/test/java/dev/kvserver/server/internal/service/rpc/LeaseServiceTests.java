@@ -63,7 +63,7 @@ class LeaseServiceTests {
 
 	private final ManualClock clock = new ManualClock(1_000);
 
-	private final Lessor lessor = new Lessor(2);
+	private final Lessor lessor = new Lessor(2, true);
 
 	private final LeaseProposer proposer = new LeaseProposer(this.lessor);
 
@@ -84,7 +84,7 @@ class LeaseServiceTests {
 			new ResponseHeaders(CLUSTER_ID, MEMBER_ID, this::revision, () -> TERM),
 			new LeaseTimes(this.lessor, this.clock, null), new SpaceQuota(-1, () -> 0, () -> {
 			}, new HeapQuota(1 << 30)), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20),
-			new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))));
+			new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 
 	private LocalServer server;
 

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.PortOptions;
@@ -24,8 +25,9 @@ final class LocalServer implements AutoCloseable {
 
 	LocalServer(BindableService service) throws IOException {
 		InetAddress loopback = InetAddress.getLoopbackAddress();
-		this.server = new KvPort(PortOptions.builder().addresses(List.of(new InetSocketAddress(loopback, 0))).build(),
-				List.of(service.bindService()), new HttpRoutes(List.of()), List.of());
+		this.server = Fixtures.port(
+				PortOptions.builder().addresses(List.of(new InetSocketAddress(loopback, 0))).build(),
+				List.of(service.bindService()), new HttpRoutes(List.of(), List.of(), () -> false, null), List.of());
 		this.server.start();
 		this.channel = NettyChannelBuilder.forAddress(new InetSocketAddress(loopback, this.server.port()))
 			.usePlaintext()

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class LoginsTests {
 
-	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000));
+	private final AuthStore auth = new AuthStore(new SimpleTokens(300, 1_000), false);
 
 	private final Passwords passwords = new Passwords(4, new byte[32]);
 

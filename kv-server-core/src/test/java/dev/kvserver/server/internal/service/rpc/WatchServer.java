@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
-import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
@@ -33,7 +33,7 @@ final class WatchServer implements AutoCloseable {
 
 	final WatchService service;
 
-	private final MvccStore store = MvccStore.open(new MemoryStorage(), new MvccOptions(1 << 20, 100));
+	private final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(1 << 20, 100));
 
 	private final LoopThread thread;
 
@@ -48,7 +48,7 @@ final class WatchServer implements AutoCloseable {
 	private long index;
 
 	private WatchServer(@Nullable ServerInterceptor interceptor, boolean tcp) {
-		this.loop = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, WatchOptions.defaults(),
+		this.loop = new WatchLoop(this.store::view, ResponseHeader::getDefaultInstance, Fixtures.WATCH_OPTIONS,
 				Clock.system(), 1);
 		this.thread = new LoopThread("test-watch", this.loop, this.failure::set);
 		this.loop.onWork(this.thread::wakeUp);
@@ -63,7 +63,8 @@ final class WatchServer implements AutoCloseable {
 	}
 
 	private static KvPort port(WatchService service, @Nullable ServerInterceptor interceptor) {
-		KvPort port = new KvPort(Loopback.PORT, List.of(service.bindService()), new HttpRoutes(List.of()),
+		KvPort port = Fixtures.port(Loopback.PORT, List.of(service.bindService()),
+				new HttpRoutes(List.of(), List.of(), () -> false, null),
 				(interceptor != null) ? List.of(interceptor) : List.of());
 		port.start();
 		return port;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.mvcc.EventBatch;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -20,7 +21,7 @@ class EventQueueTests {
 
 	private static final int QUEUE_BYTES = 1 << 20;
 
-	private final MvccStore store = MvccStore.open(new MemoryStorage(), new MvccOptions(0, 1));
+	private final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(0, 1));
 
 	@Test
 	void revisionsThatDoNotFitAreOmitted() {

@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
 import dev.kvserver.server.internal.store.mvcc.WriteTxn;
 
@@ -138,7 +139,7 @@ class WatchDeliveryTests {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void replayedEventsEqualLiveOnes(boolean fromMemory) {
-		WatchOptions options = fromMemory ? WatchOptions.defaults() : WatchFixture.smallBounds();
+		WatchOptions options = fromMemory ? Fixtures.WATCH_OPTIONS : WatchFixture.smallBounds();
 		WatchFixture other = new WatchFixture(options);
 		Client live = other.client();
 		live.create(watch("a").setPrevKv(true));

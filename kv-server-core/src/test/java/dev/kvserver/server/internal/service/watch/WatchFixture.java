@@ -11,6 +11,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.mvcc.KeyIndex;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -28,7 +29,7 @@ final class WatchFixture {
 		.setRaftTerm(2)
 		.build();
 
-	final MvccStore store = MvccStore.open(new MemoryStorage(), new MvccOptions(1 << 20, 16));
+	final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(1 << 20, 16));
 
 	/** Overflows after five seconds. */
 	private final ManualClock clock = new ManualClock(Long.MAX_VALUE - 5_000_000_000L);
@@ -40,7 +41,7 @@ final class WatchFixture {
 	private long index;
 
 	WatchFixture() {
-		this(WatchOptions.defaults());
+		this(Fixtures.WATCH_OPTIONS);
 	}
 
 	WatchFixture(WatchOptions options) {

@@ -8,6 +8,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvserver.proto.etcdserverpb.WatchProgressRequest;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Simulations;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class WatchModelTests {
 
 		Run(long seed) {
 			this.random = new SplittableRandom(seed);
-			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? WatchOptions.defaults()
+			this.fixture = new WatchFixture(this.random.nextInt(4) == 0 ? Fixtures.WATCH_OPTIONS
 					: WatchFixture.smallBounds(ModelClient.WHOLE_BYTES_MAX));
 			this.history = new ModelHistory(this.fixture, this.random);
 		}

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.service.watch.WatchFixture.Client;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class WatchProgressTests {
 
 	private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-	private final WatchFixture fixture = new WatchFixture(WatchOptions.defaults().withProgressInterval(10 * SECOND));
+	private final WatchFixture fixture = new WatchFixture(Fixtures.WATCH_OPTIONS.withProgressInterval(10 * SECOND));
 
 	private final Client client = this.fixture.client();
 
@@ -117,7 +118,7 @@ class WatchProgressTests {
 
 	@Test
 	void intervalHasAMinimumOfATenthOfASecond() {
-		assertThat(WatchOptions.defaults().withProgressInterval(1).progressIntervalNanos())
+		assertThat(Fixtures.WATCH_OPTIONS.withProgressInterval(1).progressIntervalNanos())
 			.isEqualTo(TimeUnit.MILLISECONDS.toNanos(100));
 	}
 

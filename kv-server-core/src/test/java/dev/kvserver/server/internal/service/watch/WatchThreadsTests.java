@@ -13,6 +13,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Simulations;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
@@ -40,7 +41,7 @@ class WatchThreadsTests {
 
 	private static final int STREAMS = 40;
 
-	private final MvccStore store = MvccStore.open(new MemoryStorage(), new MvccOptions(1 << 20, 100));
+	private final MvccStore store = Fixtures.openStore(new MemoryStorage(), new MvccOptions(1 << 20, 100));
 
 	private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 

@@ -31,7 +31,7 @@ class AuthStoreTests {
 
 	private final WriteBatch batch = this.storage.newBatch();
 
-	private final AuthStore store = new AuthStore(new SimpleTokens(300, 1_000));
+	private final AuthStore store = new AuthStore(new SimpleTokens(300, 1_000), false);
 
 	@Test
 	void enablingAuthRequiresTheUserRootWithTheRoleRoot() {
@@ -227,7 +227,7 @@ class AuthStoreTests {
 		assertThat(this.storage.get(Bucket.AUTH_ROLES, bytes("r"))).isEqualTo(role.toByteArray());
 		assertThat(this.storage.get(Bucket.AUTH, bytes("authEnabled"))).containsExactly(1);
 		assertThat(this.storage.get(Bucket.AUTH, bytes("authRevision"))).containsExactly(0, 0, 0, 0, 0, 0, 0, 7);
-		AuthStore loaded = new AuthStore(new SimpleTokens(300, 1_000));
+		AuthStore loaded = new AuthStore(new SimpleTokens(300, 1_000), false);
 		loaded.load(this.storage);
 		assertThat(loaded.state().enabled()).isTrue();
 		assertThat(loaded.state().revision()).isEqualTo(7);

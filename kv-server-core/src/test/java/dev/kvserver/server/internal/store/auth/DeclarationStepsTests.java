@@ -31,7 +31,7 @@ class DeclarationStepsTests {
 
 	private static final List<String> PREFIXES = List.of("a/", "a/x/", "b/");
 
-	private final AuthStore store = new AuthStore(new SimpleTokens(300, 1_000));
+	private final AuthStore store = new AuthStore(new SimpleTokens(300, 1_000), false);
 
 	private final WriteBatch batch = new MemoryStorage().newBatch();
 

@@ -27,7 +27,7 @@ final class ExpiryHarness {
 
 	final ManualClock clock;
 
-	final Lessor lessor = new Lessor(2);
+	final Lessor lessor = new Lessor(2, true);
 
 	final LeaseExpiry expiry;
 

@@ -35,7 +35,7 @@ class LeaseCheckpointsTests {
 	/** The outcomes of late renewals: TTLs and failures. */
 	private final List<Object> late = new ArrayList<>();
 
-	private Lessor lessor = new Lessor(2);
+	private Lessor lessor = new Lessor(2, true);
 
 	private LeaseCheckpoints checkpoints = start(true);
 
@@ -234,7 +234,7 @@ class LeaseCheckpointsTests {
 	}
 
 	private void restart(boolean wanted) {
-		this.lessor = new Lessor(2);
+		this.lessor = new Lessor(2, true);
 		restarted(wanted);
 	}
 

@@ -154,7 +154,7 @@ class LeaseRaceTests {
 
 	@Test
 	void leaseThreadRevokesWithTheSystemClock() throws Exception {
-		Lessor lessor = new Lessor(1);
+		Lessor lessor = new Lessor(1, true);
 		LinkedBlockingQueue<Long> revokedAtNanos = new LinkedBlockingQueue<>();
 		LeaseExpiry expiry = new LeaseExpiry(lessor, Clock.system(), (ids) -> {
 			revokedAtNanos.add(System.nanoTime());

@@ -30,7 +30,7 @@ class LessorTests {
 
 	private final WriteBatch batch = this.storage.newBatch();
 
-	private final Lessor lessor = new Lessor(2);
+	private final Lessor lessor = new Lessor(2, true);
 
 	@ParameterizedTest
 	@CsvSource({ "-9223372036854775808, 2", "-1, 2", "0, 2", "1, 2", "2, 2", "3, 3", "9000000000, 9000000000" })
@@ -204,7 +204,7 @@ class LessorTests {
 		assertThat(this.lessor.renew(1, 0, LessorTests::neverLate)).isEqualTo(101);
 		assertThat(lease(1).remainingNanos(TimeUnit.SECONDS.toNanos(60))).isEqualTo(TimeUnit.SECONDS.toNanos(41) | 2);
 
-		Lessor restarted = new Lessor(2);
+		Lessor restarted = new Lessor(2, true);
 		restarted.load(this.storage);
 		restarted.attach(1, key("a"));
 		restarted.publish();
@@ -268,7 +268,7 @@ class LessorTests {
 	}
 
 	private Lessor reloaded() {
-		Lessor lessor = new Lessor(2);
+		Lessor lessor = new Lessor(2, true);
 		lessor.load(this.storage);
 		lessor.publish();
 		return lessor;

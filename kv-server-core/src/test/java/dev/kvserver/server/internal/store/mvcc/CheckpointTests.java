@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.storage.SimulatedCrash;
 import dev.kvserver.server.internal.store.storage.SimulatedDisk;
 import dev.kvserver.server.internal.store.storage.SimulatedStorage;
@@ -32,7 +33,7 @@ class CheckpointTests {
 
 	private SimulatedStorage storage = new SimulatedStorage();
 
-	private MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 100));
+	private MvccStore store = Fixtures.openStore(this.storage, new MvccOptions(0, 100));
 
 	@BeforeEach
 	void openStore() {
@@ -392,7 +393,7 @@ class CheckpointTests {
 		this.jobs.clear();
 		this.storage = this.storage.crash(this.storage.unflushedCount());
 		this.store = open();
-		MvccStore whole = MvccStore.open(this.storage, new MvccOptions(0, 100));
+		MvccStore whole = Fixtures.openStore(this.storage, new MvccOptions(0, 100));
 		long compacted = whole.view().compactRevision();
 		assertThat(this.store.view().revision()).isEqualTo(whole.view().revision());
 		assertThat(this.store.view().compactRevision()).isEqualTo(compacted);

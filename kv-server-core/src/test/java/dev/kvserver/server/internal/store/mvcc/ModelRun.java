@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
@@ -96,13 +97,13 @@ final class ModelRun {
 	}
 
 	private ApplyLoop newLoop() {
-		Lessor lessor = new Lessor(1);
+		Lessor lessor = new Lessor(1, true);
 		lessor.load(this.storage);
 		this.store.forEachAttached((key, lease) -> lessor.attach(lease, key));
 		lessor.publish();
 		ApplyLoop made = new ApplyLoop(ReplicatedState.load(this.storage, this.store, lessor,
 				Membership.load(this.storage, 0, List.of(), "3.7.0"),
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0))), 0, 0);
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)), 0, 0);
 		made.publishTo(this.checks);
 		return made;
 	}
@@ -215,7 +216,7 @@ final class ModelRun {
 		this.background.clear();
 		this.storage = this.storage.crash(survivors);
 		this.store = open();
-		this.checks.compareWithFullScan(this.store, MvccStore.open(this.storage, this.options));
+		this.checks.compareWithFullScan(this.store, Fixtures.openStore(this.storage, this.options));
 		this.checks.reopened(this.store);
 		this.loop = newLoop();
 		this.waiting.clear();

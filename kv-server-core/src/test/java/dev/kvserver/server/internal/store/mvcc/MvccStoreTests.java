@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 
 import dev.kvserver.proto.mvccpb.Event;
 import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.storage.MemoryStorage;
 import dev.kvserver.server.internal.store.storage.Storage;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ class MvccStoreTests {
 	private MvccStore store = open(1 << 20);
 
 	private MvccStore open(long valueCacheBytes) {
-		return MvccStore.open(this.storage, new MvccOptions(valueCacheBytes, LIMIT));
+		return Fixtures.openStore(this.storage, new MvccOptions(valueCacheBytes, LIMIT));
 	}
 
 	@Test
@@ -323,18 +324,6 @@ class MvccStoreTests {
 		finishCompaction();
 		assertThat(storedChanges()).isOne();
 		assertThat(calls).containsExactly("compacting", "done");
-	}
-
-	@Test
-	void withoutCompactionHashesNothingWaits() {
-		this.store = MvccStore.open(this.storage, new MvccOptions(0, LIMIT, false), (job) -> {
-			throw new IllegalStateException("unexpected job");
-		}, null);
-		put("a", "1");
-		put("a", "2");
-		compact(3);
-		assertThat(storedChanges()).isOne();
-		assertThat(this.store.hash(3).compactRevision()).isEqualTo(3);
 	}
 
 	@Test

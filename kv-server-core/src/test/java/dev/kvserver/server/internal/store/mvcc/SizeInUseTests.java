@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.store.mvcc;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
@@ -28,14 +29,14 @@ class SizeInUseTests {
 		CheckpointFile file = checkpoint ? new CheckpointFile(new FileDisk(), this.directory.resolve("index"), 1)
 				: null;
 		try (Storage storage = RocksStorage.open(this.directory.resolve("db"), RocksOptions.DEFAULTS)) {
-			try (MvccStore store = MvccStore.open(storage, MvccOptions.defaults(), Runnable::run, file)) {
+			try (MvccStore store = MvccStore.open(storage, Fixtures.MVCC_OPTIONS, Runnable::run, file)) {
 				putAll(store, 30_000);
 				putAll(store, 10_000);
 				storage.flush();
 				assertThat(store.sizeInUseBytes()).isCloseTo(storage.sizeBytes(), withinPercentage(5));
 			}
 			long total = storage.sizeBytes();
-			try (MvccStore store = MvccStore.open(storage, MvccOptions.defaults(), Runnable::run, file)) {
+			try (MvccStore store = MvccStore.open(storage, Fixtures.MVCC_OPTIONS, Runnable::run, file)) {
 				assertThat(store.checkpointRevision() > 0).isEqualTo(checkpoint);
 				assertThat(store.sizeInUseBytes()).isCloseTo(total, withinPercentage(5));
 				store.compact(store.revision(), null);

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.Loopback;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -139,8 +140,8 @@ class GatewayStreamingTests {
 		ExecutorService jobs = Executors.newSingleThreadExecutor();
 		GatewayRoutes routes = new GatewayRoutes(List.of(lease.bindService()), List.of(), 1 << 20,
 				new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
-		try (KvPort port = new KvPort(Loopback.PORT, List.of(), new HttpRoutes(List.of(), List.of(routes)),
-				List.of())) {
+		try (KvPort port = Fixtures.port(Loopback.PORT, List.of(),
+				new HttpRoutes(List.of(), List.of(routes), () -> false, null), List.of())) {
 			port.start();
 			try (Body body = new Body(port.port(), "/v3/lease/keepalive")) {
 				body.send("{\"ID\":7}{\"ID\"");

@@ -33,7 +33,7 @@ final class TestHttp1Connection implements AutoCloseable {
 	}
 
 	TestHttp1Connection(HttpAccess access, HttpRoute... routes) {
-		this(access, new HttpRoutes(List.of(routes)));
+		this(access, new HttpRoutes(List.of(routes), List.of(), () -> false, null));
 	}
 
 	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {

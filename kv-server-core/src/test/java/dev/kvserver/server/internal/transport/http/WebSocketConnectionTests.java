@@ -46,7 +46,7 @@ class WebSocketConnectionTests {
 			});
 		}
 
-	}));
+	}), () -> false, null);
 
 	private final TestHttp1Connection connection = new TestHttp1Connection(HttpAccess.ANY, this.routes);
 

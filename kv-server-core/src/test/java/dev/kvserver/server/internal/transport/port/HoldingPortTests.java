@@ -94,7 +94,7 @@ class HoldingPortTests {
 				Services.interceptors(this.options, this.engine, List.of(), null, null));
 		interceptors.add(0, new LargeCalls());
 		GatewayRoutes gateway = new GatewayRoutes(services, interceptors, 2 << 20, this.engine.workers().gateway());
-		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway)),
+		KvPort opened = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(gateway), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(this.options), this.engine.memory()), this.holdings);
 		opened.start();

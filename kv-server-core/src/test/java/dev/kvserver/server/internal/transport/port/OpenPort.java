@@ -130,10 +130,13 @@ final class OpenPort implements AutoCloseable {
 	}
 
 	private HttpRoutes routes() {
-		return new HttpRoutes(List.of(VersionRoute.of(() -> new Versions("3.7.0", "3.7.0", "3.7.0")),
-				HealthRoute.of(new TestHealth(), new HealthMetrics()), HttpRoute.get("/later", this::later),
-				new HttpRoute("POST", "/length", 1024 * 1024, (query) -> CompletableFuture
-					.completedFuture(HttpReply.text(200, Integer.toString(query.body().size()))))));
+		return new HttpRoutes(
+				List.of(VersionRoute.of(() -> new Versions("3.7.0", "3.7.0", "3.7.0")),
+						HealthRoute.of(new TestHealth(), new HealthMetrics()), HttpRoute.get("/later", this::later),
+						new HttpRoute("POST", "/length", 1024 * 1024,
+								(query) -> CompletableFuture
+									.completedFuture(HttpReply.text(200, Integer.toString(query.body().size()))))),
+				List.of(), () -> false, null);
 	}
 
 	private CompletionStage<HttpReply> later(HttpQuery query) {

@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.TestCall;
 import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.failure.PortException;
@@ -202,8 +203,8 @@ class PortLifecycleTests {
 
 	@Test
 	void aPortIsOpenedOnceAndOnlyHasAddressesWhileItIsOpen() {
-		KvPort port = new KvPort(PortOptions.builder().addresses(List.of(OpenPort.loopback())).build(), List.of(),
-				new HttpRoutes(List.of()), List.of());
+		KvPort port = Fixtures.port(PortOptions.builder().addresses(List.of(OpenPort.loopback())).build(), List.of(),
+				new HttpRoutes(List.of(), List.of(), () -> false, null), List.of());
 		assertThatIllegalStateException().isThrownBy(port::addresses);
 		port.shutdown();
 		port.start();
@@ -218,8 +219,8 @@ class PortLifecycleTests {
 	@Test
 	void aHostThatDoesNotExistIsNamed() {
 		InetSocketAddress nowhere = InetSocketAddress.createUnresolved("nowhere.invalid", 1);
-		try (KvPort port = new KvPort(PortOptions.builder().addresses(List.of(nowhere)).build(), List.of(),
-				new HttpRoutes(List.of()), List.of())) {
+		try (KvPort port = Fixtures.port(PortOptions.builder().addresses(List.of(nowhere)).build(), List.of(),
+				new HttpRoutes(List.of(), List.of(), () -> false, null), List.of())) {
 			assertThatExceptionOfType(PortException.class).isThrownBy(port::start)
 				.withMessageContaining("nowhere.invalid");
 		}

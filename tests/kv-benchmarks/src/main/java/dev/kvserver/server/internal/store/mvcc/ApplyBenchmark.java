@@ -102,10 +102,10 @@ public class ApplyBenchmark {
 		Storage made = this.storage.equals("memory") ? new MemoryStorage()
 				: RocksStorage.open(this.directory, RocksOptions.DEFAULTS);
 		this.opened = made;
-		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000));
-		ReplicatedState state = ReplicatedState.load(made, this.store, new Lessor(2),
+		this.store = MvccStore.open(made, new MvccOptions(this.valueCacheBytes, 1_000), Runnable::run, null);
+		ReplicatedState state = ReplicatedState.load(made, this.store, new Lessor(2, true),
 				Membership.load(made, 1, List.of(), "3.7.0"),
-				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0)));
+				new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false));
 		this.loop = new ApplyLoop(state, 1, 1);
 		for (int i = 0; i < BenchmarkKeys.COUNT; i += BATCH) {
 			List<LogEntry> batch = new ArrayList<>();

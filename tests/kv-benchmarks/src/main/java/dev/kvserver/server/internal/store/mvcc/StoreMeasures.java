@@ -86,7 +86,7 @@ public final class StoreMeasures {
 	}
 
 	private void fill() throws Exception {
-		MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 1_000));
+		MvccStore store = MvccStore.open(this.storage, new MvccOptions(0, 1_000), Runnable::run, null);
 		long start = System.nanoTime();
 		put(store);
 		print("put " + store.view().keyCount(), start);
