@@ -1,5 +1,6 @@
 package dev.kvserver.server.failure;
 
+import com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,7 @@ public final class PortException extends RuntimeException {
 	 * @return the exception
 	 */
 	public static PortException of(String message, Throwable failure) {
-		Throwable cause = failure;
-		while (cause.getCause() != null) {
-			cause = cause.getCause();
-		}
+		Throwable cause = Throwables.getRootCause(failure);
 		String reason = (cause.getMessage() != null) ? cause.getMessage() : cause.getClass().getSimpleName();
 		return new PortException(message + ": " + reason, failure);
 	}

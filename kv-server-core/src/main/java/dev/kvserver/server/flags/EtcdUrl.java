@@ -221,9 +221,7 @@ public record EtcdUrl(String scheme, String host, String path, String text) {
 
 	/** The texts of URLs. */
 	public static List<String> texts(List<EtcdUrl> urls) {
-		List<String> texts = new ArrayList<>();
-		urls.forEach((url) -> texts.add(url.text()));
-		return texts;
+		return urls.stream().map(EtcdUrl::text).toList();
 	}
 
 	@Override

@@ -2,6 +2,8 @@ package dev.kvserver.server.flags;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Formats values as Go does.
@@ -37,6 +39,11 @@ public final class GoText {
 			}
 		}
 		return quoted.append('"').toString();
+	}
+
+	/** Quotes a list of texts like Go's {@code %q}. */
+	public static String quote(List<String> texts) {
+		return texts.stream().map(GoText::quote).collect(Collectors.joining(" ", "[", "]"));
 	}
 
 	/**

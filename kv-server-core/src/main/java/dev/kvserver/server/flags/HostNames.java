@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.netty.util.NetUtil;
@@ -80,7 +79,7 @@ public final class HostNames {
 
 	private static void requireSame(List<String> some, List<String> others, long deadline) throws FlagException {
 		if (some.size() != others.size()) {
-			throw new FlagException("len(" + quote(some) + ") != len(" + quote(others) + ")");
+			throw new FlagException("len(" + GoText.quote(some) + ") != len(" + GoText.quote(others) + ")");
 		}
 		List<List<String>> expected = new ArrayList<>();
 		for (String url : others) {
@@ -98,10 +97,6 @@ public final class HostNames {
 			}
 			expected.remove(same);
 		}
-	}
-
-	private static String quote(List<String> texts) {
-		return texts.stream().map(GoText::quote).collect(Collectors.joining(" ", "[", "]"));
 	}
 
 	/** Returns the URL with each address of its host. */

@@ -51,20 +51,12 @@ final class CertificateNames {
 	 * @param host a name or an IP address
 	 */
 	static boolean isFor(X509Certificate certificate, String host) throws CertificateException {
-		Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-		if (names == null) {
-			return false;
-		}
 		byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-		for (List<?> name : names) {
-			int type = (Integer) name.get(0);
-			boolean matches = (address != null) ? type == IP_ADDRESS && isAddress(address, (String) name.get(1))
-					: type == DNS_NAME && ServerTrustManager.matches((String) name.get(1), host);
-			if (matches) {
-				return true;
-			}
+		if (address == null) {
+			return hosts(certificate).stream().anyMatch((name) -> ServerTrustManager.matches(name, host));
 		}
-		return false;
+		return names(certificate, IP_ADDRESS).stream()
+			.anyMatch((name) -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
 	}
 
 	/** Whether a certificate contains IP addresses. */
@@ -84,11 +76,6 @@ final class CertificateNames {
 					.filter((name) -> name.get(0).equals(type))
 					.map((name) -> String.valueOf(name.get(1)))
 					.toList();
-	}
-
-	private static boolean isAddress(byte[] wanted, String address) {
-		byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
-		return bytes != null && Arrays.equals(wanted, bytes);
 	}
 
 }

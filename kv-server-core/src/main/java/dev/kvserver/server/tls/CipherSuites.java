@@ -1,12 +1,11 @@
 package dev.kvserver.server.tls;
 
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
@@ -41,13 +40,7 @@ final class CipherSuites {
 		if (chosen.isEmpty()) {
 			return Http2SecurityUtil.CIPHERS;
 		}
-		List<String> enabled = new ArrayList<>(TLS_1_3);
-		for (String name : jdkNames(chosen, provider)) {
-			if (!enabled.contains(name)) {
-				enabled.add(name);
-			}
-		}
-		return enabled;
+		return Stream.concat(TLS_1_3.stream(), jdkNames(chosen, provider).stream()).distinct().toList();
 	}
 
 	/**
@@ -84,9 +77,7 @@ final class CipherSuites {
 			return OpenSsl.availableJavaCipherSuites();
 		}
 		try {
-			Set<String> names = new TreeSet<>();
-			Collections.addAll(names, SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
-			return names;
+			return new TreeSet<>(List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites()));
 		}
 		catch (NoSuchAlgorithmException ex) {
 			throw new TlsException("The JDK has no TLS", ex);

@@ -3,8 +3,6 @@ package dev.kvserver.console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpQuery;
 import dev.kvserver.server.extension.HttpReply;
@@ -110,12 +109,7 @@ final class ConsoleFiles implements KvHttpHandler {
 	}
 
 	private static String sha256(ByteString bytes) {
-		try {
-			return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("Every JVM has SHA-256", ex);
-		}
+		return Base64.getEncoder().encodeToString(Hashing.sha256().hashBytes(bytes.toByteArray()).asBytes());
 	}
 
 }

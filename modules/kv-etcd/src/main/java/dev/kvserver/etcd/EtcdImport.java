@@ -1,15 +1,14 @@
 package dev.kvserver.etcd;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,24 +88,16 @@ final class EtcdImport {
 				throw new IOException("the files are in several directories");
 			}
 			if (Files.exists(member)) {
-				deleteCopy(member);
+				MoreFiles.deleteRecursively(member, RecursiveDeleteOption.ALLOW_INSECURE);
 			}
 			release();
 			Files.move(this.directories.replaced(), member);
 		}
-		catch (IOException | UncheckedIOException ex) {
+		catch (IOException ex) {
 			logger.atError()
 				.addKeyValue("kept", this.directories.replaced())
 				.addKeyValue("error", ex.toString())
 				.log("the files of etcd were not moved back; move them before you start an etcd");
-		}
-	}
-
-	private static void deleteCopy(Path directory) throws IOException {
-		try (Stream<Path> files = Files.walk(directory)) {
-			for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-				Files.delete(file);
-			}
 		}
 	}
 

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import com.google.common.base.Throwables;
 import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -163,7 +164,7 @@ final class ServerProcess {
 	 * its own, since etcd makes none at its start.
 	 */
 	private static FatalException failure(Exception reason, String withoutFile) {
-		for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
+		for (Throwable cause : Throwables.getCausalChain(reason)) {
 			if (cause instanceof HistoryException) {
 				return new FatalException("conflict with the backups", "error", String.valueOf(reason.getMessage()));
 			}

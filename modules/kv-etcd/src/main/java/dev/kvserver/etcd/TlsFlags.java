@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
@@ -182,8 +181,8 @@ final class TlsFlags {
 		List<String> names = this.values.texts(this.side.names);
 		List<String> hosts = this.values.texts(this.side.hosts);
 		if (!names.isEmpty() && !hosts.isEmpty()) {
-			throw new FlagException("AllowedCNs and AllowedHostnames are mutually exclusive (cns=" + quoted(names)
-					+ ", hostnames=" + quoted(hosts) + ")");
+			throw new FlagException("AllowedCNs and AllowedHostnames are mutually exclusive (cns=" + GoText.quote(names)
+					+ ", hostnames=" + GoText.quote(hosts) + ")");
 		}
 		TlsOptions.Builder tls = TlsOptions.builder(source)
 			.clientAuth(required ? ClientAuthentication.REQUIRE : ClientAuthentication.NONE)
@@ -197,10 +196,6 @@ final class TlsFlags {
 				.clientAddress(this.side == Side.PEER && !this.values.bool(EtcdFlag.PEER_SKIP_CLIENT_SAN_VERIFICATION));
 		}
 		return tls.build();
-	}
-
-	private static String quoted(List<String> texts) {
-		return texts.stream().map(GoText::quote).collect(Collectors.joining(" ", "[", "]"));
 	}
 
 	private static TlsVersion version(String name) {

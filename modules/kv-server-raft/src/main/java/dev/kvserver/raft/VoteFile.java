@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
@@ -15,6 +14,7 @@ import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.Damage;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
@@ -73,7 +73,7 @@ final class VoteFile implements RaftMetaStorage {
 		catch (IOException ex) {
 			throw new StorageException("reading " + file + " failed: " + ex.getMessage(), ex);
 		}
-		if (content.limit() != BYTES || content.getInt(2 * Long.BYTES) != checksum(content)) {
+		if (content.limit() != BYTES || content.getInt(2 * Long.BYTES) != Checksums.crc32c(content, 2 * Long.BYTES)) {
 			throw Damage.ofMember(file + " is damaged, so the vote of this member is unknown");
 		}
 		return new VoteFile(file, content.getLong(0), content.getLong(Long.BYTES));
@@ -98,15 +98,9 @@ final class VoteFile implements RaftMetaStorage {
 		this.keeper = value;
 	}
 
-	private static int checksum(ByteBuffer content) {
-		CRC32C crc = new CRC32C();
-		crc.update(content.slice(0, 2 * Long.BYTES));
-		return (int) crc.getValue();
-	}
-
 	private ByteBuffer content() {
 		ByteBuffer content = ByteBuffer.allocate(BYTES).putLong(this.term).putLong(this.votedFor);
-		return content.putInt(checksum(content)).flip();
+		return content.putInt(Checksums.crc32c(content, 2 * Long.BYTES)).flip();
 	}
 
 	/** SOFAJRaft holds the lock of its node while the file is written. */

@@ -5,6 +5,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.HexFormat;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,6 @@ public enum LogFormat {
 	JSON(",", ":"),
 	/** Tabs between the parts, and a JSON object for the fields. */
 	CONSOLE(", ", ": ");
-
-	private static final char[] HEX = "0123456789abcdef".toCharArray();
 
 	private static final int MICROS = 1_000;
 
@@ -107,7 +106,7 @@ public enum LogFormat {
 				case '\t' -> line.append("\\t");
 				default -> {
 					if (c < ' ') {
-						line.append("\\u00").append(HEX[c >> 4]).append(HEX[c & 0xf]);
+						line.append("\\u00").append(HexFormat.of().toHexDigits((byte) c));
 					}
 					else {
 						line.append(c);

@@ -88,7 +88,7 @@ public final class LogOutputs {
 		if (names.contains(JOURNAL)) {
 			if (names.size() > 1) {
 				throw new FlagException(
-						"running with systemd/journal but other '--log-outputs' values (" + quoted(names)
+						"running with systemd/journal but other '--log-outputs' values (" + GoText.quote(names)
 								+ ") are configured with 'default'; override 'default' value with something else");
 			}
 			return List.of(Journal.open());
@@ -121,10 +121,6 @@ public final class LogOutputs {
 		catch (IOException ex) {
 			throw new FlagException("open sink " + GoText.quote(name) + ": " + GoFiles.cannotOpen(name, ex));
 		}
-	}
-
-	private static String quoted(List<String> names) {
-		return names.stream().map(GoText::quote).toList().toString().replace(", ", " ");
 	}
 
 }

@@ -1,7 +1,6 @@
 package dev.kvserver.etcd.log;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +11,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -133,9 +131,8 @@ final class RotatingFile implements LogOutput {
 
 	private static void compress(Path old) throws IOException {
 		Path packed = old.resolveSibling(old.getFileName() + GZIP);
-		try (InputStream from = Files.newInputStream(old);
-				OutputStream to = new GZIPOutputStream(Files.newOutputStream(packed))) {
-			from.transferTo(to);
+		try (OutputStream to = new GZIPOutputStream(Files.newOutputStream(packed))) {
+			Files.copy(old, to);
 		}
 		Files.delete(old);
 	}
@@ -154,12 +151,11 @@ final class RotatingFile implements LogOutput {
 
 	/** Returns the old files, the newest first. Their names are ordered by time. */
 	private List<Path> old() throws IOException {
-		List<Path> old = new ArrayList<>();
 		try (Stream<Path> files = Files.list(folder())) {
-			files.filter((path) -> isOld(String.valueOf(path.getFileName()))).forEach(old::add);
+			return files.filter((path) -> isOld(String.valueOf(path.getFileName())))
+				.sorted(Comparator.reverseOrder())
+				.toList();
 		}
-		old.sort(Collections.reverseOrder());
-		return old;
 	}
 
 	private boolean isOld(String name) {

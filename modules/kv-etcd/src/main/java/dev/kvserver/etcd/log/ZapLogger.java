@@ -1,12 +1,11 @@
 package dev.kvserver.etcd.log;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
@@ -93,15 +92,10 @@ final class ZapLogger extends LegacyAbstractLogger implements LoggingEventAware 
 		String stackTrace = null;
 		if (failure != null) {
 			fields.put("error", failure.toString());
-			stackTrace = (level.compareTo(LogLevel.ERROR) >= 0) ? stackTrace(failure) : null;
+			stackTrace = (level.compareTo(LogLevel.ERROR) >= 0)
+					? Throwables.getStackTraceAsString(failure).stripTrailing() : null;
 		}
 		ProcessLog.write(new LogEvent(level, Instant.now(), this.caller, message, fields, stackTrace));
-	}
-
-	private static String stackTrace(Throwable failure) {
-		StringWriter text = new StringWriter();
-		failure.printStackTrace(new PrintWriter(text, true));
-		return text.toString().stripTrailing();
 	}
 
 }

@@ -29,16 +29,7 @@ public final class ZapServiceProvider implements SLF4JServiceProvider {
 
 	@Override
 	public ILoggerFactory getLoggerFactory() {
-		return this::logger;
-	}
-
-	private Logger logger(String name) {
-		Logger logger = this.loggers.get(name);
-		if (logger == null) {
-			this.loggers.putIfAbsent(name, new ZapLogger(name));
-			logger = this.loggers.get(name);
-		}
-		return logger;
+		return (name) -> this.loggers.computeIfAbsent(name, ZapLogger::new);
 	}
 
 	@Override

@@ -106,16 +106,12 @@ public final class RaftLog implements LogStorage {
 	 */
 	public static RaftLog open(Disk disk, Path directory, long cachedBytes, Executor executor) {
 		SegmentLog records = open(disk, directory, false);
-		boolean opened = false;
 		try {
-			RaftLog log = new RaftLog(records, cachedBytes, executor);
-			opened = true;
-			return log;
+			return new RaftLog(records, cachedBytes, executor);
 		}
-		finally {
-			if (!opened) {
-				records.close();
-			}
+		catch (Throwable ex) {
+			records.close();
+			throw ex;
 		}
 	}
 

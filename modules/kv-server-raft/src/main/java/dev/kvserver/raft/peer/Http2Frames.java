@@ -5,31 +5,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 import io.grpc.Metadata;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
  * Encodes the frames of an HTTP/2 connection with a single stream, as a client (RFC 9113
  * and 7541).
  */
 final class Http2Frames {
-
-	static final int DATA = 0;
-
-	static final int HEADERS = 1;
-
-	static final int RST_STREAM = 3;
-
-	static final int SETTINGS = 4;
-
-	static final int PING = 6;
-
-	static final int WINDOW_UPDATE = 8;
-
-	/** The flag that acknowledges settings and pings. */
-	static final int ACK = 1;
-
-	static final int END_STREAM = 1;
-
-	static final int END_HEADERS = 4;
 
 	/** The identifier of the connection itself. */
 	static final int CONNECTION = 0;
@@ -71,23 +54,26 @@ final class Http2Frames {
 		ByteBuffer frames = ByteBuffer.allocate(bytes + count * HEAD_BYTES);
 		int payload = Math.min(bytes, PAYLOAD_BYTES_MAX);
 		int end = payload - MESSAGE_HEAD_BYTES;
-		head(frames, payload, DATA, 0, STREAM).put((byte) 0).putInt(message.length).put(message, 0, end);
+		head(frames, payload, Http2FrameTypes.DATA, 0, STREAM).put((byte) 0)
+			.putInt(message.length)
+			.put(message, 0, end);
 		for (int start = end; start < message.length; start += payload) {
 			payload = Math.min(message.length - start, PAYLOAD_BYTES_MAX);
-			head(frames, payload, DATA, 0, STREAM).put(message, start, payload);
+			head(frames, payload, Http2FrameTypes.DATA, 0, STREAM).put(message, start, payload);
 		}
 		return frames.array();
 	}
 
 	static byte[] windowUpdate(int stream, int bytes) {
-		return frame(WINDOW_UPDATE, 0, stream, ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
+		return frame(Http2FrameTypes.WINDOW_UPDATE, 0, stream,
+				ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
 	}
 
 	/** The start of a connection and of its only call. */
 	static byte[] start(String scheme, String authority, String method, Metadata headers, int window) {
 		ByteArrayOutputStream start = new ByteArrayOutputStream();
 		start.writeBytes(PREFACE);
-		start.writeBytes(frame(SETTINGS, 0, CONNECTION,
+		start.writeBytes(frame(Http2FrameTypes.SETTINGS, 0, CONNECTION,
 				ByteBuffer.allocate(6).putShort((short) INITIAL_WINDOW_SIZE).putInt(window).array()));
 		start.writeBytes(windowUpdate(CONNECTION, window - FIRST_WINDOW));
 		ByteArrayOutputStream block = new ByteArrayOutputStream();
@@ -100,7 +86,7 @@ final class Http2Frames {
 		for (String name : headers.keys()) {
 			field(block, name, String.valueOf(headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))));
 		}
-		start.writeBytes(frame(HEADERS, END_HEADERS, STREAM, block.toByteArray()));
+		start.writeBytes(frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, STREAM, block.toByteArray()));
 		return start.toByteArray();
 	}
 

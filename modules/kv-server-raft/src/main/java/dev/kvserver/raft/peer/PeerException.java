@@ -4,6 +4,7 @@ import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLException;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 
 /** Another member cannot be reached, or has not responded in time. */
@@ -34,13 +35,11 @@ final class PeerException extends Exception {
 	 * the certificate of this one.
 	 */
 	static String describe(Status status) {
-		Throwable root = status.getCause();
-		if (root == null) {
+		Throwable cause = status.getCause();
+		if (cause == null) {
 			return (status.getDescription() != null) ? status.getDescription() : status.getCode().toString();
 		}
-		for (Throwable cause = root; cause != null; cause = cause.getCause()) {
-			root = cause;
-		}
+		Throwable root = Throwables.getRootCause(cause);
 		boolean rejected = root instanceof SSLException && REJECTED.matcher(String.valueOf(root.getMessage())).find();
 		return rejected ? "remote error: tls: bad certificate; the log of that member has the reason" : root.toString();
 	}

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,7 @@ final class PeerOutput {
 		int at = 0;
 		while (at < frames.length) {
 			int payload = ByteBuffer.wrap(frames).getInt(at) >>> 8;
-			if (frames[at + 3] == Http2Frames.DATA && !this.window.tryTake(payload)) {
+			if (frames[at + 3] == Http2FrameTypes.DATA && !this.window.tryTake(payload)) {
 				open.write(frames, written, at - written);
 				written = at;
 				this.window.take(payload);

@@ -20,6 +20,8 @@ import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 
 /**
@@ -132,33 +134,33 @@ final class PeerSocket implements PeerCall {
 			in.readFully(payload);
 			this.receivedNanos = System.nanoTime();
 			switch (lengthAndType & 0xff) {
-				case Http2Frames.DATA -> {
-					if ((flags & Http2Frames.END_STREAM) != 0) {
+				case Http2FrameTypes.DATA -> {
+					if ((flags & Http2Flags.END_STREAM) != 0) {
 						throw new IOException("the call has ended without a status");
 					}
 					data(payload);
 				}
-				case Http2Frames.HEADERS -> {
+				case Http2FrameTypes.HEADERS -> {
 					Metadata metadata = metadata(payload, flags);
-					if ((flags & Http2Frames.END_STREAM) != 0) {
+					if ((flags & Http2Flags.END_STREAM) != 0) {
 						return status(metadata);
 					}
 					this.socket.accepted();
 					this.listener.accepted(metadata);
 				}
-				case Http2Frames.RST_STREAM ->
+				case Http2FrameTypes.RST_STREAM ->
 					throw new IOException("the stream was reset with code " + ByteBuffer.wrap(payload).getInt());
-				case Http2Frames.SETTINGS -> {
-					if ((flags & Http2Frames.ACK) == 0) {
+				case Http2FrameTypes.SETTINGS -> {
+					if ((flags & Http2Flags.ACK) == 0) {
 						settings(ByteBuffer.wrap(payload));
 					}
 				}
-				case Http2Frames.PING -> {
-					if ((flags & Http2Frames.ACK) == 0) {
-						send(Http2Frames.PING, Http2Frames.ACK, payload);
+				case Http2FrameTypes.PING -> {
+					if ((flags & Http2Flags.ACK) == 0) {
+						send(Http2FrameTypes.PING, Http2Flags.ACK, payload);
 					}
 				}
-				case Http2Frames.WINDOW_UPDATE -> this.window.update(stream, ByteBuffer.wrap(payload).getInt());
+				case Http2FrameTypes.WINDOW_UPDATE -> this.window.update(stream, ByteBuffer.wrap(payload).getInt());
 				default -> {
 					// Other frame types have no effect on a single stream.
 				}
@@ -177,7 +179,7 @@ final class PeerSocket implements PeerCall {
 	}
 
 	private Metadata metadata(byte[] block, int flags) throws IOException, Http2Exception {
-		if ((flags & Http2Frames.END_HEADERS) == 0) {
+		if ((flags & Http2Flags.END_HEADERS) == 0) {
 			throw new IOException("the headers are too large");
 		}
 		Http2Headers fields = this.headers.decodeHeaders(Http2Frames.STREAM, Unpooled.wrappedBuffer(block));
@@ -210,7 +212,7 @@ final class PeerSocket implements PeerCall {
 				this.window.resize(value);
 			}
 		}
-		send(Http2Frames.SETTINGS, Http2Frames.ACK, new byte[0]);
+		send(Http2FrameTypes.SETTINGS, Http2Flags.ACK, new byte[0]);
 	}
 
 	private void send(int type, int flags, byte[] payload) {
@@ -229,8 +231,8 @@ final class PeerSocket implements PeerCall {
 
 	/** Tells the other member that no message follows. */
 	void endRequests() {
-		this.output.send(Http2Frames.frame(Http2Frames.DATA, Http2Frames.END_STREAM, Http2Frames.STREAM, new byte[0]),
-				false);
+		this.output.send(
+				Http2Frames.frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, Http2Frames.STREAM, new byte[0]), false);
 	}
 
 	/** Sends a ping if nothing was received for a while, and waits for its response. */
@@ -242,7 +244,7 @@ final class PeerSocket implements PeerCall {
 		}
 		if (nowNanos - received > PING_NANOS) {
 			this.pingedNanos = nowNanos;
-			send(Http2Frames.PING, 0, new byte[Long.BYTES]);
+			send(Http2FrameTypes.PING, 0, new byte[Long.BYTES]);
 		}
 		return false;
 	}

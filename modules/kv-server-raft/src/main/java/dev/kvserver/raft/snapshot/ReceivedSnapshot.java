@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider.Snapshot;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class ReceivedSnapshot {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReceivedSnapshot.class);
+
+	private static final Disk DISK = new FileDisk();
 
 	private static final String COMPLETE = "received";
 
@@ -58,16 +62,16 @@ public final class ReceivedSnapshot {
 				SnapshotMark.write(SnapshotMark.path(directory), received);
 			}
 		}
-		FlatDirectories.delete(complete);
-		FlatDirectories.DISK.delete(directory.resolve(MARK));
-		FlatDirectories.delete(directory.resolve(INCOMPLETE));
+		DISK.deleteTree(complete);
+		DISK.delete(directory.resolve(MARK));
+		DISK.deleteTree(directory.resolve(INCOMPLETE));
 	}
 
 	/** Creates an empty directory for a state that is being received. */
 	static Path begin(Path directory) {
 		Path incomplete = directory.resolve(INCOMPLETE);
-		FlatDirectories.delete(incomplete);
-		FlatDirectories.DISK.createDirectories(incomplete);
+		DISK.deleteTree(incomplete);
+		DISK.createDirectories(incomplete);
 		return incomplete;
 	}
 
@@ -76,7 +80,7 @@ public final class ReceivedSnapshot {
 	 */
 	static void abort(Path directory) {
 		try {
-			FlatDirectories.delete(directory.resolve(INCOMPLETE));
+			DISK.deleteTree(directory.resolve(INCOMPLETE));
 		}
 		catch (StorageException ex) {
 			logger.warn("An incomplete snapshot could not be deleted. It is deleted at the next start", ex);
@@ -86,11 +90,11 @@ public final class ReceivedSnapshot {
 	/** Completes a state after all its files are durable. */
 	static void complete(Path directory, SnapshotMeta mark) {
 		Path incomplete = directory.resolve(INCOMPLETE);
-		FlatDirectories.DISK.syncDirectory(incomplete);
-		FlatDirectories.delete(directory.resolve(COMPLETE));
+		DISK.syncDirectory(incomplete);
+		DISK.deleteTree(directory.resolve(COMPLETE));
 		SnapshotMark.write(directory.resolve(MARK), mark);
-		FlatDirectories.DISK.rename(incomplete, directory.resolve(COMPLETE));
-		FlatDirectories.DISK.syncDirectory(directory);
+		DISK.rename(incomplete, directory.resolve(COMPLETE));
+		DISK.syncDirectory(directory);
 	}
 
 }

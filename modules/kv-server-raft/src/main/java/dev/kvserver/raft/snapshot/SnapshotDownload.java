@@ -20,6 +20,7 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -226,7 +227,7 @@ final class SnapshotDownload extends SnapshotCopier implements Runnable {
 	private void begin(Path target, String name) throws IOException {
 		Path path = target.resolve(name).normalize();
 		require(this.file == null && target.equals(path.getParent()));
-		this.file = FlatDirectories.DISK.create(path);
+		this.file = new FileDisk().create(path);
 		this.position = 0;
 		this.checksum = new CRC32C();
 	}

@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,11 @@ final class SnapshotMark {
 	/** Replaces the file atomically and durably. */
 	static void write(Path file, SnapshotMeta mark) {
 		byte[] content = mark.toByteArray();
-		FlatDirectories.DISK.replace(file,
-				ByteBuffer.allocate(Integer.BYTES + content.length).putInt(checksum(content)).put(content).flip());
+		new FileDisk().replace(file,
+				ByteBuffer.allocate(Integer.BYTES + content.length)
+					.putInt(Checksums.crc32c(ByteBuffer.wrap(content), content.length))
+					.put(content)
+					.flip());
 	}
 
 	/** Reads the file; returns {@code null} if it does not exist. */
@@ -41,7 +45,8 @@ final class SnapshotMark {
 		try {
 			byte[] bytes = Files.readAllBytes(file);
 			byte[] content = Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length);
-			if (bytes.length <= Integer.BYTES || ByteBuffer.wrap(bytes).getInt() != checksum(content)) {
+			if (bytes.length <= Integer.BYTES
+					|| ByteBuffer.wrap(bytes).getInt() != Checksums.crc32c(ByteBuffer.wrap(content), content.length)) {
 				throw Damage.ofMember(file + " is damaged: its checksum is wrong");
 			}
 			return SnapshotMeta.parseFrom(content);
@@ -49,12 +54,6 @@ final class SnapshotMark {
 		catch (IOException ex) {
 			throw new StorageException("reading " + file + " failed: " + ex.getMessage(), ex);
 		}
-	}
-
-	private static int checksum(byte[] content) {
-		CRC32C crc = new CRC32C();
-		crc.update(content, 0, content.length);
-		return (int) crc.getValue();
 	}
 
 }

@@ -18,6 +18,8 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.api.Clock;
 import dev.kvserver.raft.peer.SnapshotSink;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.store.storage.Disk;
+import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import org.slf4j.Logger;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotUpload implements Consumer<SnapshotSink> {
 
 	private static final Logger logger = LoggerFactory.getLogger(SnapshotUpload.class);
+
+	private static final Disk DISK = new FileDisk();
 
 	/**
 	 * The time that a member has to open the state and to catch up. It is not extended if
@@ -65,10 +69,10 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		this.directory = directory;
 		this.state = state;
 		this.clock = clock;
-		FlatDirectories.DISK.list(directory)
+		DISK.list(directory)
 			.stream()
 			.filter((path) -> path.getFileName().toString().startsWith(PREFIX))
-			.forEach(FlatDirectories::delete);
+			.forEach(DISK::deleteTree);
 	}
 
 	/**
@@ -112,7 +116,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 		}
 		finally {
 			sent.end(begin, complete);
-			FlatDirectories.delete(files);
+			DISK.deleteTree(files);
 		}
 	}
 
@@ -152,7 +156,7 @@ public final class SnapshotUpload implements Consumer<SnapshotSink> {
 	private static boolean sendFiles(SnapshotMeta mark, Path files, SnapshotSink sink)
 			throws IOException, InterruptedException {
 		boolean taken = sink.send(PartKind.MARK.with(mark.toByteArray()));
-		for (Path file : FlatDirectories.DISK.list(files)) {
+		for (Path file : DISK.list(files)) {
 			taken = taken && sendFile(file, sink);
 		}
 		return taken && sink.send(PartKind.END.with(new byte[0]));

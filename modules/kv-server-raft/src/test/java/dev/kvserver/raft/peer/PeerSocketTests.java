@@ -23,6 +23,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,9 +145,9 @@ class PeerSocketTests {
 			connect(server.getLocalPort(), received);
 			try (Socket proxy = server.accept()) {
 				proxy.getOutputStream()
-					.write(Http2Frames.frame(Http2Frames.SETTINGS, 0, Http2Frames.CONNECTION, new byte[0]));
+					.write(Http2Frames.frame(Http2FrameTypes.SETTINGS, 0, Http2Frames.CONNECTION, new byte[0]));
 				proxy.getOutputStream()
-					.write(Http2Frames.frame(Http2Frames.HEADERS, Http2Frames.END_HEADERS, Http2Frames.STREAM,
+					.write(Http2Frames.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, Http2Frames.STREAM,
 							notFound));
 				assertThat(received.end.get().getCause()).hasMessage("the response has the HTTP status 404");
 				assertThat(received.accepted).isNotDone();

@@ -230,15 +230,12 @@ public final class ClientPort implements AutoCloseable {
 
 	/** Opens the port. If this fails, everything is closed again. */
 	public void open() {
-		boolean opened = false;
 		try {
 			start();
-			opened = true;
 		}
-		finally {
-			if (!opened) {
-				close();
-			}
+		catch (Throwable ex) {
+			close();
+			throw ex;
 		}
 	}
 

@@ -2,8 +2,8 @@ package dev.kvserver.server.internal.replication.log;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
+import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.Damage;
 
 /**
@@ -56,7 +56,7 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 			.putLong(this.term)
 			.putLong(this.sizeBytes)
 			.putInt(this.previousChain);
-		sector.putInt(check(sector));
+		sector.putInt(Checksums.crc32c(sector, CHECK_AT));
 		return sector.rewind();
 	}
 
@@ -72,7 +72,7 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 		}
 		Segment segment = new Segment(sector.getLong(8), sector.getLong(16), sector.getLong(24), sector.getLong(32),
 				sector.getInt(40));
-		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == check(sector)
+		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == Checksums.crc32c(sector, CHECK_AT)
 				&& FrameWriter.isBlank(sector, HEAD, Frame.SECTOR - HEAD);
 		if (!intact) {
 			throw Damage.ofServer("%s is damaged at offset 0: its header is not valid".formatted(path));
@@ -82,12 +82,6 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 				.formatted(path, segment.number, segment.firstIndex));
 		}
 		return segment;
-	}
-
-	private static int check(ByteBuffer sector) {
-		CRC32C crc = new CRC32C();
-		crc.update(sector.slice(0, CHECK_AT));
-		return (int) crc.getValue();
 	}
 
 }

@@ -38,18 +38,14 @@ final class SegmentReader implements AutoCloseable {
 
 	static SegmentReader open(Disk disk, Path path) {
 		DiskFile file = disk.open(path);
-		boolean opened = false;
 		try {
 			ByteBuffer sector = ByteBuffer.allocate(Frame.SECTOR);
 			file.read(sector, 0);
-			SegmentReader reader = new SegmentReader(path, Segment.of(sector.flip(), path), file);
-			opened = true;
-			return reader;
+			return new SegmentReader(path, Segment.of(sector.flip(), path), file);
 		}
-		finally {
-			if (!opened) {
-				file.close();
-			}
+		catch (Throwable ex) {
+			file.close();
+			throw ex;
 		}
 	}
 

@@ -1,9 +1,9 @@
 package dev.kvserver.server.internal.service.rpc;
 
-import java.util.Iterator;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
+import com.google.common.collect.Iterables;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.grpc.Metadata;
@@ -68,8 +68,7 @@ record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName
 
 	private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
 		Iterable<String> values = headers.getAll(key);
-		Iterator<String> iterator = (values != null) ? values.iterator() : null;
-		return (iterator != null && iterator.hasNext()) ? iterator.next() : null;
+		return (values != null) ? Iterables.getFirst(values, null) : null;
 	}
 
 }

@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.rpc;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,9 +62,7 @@ public final class RequestText {
 		for (int i = 0; i < Math.min(bytes.size(), QUOTED_BYTES_MAX); i++) {
 			int octet = bytes.byteAt(i) & 0xff;
 			if (octet < ' ' || octet > '~' || octet == '"' || octet == '\\') {
-				quoted.append("\\x")
-					.append(Character.forDigit(octet >> 4, 16))
-					.append(Character.forDigit(octet & 15, 16));
+				quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) octet));
 			}
 			else {
 				quoted.append((char) octet);

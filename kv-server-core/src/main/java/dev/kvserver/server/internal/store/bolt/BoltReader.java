@@ -48,16 +48,12 @@ public final class BoltReader implements AutoCloseable {
 	 */
 	public static BoltReader open(Path path, long sizeBytes) {
 		BoltFile file = BoltFile.open(path, sizeBytes);
-		boolean opened = false;
 		try {
-			BoltReader reader = new BoltReader(file);
-			opened = true;
-			return reader;
+			return new BoltReader(file);
 		}
-		finally {
-			if (!opened) {
-				file.close();
-			}
+		catch (Throwable ex) {
+			file.close();
+			throw ex;
 		}
 	}
 

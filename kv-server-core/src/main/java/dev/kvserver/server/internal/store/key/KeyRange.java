@@ -5,6 +5,8 @@ import java.util.Arrays;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.extension.KvKeyRange;
+
 /**
  * A half-open range of keys {@code [start, end)} in unsigned byte order. Created from the
  * fields {@code key} and {@code range_end} of a request: without {@code range_end} it is
@@ -65,16 +67,8 @@ public final class KeyRange {
 
 	/** Creates the range of the keys with a prefix; of all keys if it is empty. */
 	public static KeyRange prefix(byte[] prefix) {
-		int length = prefix.length;
-		while (length > 0 && prefix[length - 1] == (byte) 0xff) {
-			length--;
-		}
-		if (length == 0) {
-			return between(prefix, null);
-		}
-		byte[] end = Arrays.copyOf(prefix, length);
-		end[length - 1]++;
-		return between(prefix, end);
+		KvKeyRange range = KvKeyRange.ofPrefix(Bytes.wrap(prefix));
+		return of(range.key(), range.rangeEnd());
 	}
 
 	public static KeyRange all() {

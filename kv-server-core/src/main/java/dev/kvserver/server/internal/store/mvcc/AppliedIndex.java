@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.store.mvcc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
+import com.google.common.primitives.Longs;
+
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.WriteBatch;
@@ -48,12 +50,8 @@ public final class AppliedIndex {
 	 * of the entries.
 	 */
 	public static void put(WriteBatch batch, long index, long term) {
-		batch.put(Bucket.META, MetaKeys.CONSISTENT_INDEX, bytes(index));
-		batch.put(Bucket.META, MetaKeys.TERM, bytes(term));
-	}
-
-	private static byte[] bytes(long value) {
-		return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+		batch.put(Bucket.META, MetaKeys.CONSISTENT_INDEX, Longs.toByteArray(index));
+		batch.put(Bucket.META, MetaKeys.TERM, Longs.toByteArray(term));
 	}
 
 	private static long number(Storage storage, byte[] key) {

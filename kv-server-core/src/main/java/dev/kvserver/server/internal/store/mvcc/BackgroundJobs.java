@@ -1,9 +1,8 @@
 package dev.kvserver.server.internal.store.mvcc;
 
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 import org.slf4j.Logger;
@@ -20,8 +19,8 @@ final class BackgroundJobs implements AutoCloseable {
 
 	private final Executor executor;
 
-	/** The jobs that are running; also the lock of this class. */
-	private final Set<Job> running = new HashSet<>();
+	/** Each running job holds a permit. */
+	private final Semaphore running = new Semaphore(Integer.MAX_VALUE);
 
 	private volatile boolean closed;
 
@@ -46,31 +45,20 @@ final class BackgroundJobs implements AutoCloseable {
 	}
 
 	private void run(Job job, Runnable whenNotRun) {
-		if (!begin(job)) {
-			whenNotRun.run();
-			return;
-		}
+		this.running.acquireUninterruptibly();
 		try {
-			job.run(() -> this.closed);
+			if (this.closed) {
+				whenNotRun.run();
+			}
+			else {
+				job.run(() -> this.closed);
+			}
 		}
 		catch (RuntimeException ex) {
 			logger.error("A background job of the store has failed", ex);
 		}
 		finally {
-			end(job);
-		}
-	}
-
-	private boolean begin(Job job) {
-		synchronized (this.running) {
-			return !this.closed && this.running.add(job);
-		}
-	}
-
-	private void end(Job job) {
-		synchronized (this.running) {
-			this.running.remove(job);
-			this.running.notifyAll();
+			this.running.release();
 		}
 	}
 
@@ -78,20 +66,8 @@ final class BackgroundJobs implements AutoCloseable {
 	@Override
 	public void close() {
 		this.closed = true;
-		boolean interrupted = false;
-		synchronized (this.running) {
-			while (!this.running.isEmpty()) {
-				try {
-					this.running.wait();
-				}
-				catch (InterruptedException ex) {
-					interrupted = true;
-				}
-			}
-		}
-		if (interrupted) {
-			Thread.currentThread().interrupt();
-		}
+		this.running.acquireUninterruptibly(Integer.MAX_VALUE);
+		this.running.release(Integer.MAX_VALUE);
 	}
 
 	/** A job that may take long. */

@@ -7,6 +7,8 @@ import java.util.zip.CRC32C;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.server.internal.store.storage.Checksums;
+
 /**
  * The header of a checkpoint of the index. All numbers are big-endian.
  * <p>
@@ -31,7 +33,7 @@ record CheckpointHeader(long revision, long compactRevision, long keys, long blo
 		ByteBuffer bytes = ByteBuffer.allocate(BYTES);
 		bytes.put(MAGIC).putLong(this.revision).putLong(this.compactRevision).putLong(this.keys).putLong(this.blocks);
 		bytes.putInt(this.lastChange);
-		return bytes.putInt(checksum(bytes)).flip();
+		return bytes.putInt(Checksums.crc32c(bytes, BYTES - Integer.BYTES)).flip();
 	}
 
 	/** Decodes a header; returns {@code null} if it is damaged or has another format. */
@@ -39,16 +41,9 @@ record CheckpointHeader(long revision, long compactRevision, long keys, long blo
 		byte[] magic = new byte[MAGIC.length];
 		bytes.get(0, magic);
 		boolean intact = Arrays.equals(magic, MAGIC)
-				&& bytes.getInt(BYTES - Integer.BYTES) == checksum(bytes.position(BYTES - Integer.BYTES));
+				&& bytes.getInt(BYTES - Integer.BYTES) == Checksums.crc32c(bytes, BYTES - Integer.BYTES);
 		return intact ? new CheckpointHeader(bytes.getLong(8), bytes.getLong(16), bytes.getLong(24), bytes.getLong(32),
 				bytes.getInt(40)) : null;
-	}
-
-	/** The checksum of everything before the position. */
-	private static int checksum(ByteBuffer bytes) {
-		CRC32C crc = new CRC32C();
-		crc.update(bytes.duplicate().flip());
-		return (int) crc.getValue();
 	}
 
 	/** The checksum of a stored change. */

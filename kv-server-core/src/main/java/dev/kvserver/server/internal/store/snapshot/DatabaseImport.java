@@ -167,7 +167,6 @@ public final class DatabaseImport implements AutoCloseable {
 		long size = Files.size(path);
 		boolean hasDigest = size % SECTOR_BYTES == DIGEST_BYTES;
 		BoltReader reader = BoltReader.open(path, hasDigest ? size - DIGEST_BYTES : size);
-		boolean opened = false;
 		try {
 			if (hasDigest) {
 				checkDigest(path, size - DIGEST_BYTES);
@@ -181,13 +180,11 @@ public final class DatabaseImport implements AutoCloseable {
 			else if (!hasDigest) {
 				logger.warn("There is no log of etcd at {}. If etcd was killed, its last writes are missing", log);
 			}
-			opened = true;
 			return result;
 		}
-		finally {
-			if (!opened) {
-				reader.close();
-			}
+		catch (Throwable ex) {
+			reader.close();
+			throw ex;
 		}
 	}
 

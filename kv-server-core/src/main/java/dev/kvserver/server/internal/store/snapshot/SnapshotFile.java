@@ -61,16 +61,12 @@ public final class SnapshotFile implements AutoCloseable {
 	 * Opens the file for a state that is pinned already. Closing the file releases it.
 	 */
 	public static SnapshotFile open(Storage.Pinned pin, SnapshotMember member, BooleanSupplier stopped) {
-		boolean opened = false;
 		try {
-			SnapshotFile file = new SnapshotFile(pin, member, stopped);
-			opened = true;
-			return file;
+			return new SnapshotFile(pin, member, stopped);
 		}
-		finally {
-			if (!opened) {
-				pin.close();
-			}
+		catch (Throwable ex) {
+			pin.close();
+			throw ex;
 		}
 	}
 

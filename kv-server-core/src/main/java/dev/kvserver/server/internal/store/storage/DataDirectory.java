@@ -93,19 +93,15 @@ public final class DataDirectory implements AutoCloseable {
 		Path absolute = directory.toAbsolutePath().normalize();
 		Path logDirectory = DataLayout.of(absolute, walDirectory).log();
 		Disk.Lock lock = lock(disk, absolute, logDirectory);
-		boolean opened = false;
 		try {
 			if (restoring) {
 				beginRestore(disk, absolute, logDirectory);
 			}
-			DataDirectory result = new DataDirectory(disk, absolute, logDirectory, lock, computed, restoring);
-			opened = true;
-			return result;
+			return new DataDirectory(disk, absolute, logDirectory, lock, computed, restoring);
 		}
-		finally {
-			if (!opened) {
-				lock.close();
-			}
+		catch (Throwable ex) {
+			lock.close();
+			throw ex;
 		}
 	}
 
@@ -189,12 +185,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private static void deleteFiles(Disk disk, Path directory) {
 		disk.createDirectories(directory);
-		List<Path> files = disk.list(directory);
-		for (int i = 0; i < files.size(); i++) {
-			if (!DataFile.outlivesData(files.get(i))) {
-				disk.delete(files.get(i));
-			}
-		}
+		disk.list(directory).stream().filter((file) -> !DataFile.outlivesData(file)).forEach(disk::delete);
 	}
 
 	/**
@@ -220,8 +211,7 @@ public final class DataDirectory implements AutoCloseable {
 	}
 
 	private static void requireEmpty(Path directory, List<Path> present, Path logDirectory) {
-		for (int i = 0; i < present.size(); i++) {
-			Path file = present.get(i);
+		for (Path file : present) {
 			if (!DataFile.outlivesData(file) && !file.equals(logDirectory)) {
 				throw new RestoreException(
 						"The directory %s is not empty: it contains %s. Data can only be restored into an empty "

@@ -35,12 +35,7 @@ public final class FreeSpace {
 	 * @return {@code false} if one of them has less
 	 */
 	public boolean has(long bytes) {
-		for (int i = 0; i < this.directories.size(); i++) {
-			if (this.disk.usableBytes(this.directories.get(i)) < bytes) {
-				return false;
-			}
-		}
-		return true;
+		return this.directories.stream().allMatch((directory) -> this.disk.usableBytes(directory) >= bytes);
 	}
 
 	/**

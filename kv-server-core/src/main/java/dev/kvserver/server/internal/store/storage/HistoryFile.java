@@ -3,7 +3,6 @@ package dev.kvserver.server.internal.store.storage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.zip.CRC32C;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +54,12 @@ public final class HistoryFile implements AutoCloseable {
 		}
 		ByteBuffer in = disk.read(path);
 		int checked = HEAD_BYTES - Integer.BYTES;
-		if (in.limit() < HEAD_BYTES || in.getInt(checked) != checksum(in.slice(0, checked))) {
+		if (in.limit() < HEAD_BYTES || in.getInt(checked) != Checksums.crc32c(in, checked)) {
 			return Content.NONE;
 		}
 		ByteBuffer state = in.slice(HEAD_BYTES, in.limit() - HEAD_BYTES);
 		try {
-			return (in.getInt(checked - Integer.BYTES) != checksum(state.duplicate())) ? Content.NONE
+			return (in.getInt(checked - Integer.BYTES) != Checksums.crc32c(state, state.limit())) ? Content.NONE
 					: new Content(new EpochPosition(EpochState.parseFrom(state), in.getLong(), in.getLong()),
 							Instant.ofEpochMilli(in.getLong()));
 		}
@@ -87,7 +86,7 @@ public final class HistoryFile implements AutoCloseable {
 		}
 		close();
 		byte[] state = position.state().toByteArray();
-		this.stateChecksum = checksum(ByteBuffer.wrap(state));
+		this.stateChecksum = Checksums.crc32c(ByteBuffer.wrap(state), state.length);
 		this.disk.replace(this.path, head(state.length).put(state).flip());
 		this.file = this.disk.open(this.path);
 	}
@@ -98,13 +97,7 @@ public final class HistoryFile implements AutoCloseable {
 			.putLong(this.content.position.otherWrites())
 			.putLong(this.content.written.toEpochMilli())
 			.putInt(this.stateChecksum);
-		return out.putInt(checksum(out.slice(0, out.position())));
-	}
-
-	private static int checksum(ByteBuffer bytes) {
-		CRC32C crc = new CRC32C();
-		crc.update(bytes);
-		return (int) crc.getValue();
+		return out.putInt(Checksums.crc32c(out, out.position()));
 	}
 
 	@Override

@@ -9,6 +9,8 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The state of all buckets at one time. The previous value of each key that changes later
  * is kept, except for keys after the last one, which did not exist. So a pin never needs
@@ -44,11 +46,7 @@ final class MemoryPin implements Storage.Pinned {
 	}
 
 	private PinnedBucket of(Bucket bucket) {
-		PinnedBucket pinned = this.buckets.get(bucket);
-		if (pinned == null) {
-			throw new IllegalArgumentException("bucket: " + bucket);
-		}
-		return pinned;
+		return requireNonNull(this.buckets.get(bucket));
 	}
 
 	@Override

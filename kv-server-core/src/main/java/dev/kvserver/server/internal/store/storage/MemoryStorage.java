@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.support.memory.Holding;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * A store on the heap, without durability.
  * <p>
@@ -166,11 +168,7 @@ public final class MemoryStorage implements Storage {
 	}
 
 	private ConcurrentNavigableMap<byte[], byte[]> bucket(Bucket bucket) {
-		ConcurrentNavigableMap<byte[], byte[]> map = this.buckets.get(bucket);
-		if (map == null) {
-			throw new IllegalArgumentException("bucket: " + bucket);
-		}
-		return map;
+		return requireNonNull(this.buckets.get(bucket));
 	}
 
 }

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 import dev.kvserver.server.failure.StorageException;
 
@@ -120,9 +119,7 @@ final class MetaFile {
 	}
 
 	private static String checkLine(String lines) {
-		CRC32C crc = new CRC32C();
-		crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
-		return "crc32c %08x\n".formatted(crc.getValue());
+		return "crc32c %08x\n".formatted(Checksums.crc32c(StandardCharsets.ISO_8859_1.encode(lines), lines.length()));
 	}
 
 	private static String hex(long id) {

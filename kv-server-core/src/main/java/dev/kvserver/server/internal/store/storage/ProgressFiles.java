@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
@@ -107,7 +106,8 @@ public final class ProgressFiles implements AutoCloseable {
 	private static Copy read(Disk disk, Path path) {
 		ByteBuffer in = ByteBuffer.allocate(BYTES);
 		try (DiskFile file = disk.open(path)) {
-			if (file.size() != BYTES || file.read(in, 0) != BYTES || in.getInt(CHECKED_BYTES) != checksum(in)) {
+			if (file.size() != BYTES || file.read(in, 0) != BYTES
+					|| in.getInt(CHECKED_BYTES) != Checksums.crc32c(in, CHECKED_BYTES)) {
 				throw Damage.ofMember(path + " is damaged: its checksum is wrong");
 			}
 		}
@@ -115,10 +115,6 @@ public final class ProgressFiles implements AutoCloseable {
 		return new Copy(new MemberIdentity(in.getLong(), in.getLong()),
 				new MemberProgress(in.getLong(), new LogIdentity(in.getLong(), in.getLong(), in.getLong() != 0),
 						in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
-	}
-
-	private ByteBuffer encode(MemberProgress progress) {
-		return encode(this.identity, progress);
 	}
 
 	static ByteBuffer encode(MemberIdentity identity, MemberProgress progress) {
@@ -135,20 +131,14 @@ public final class ProgressFiles implements AutoCloseable {
 			.putLong(progress.lastIndex())
 			.putLong(progress.lastTerm())
 			.putLong(progress.committedIndex());
-		return out.putInt(checksum(out)).flip();
-	}
-
-	private static int checksum(ByteBuffer content) {
-		CRC32C crc = new CRC32C();
-		crc.update(content.slice(0, CHECKED_BYTES));
-		return (int) crc.getValue();
+		return out.putInt(Checksums.crc32c(out, CHECKED_BYTES)).flip();
 	}
 
 	/** Creates the copies that are missing. */
 	public void create(MemberProgress progress) {
 		this.paths.stream()
 			.filter((path) -> !Files.exists(path))
-			.forEach((path) -> DISK.replace(path, encode(progress)));
+			.forEach((path) -> DISK.replace(path, encode(this.identity, progress)));
 	}
 
 	/**
@@ -165,7 +155,7 @@ public final class ProgressFiles implements AutoCloseable {
 
 	/** Overwrites the copies. Has no effect after {@link #close()}. */
 	public void write(MemberProgress progress) {
-		ByteBuffer content = encode(progress);
+		ByteBuffer content = encode(this.identity, progress);
 		for (DiskFile file : this.files) {
 			file.write(content.rewind(), 0);
 		}

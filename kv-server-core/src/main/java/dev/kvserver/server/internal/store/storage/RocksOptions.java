@@ -21,22 +21,6 @@ public record RocksOptions(long writeBufferBytes, long blockCacheBytes, int open
 	public static final RocksOptions DEFAULTS = new RocksOptions(16L << 20, 64L << 20, FILES_MAX, 2);
 
 	/**
-	 * Validates the options.
-	 */
-	public RocksOptions {
-		requireAtLeast("writeBufferBytes", writeBufferBytes, 64 << 10);
-		requireAtLeast("blockCacheBytes", blockCacheBytes, 0);
-		requireAtLeast("openFilesMax", openFilesMax, 32);
-		requireAtLeast("backgroundJobsMax", backgroundJobsMax, 1);
-	}
-
-	private static void requireAtLeast(String name, long value, long min) {
-		if (value < min) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: >= " + min + ")");
-		}
-	}
-
-	/**
 	 * Returns the same options with another block cache.
 	 * @param bytes its size, 0 or more
 	 * @return the options

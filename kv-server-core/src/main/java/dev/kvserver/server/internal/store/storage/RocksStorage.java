@@ -1,8 +1,6 @@
 package dev.kvserver.server.internal.store.storage;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +16,10 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
-import dev.kvserver.api.Clock;
-
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
+import dev.kvserver.api.Clock;
 import dev.kvserver.server.failure.StorageException;
 
 /**
@@ -73,9 +70,9 @@ public final class RocksStorage implements Storage {
 	/** Read-locked by calls, write-locked by {@link #close()}. */
 	private final StampedLock closeLock = new StampedLock();
 
-	private final Set<RocksScan> scans = Collections.newSetFromMap(new ConcurrentHashMap<>());
+	private final Set<RocksScan> scans = ConcurrentHashMap.newKeySet();
 
-	private final Set<RocksPin> pins = Collections.newSetFromMap(new ConcurrentHashMap<>());
+	private final Set<RocksPin> pins = ConcurrentHashMap.newKeySet();
 
 	/** Tracked to be freed on close, since a failed engine does not clear its batch. */
 	private final Set<org.rocksdb.WriteBatch> nativeBatches = ConcurrentHashMap.newKeySet();
@@ -460,10 +457,7 @@ public final class RocksStorage implements Storage {
 				return;
 			}
 			this.closed = true;
-			List<RocksScan> open = new ArrayList<>(this.scans);
-			for (int i = 0; i < open.size(); i++) {
-				open.get(i).free();
-			}
+			this.scans.forEach(RocksScan::free);
 			this.scans.clear();
 			this.pins.forEach(RocksPin::free);
 			this.pins.clear();

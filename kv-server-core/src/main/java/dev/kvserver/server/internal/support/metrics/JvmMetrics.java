@@ -194,8 +194,7 @@ final class JvmMetrics {
 	}
 
 	private static String property(String name) {
-		String value = System.getProperty(name);
-		return (value != null) ? value : "unknown";
+		return System.getProperty(name, "unknown");
 	}
 
 }

@@ -58,7 +58,11 @@ public enum TextFormat {
 		if (counted && name.endsWith(TOTAL)) {
 			name = name.substring(0, name.length() - TOTAL.length());
 		}
-		text.append("# HELP ").append(name).append(' ').append(help(family.help())).append('\n');
+		text.append("# HELP ")
+			.append(name)
+			.append(' ')
+			.append(escape(family.help(), this == OPEN_METRICS))
+			.append('\n');
 		text.append("# TYPE ").append(name).append(' ').append(family.type().text()).append('\n');
 		for (Sample sample : family.samples()) {
 			text.append(name).append(counted ? TOTAL : sample.suffix());
@@ -67,32 +71,19 @@ public enum TextFormat {
 		}
 	}
 
-	private String help(String help) {
-		String escaped = help.replace("\\", "\\\\").replace("\n", "\\n");
-		return (this == OPEN_METRICS) ? escaped.replace("\"", "\\\"") : escaped;
-	}
-
 	private static void labels(List<String> labels, StringBuilder text) {
 		for (int i = 0; i < labels.size(); i += 2) {
 			text.append((i == 0) ? '{' : ',').append(labels.get(i)).append("=\"");
-			escape(labels.get(i + 1), text);
-			text.append('"');
+			text.append(escape(labels.get(i + 1), true)).append('"');
 		}
 		if (!labels.isEmpty()) {
 			text.append('}');
 		}
 	}
 
-	private static void escape(String value, StringBuilder text) {
-		for (int i = 0; i < value.length(); i++) {
-			char c = value.charAt(i);
-			switch (c) {
-				case '\\' -> text.append("\\\\");
-				case '"' -> text.append("\\\"");
-				case '\n' -> text.append("\\n");
-				default -> text.append(c);
-			}
-		}
+	private static String escape(String text, boolean quotes) {
+		String escaped = text.replace("\\", "\\\\").replace("\n", "\\n");
+		return quotes ? escaped.replace("\"", "\\\"") : escaped;
 	}
 
 }

@@ -8,6 +8,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
+import com.google.common.primitives.Bytes;
+
 /**
  * Encodes ASN.1 values in DER: a tag, the length and the content. It supports the types
  * that keys and certificates consist of, up to 65,535 bytes.
@@ -45,11 +47,11 @@ public final class Der {
 	}
 
 	public static byte[] sequence(byte[]... values) {
-		return value(SEQUENCE, join(values));
+		return value(SEQUENCE, Bytes.concat(values));
 	}
 
 	public static byte[] set(byte[]... values) {
-		return value(SET, join(values));
+		return value(SET, Bytes.concat(values));
 	}
 
 	public static byte[] integer(BigInteger number) {
@@ -76,7 +78,7 @@ public final class Der {
 
 	/** Encodes a bit string without unused bits. */
 	public static byte[] bits(byte[] content) {
-		return value(BIT_STRING, join(new byte[1], content));
+		return value(BIT_STRING, Bytes.concat(new byte[1], content));
 	}
 
 	/**
@@ -112,14 +114,6 @@ public final class Der {
 		}
 		bytes.write(length);
 		bytes.writeBytes(content);
-		return bytes.toByteArray();
-	}
-
-	private static byte[] join(byte[]... values) {
-		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-		for (byte[] value : values) {
-			bytes.writeBytes(value);
-		}
 		return bytes.toByteArray();
 	}
 

@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.transport.http2;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,31 +114,31 @@ final class FrameReader {
 		int flags = in[head + 4];
 		int id = Frames.readInt(in, head + 5) & Integer.MAX_VALUE;
 		int at = head + Frames.HEAD_BYTES;
-		if (this.blockStream != 0 && (type != Frames.CONTINUATION || id != this.blockStream)) {
+		if (this.blockStream != 0 && (type != Http2FrameTypes.CONTINUATION || id != this.blockStream)) {
 			throw ConnectionError.protocol("expected CONTINUATION");
 		}
-		if (!this.settingsSeen && type != Frames.SETTINGS) {
+		if (!this.settingsSeen && type != Http2FrameTypes.SETTINGS) {
 			throw ConnectionError.protocol("expected SETTINGS as the first frame");
 		}
 		switch (type) {
-			case Frames.DATA -> data(in, at, length, flags, id);
-			case Frames.HEADERS -> headers(in, at, length, flags, id);
-			case Frames.WINDOW_UPDATE -> windowUpdate(in, at, length, id);
-			case Frames.RST_STREAM -> {
+			case Http2FrameTypes.DATA -> data(in, at, length, flags, id);
+			case Http2FrameTypes.HEADERS -> headers(in, at, length, flags, id);
+			case Http2FrameTypes.WINDOW_UPDATE -> windowUpdate(in, at, length, id);
+			case Http2FrameTypes.RST_STREAM -> {
 				requireStream(id);
 				requireLength(length, Integer.BYTES);
 				this.connection.streams().resetByClient(id);
 			}
-			case Frames.SETTINGS -> settings(in, at, length, flags, id);
-			case Frames.PING -> {
+			case Http2FrameTypes.SETTINGS -> settings(in, at, length, flags, id);
+			case Http2FrameTypes.PING -> {
 				requireConnection(id);
 				requireLength(length, Long.BYTES);
-				this.connection.ping(in, at, (flags & Frames.ACK) != 0);
+				this.connection.ping(in, at, (flags & Http2Flags.ACK) != 0);
 			}
-			case Frames.CONTINUATION -> continuation(in, at, length, flags);
-			case Frames.PRIORITY -> priority(in, at, length, id);
-			case Frames.PUSH_PROMISE -> throw ConnectionError.protocol("unexpected PUSH_PROMISE");
-			case Frames.GOAWAY -> requireConnection(id);
+			case Http2FrameTypes.CONTINUATION -> continuation(in, at, length, flags);
+			case Http2FrameTypes.PRIORITY -> priority(in, at, length, id);
+			case Http2FrameTypes.PUSH_PROMISE -> throw ConnectionError.protocol("unexpected PUSH_PROMISE");
+			case Http2FrameTypes.GO_AWAY -> requireConnection(id);
 			default -> this.connection.guard().useless();
 		}
 	}
@@ -145,11 +147,11 @@ final class FrameReader {
 		requireStream(id);
 		int from = at;
 		int to = at + length;
-		if ((flags & Frames.PADDED) != 0) {
+		if ((flags & Http2Flags.PADDED) != 0) {
 			to -= padding(in, at, length);
 			from++;
 		}
-		this.connection.streams().data(id, in, from, to, length, (flags & Frames.END_STREAM) != 0);
+		this.connection.streams().data(id, in, from, to, length, (flags & Http2Flags.END_STREAM) != 0);
 	}
 
 	/** The length of the padding, which is the first byte of the payload. */
@@ -165,19 +167,19 @@ final class FrameReader {
 		requireStream(id);
 		int from = at;
 		int to = at + length;
-		if ((flags & Frames.PADDED) != 0) {
+		if ((flags & Http2Flags.PADDED) != 0) {
 			to -= padding(in, at, length);
 			from++;
 		}
-		if ((flags & Frames.WITH_PRIORITY) != 0) {
+		if ((flags & Http2Flags.PRIORITY) != 0) {
 			if (to - from < 5) {
 				throw new ConnectionError(Http2Error.FRAME_SIZE_ERROR, "frame too short for its priority");
 			}
 			requireOther(in, from, id);
 			from += 5;
 		}
-		boolean end = (flags & Frames.END_STREAM) != 0;
-		if ((flags & Frames.END_HEADERS) != 0) {
+		boolean end = (flags & Http2Flags.END_STREAM) != 0;
+		if ((flags & Http2Flags.END_HEADERS) != 0) {
 			block(in, from, to, id, end);
 			return;
 		}
@@ -203,7 +205,7 @@ final class FrameReader {
 		System.arraycopy(in, at, all, this.blockLength, length);
 		this.block = all;
 		this.blockLength = total;
-		if ((flags & Frames.END_HEADERS) != 0) {
+		if ((flags & Http2Flags.END_HEADERS) != 0) {
 			int id = this.blockStream;
 			this.block = null;
 			this.blockStream = 0;
@@ -234,7 +236,7 @@ final class FrameReader {
 
 	private void settings(byte[] in, int at, int length, int flags, int id) {
 		requireConnection(id);
-		boolean ack = (flags & Frames.ACK) != 0;
+		boolean ack = (flags & Http2Flags.ACK) != 0;
 		if (length % 6 != 0 || (ack && length > 0)) {
 			throw new ConnectionError(Http2Error.FRAME_SIZE_ERROR, "invalid length of SETTINGS");
 		}
@@ -252,7 +254,7 @@ final class FrameReader {
 		// Only the last value has an effect, and each change visits all streams.
 		this.connection.streams().setWindow(window);
 		this.settingsSeen = true;
-		this.connection.output().frame(Frames.SETTINGS, Frames.ACK, 0, 0);
+		this.connection.output().frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, 0);
 		this.connection.guard().useless();
 	}
 

@@ -1,37 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
-/** Frame types, flags and sizes of HTTP/2 (RFC 9113). */
+/** Sizes and integers in the frames of HTTP/2 (RFC 9113). */
 final class Frames {
-
-	static final int DATA = 0;
-
-	static final int HEADERS = 1;
-
-	static final int PRIORITY = 2;
-
-	static final int RST_STREAM = 3;
-
-	static final int SETTINGS = 4;
-
-	static final int PUSH_PROMISE = 5;
-
-	static final int PING = 6;
-
-	static final int GOAWAY = 7;
-
-	static final int WINDOW_UPDATE = 8;
-
-	static final int CONTINUATION = 9;
-
-	static final int ACK = 1;
-
-	static final int END_STREAM = 1;
-
-	static final int END_HEADERS = 4;
-
-	static final int PADDED = 8;
-
-	static final int WITH_PRIORITY = 0x20;
 
 	/** The size of a frame header. */
 	static final int HEAD_BYTES = 9;

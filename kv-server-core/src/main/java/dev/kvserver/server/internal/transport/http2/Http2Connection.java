@@ -16,6 +16,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -222,7 +224,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private void writeSettings() {
 		int count = (this.limits.streamsMax() > 0) ? 3 : 2;
-		int at = output().frame(Frames.SETTINGS, 0, 0, 6 * count);
+		int at = output().frame(Http2FrameTypes.SETTINGS, 0, 0, 6 * count);
 		writeSetting(at, 4, Frames.FIRST_WINDOW);
 		writeSetting(at + 6, 6, this.limits.headerBytesMax());
 		if (count == 3) {
@@ -232,7 +234,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	/** Changes the initial flow-control window of streams. */
 	void writeStreamWindow(int bytes) {
-		writeSetting(output().frame(Frames.SETTINGS, 0, 0, 6), 4, bytes);
+		writeSetting(output().frame(Http2FrameTypes.SETTINGS, 0, 0, 6), 4, bytes);
 	}
 
 	private void writeSetting(int at, int name, int value) {
@@ -411,7 +413,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			}
 			return;
 		}
-		int at = output().frame(Frames.PING, Frames.ACK, 0, Long.BYTES);
+		int at = output().frame(Http2FrameTypes.PING, Http2Flags.ACK, 0, Long.BYTES);
 		System.arraycopy(in, from, output().buffer(), at, Long.BYTES);
 		if (this.pings.isTooMany(this.turnNanos, this.streams.count() > 0)) {
 			fail(new ConnectionError(Http2Error.ENHANCE_YOUR_CALM, "too_many_pings"));
@@ -419,7 +421,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	}
 
 	void writePing(long data) {
-		int at = output().frame(Frames.PING, 0, 0, Long.BYTES);
+		int at = output().frame(Http2FrameTypes.PING, 0, 0, Long.BYTES);
 		Frames.writeInt(output().buffer(), at, (int) (data >>> 32));
 		Frames.writeInt(output().buffer(), at + 4, (int) data);
 	}
@@ -461,7 +463,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private void goAway(int lastId, Http2Error error, String text) {
 		byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-		int at = output().frame(Frames.GOAWAY, 0, 0, 8 + bytes.length);
+		int at = output().frame(Http2FrameTypes.GO_AWAY, 0, 0, 8 + bytes.length);
 		byte[] target = output().buffer();
 		Frames.writeInt(target, at, lastId);
 		Frames.writeInt(target, at + 4, error.code());

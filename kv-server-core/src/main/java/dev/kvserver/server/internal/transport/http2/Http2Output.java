@@ -5,6 +5,8 @@ import java.util.Arrays;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,17 +147,17 @@ final class Http2Output {
 	/** Sends the fields that were added since {@link #beginHeaders()}. */
 	void headers(int id, boolean end) {
 		this.connection.pings().clear();
-		int type = Frames.HEADERS;
-		int flags = end ? Frames.END_STREAM : 0;
+		int type = Http2FrameTypes.HEADERS;
+		int flags = end ? Http2Flags.END_STREAM : 0;
 		int total = this.fields.length();
 		int from = 0;
 		do {
 			int bytes = Math.min(total - from, Frames.PAYLOAD_BYTES_MAX);
 			boolean complete = from + bytes == total;
-			int at = frame(type, complete ? flags | Frames.END_HEADERS : flags, id, bytes);
+			int at = frame(type, complete ? flags | Http2Flags.END_HEADERS : flags, id, bytes);
 			System.arraycopy(this.fields.block(), from, buffer(), at, bytes);
 			from += bytes;
-			type = Frames.CONTINUATION;
+			type = Http2FrameTypes.CONTINUATION;
 			flags = 0;
 		}
 		while (from < total);
@@ -171,7 +173,7 @@ final class Http2Output {
 	}
 
 	private int data(Http2Stream stream, int bytes) {
-		int at = frame(Frames.DATA, 0, stream.id(), bytes);
+		int at = frame(Http2FrameTypes.DATA, 0, stream.id(), bytes);
 		this.window -= bytes;
 		stream.sendWindow -= bytes;
 		this.bodyBytes += bytes;
@@ -182,7 +184,7 @@ final class Http2Output {
 	}
 
 	void endBody(Http2Stream stream) {
-		frame(Frames.DATA, Frames.END_STREAM, stream.id(), 0);
+		frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream.id(), 0);
 	}
 
 	void send(Http2Stream stream, Payload payload) {

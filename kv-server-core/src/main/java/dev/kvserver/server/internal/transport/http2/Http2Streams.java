@@ -1,6 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
 import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,7 @@ final class Http2Streams {
 	}
 
 	private void refuse(int id, Http2Error error, boolean end) {
-		this.connection.output().frame(Frames.RST_STREAM, id, error.code());
+		this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, error.code());
 		if (!end) {
 			abandon(id);
 		}
@@ -247,7 +248,7 @@ final class Http2Streams {
 	void returnWindow(Http2Stream stream) {
 		int more = this.connection.window().streamUpdate(stream.receiveWindow);
 		if (more > 0 && !stream.remoteEnded && !stream.isOver() && stream.isReading()) {
-			this.connection.output().frame(Frames.WINDOW_UPDATE, stream.id(), more);
+			this.connection.output().frame(Http2FrameTypes.WINDOW_UPDATE, stream.id(), more);
 			stream.receiveWindow += more;
 		}
 	}
@@ -266,7 +267,7 @@ final class Http2Streams {
 		else {
 			this.connection.guard().useless();
 			if (!isAbandoned(id) && id <= this.lastIdAccepted) {
-				this.connection.output().frame(Frames.RST_STREAM, id, Http2Error.STREAM_CLOSED.code());
+				this.connection.output().frame(Http2FrameTypes.RST_STREAM, id, Http2Error.STREAM_CLOSED.code());
 			}
 		}
 	}
@@ -374,7 +375,7 @@ final class Http2Streams {
 			this.connection.guard().reset();
 		}
 		if (stream.isClientFault() || this.responded >= RESPONDED_MAX) {
-			this.connection.output().frame(Frames.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
+			this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
 			abandon(stream.id());
 			stream.holding().close();
 		}
@@ -386,7 +387,7 @@ final class Http2Streams {
 
 	/** Ends a stream before request and response are complete. */
 	void reset(Http2Stream stream, Http2Error error) {
-		this.connection.output().frame(Frames.RST_STREAM, stream.id(), error.code());
+		this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), error.code());
 		if (!stream.remoteEnded) {
 			abandon(stream.id());
 		}

@@ -1,5 +1,7 @@
 package dev.kvserver.server.internal.transport.http2;
 
+import io.netty.handler.codec.http2.Http2FrameTypes;
+
 /**
  * The flow control for data that a client sends on a connection. Confined to the
  * connection's event loop.
@@ -76,7 +78,7 @@ final class ReceiveWindow {
 		this.unreturned += received;
 		if (this.unreturned >= this.bytes / 2) {
 			int more = Math.min(this.bytes, this.bytesMax - this.bytes);
-			this.connection.output().frame(Frames.WINDOW_UPDATE, 0, this.unreturned + more);
+			this.connection.output().frame(Http2FrameTypes.WINDOW_UPDATE, 0, this.unreturned + more);
 			this.bytes += more;
 			this.unreturned = 0;
 		}

@@ -3,6 +3,8 @@ package dev.kvserver.server.internal.transport.http2;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,12 +56,13 @@ class Http2ConnectionTests {
 	@Test
 	void aStreamThatIsReadSlowlyKeepsItsResponseBesideOneThatIsNotRead() {
 		TestConnection client = new TestConnection(LargeStream::new).open();
-		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, (byte) 1, (byte) 0, (byte) 0, (byte) 0));
+		client.send(TestConnection.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, (byte) 1, (byte) 0, (byte) 0, (byte) 0));
 		client.send(TestConnection.requests(2));
 		client.memory.take(TestConnection.MEMORY_BYTES);
 		client.memory.whenFree(1, () -> client.memory.release(1));
 		for (int second = 0; second < 8; second++) {
-			client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 3, (byte) 0, (byte) 0, (byte) 80, (byte) 0));
+			client.send(
+					TestConnection.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 3, (byte) 0, (byte) 0, (byte) 80, (byte) 0));
 			client.pass(1_000);
 			client.sentBytes();
 		}
@@ -87,8 +90,8 @@ class Http2ConnectionTests {
 		client.send(TestConnection.requests(1));
 		assertThat(client.sentBytes()).isBetween(Frames.FIRST_WINDOW, Frames.FIRST_WINDOW + 100);
 		assertThat(client.memory.bytes()).isGreaterThan(LargeStream.BYTES - 2 * Frames.FIRST_WINDOW);
-		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
-		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 1, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
+		client.send(TestConnection.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
+		client.send(TestConnection.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 1, (byte) 0, (byte) 16, (byte) 0, (byte) 0));
 		assertThat(client.sentBytes()).isGreaterThan(LargeStream.BYTES - Frames.FIRST_WINDOW);
 		assertThat(client.memory.bytes()).isZero();
 	}
@@ -127,7 +130,7 @@ class Http2ConnectionTests {
 		int largest = 0;
 		client.send(TestConnection.request(1, false));
 		for (int sent = 0; sent < 2_000_000; sent += 16_000) {
-			client.send(TestConnection.frame(Frames.DATA, 0, 1, new byte[16_000]));
+			client.send(TestConnection.frame(Http2FrameTypes.DATA, 0, 1, new byte[16_000]));
 			// The turn may have ended before the frame was read.
 			client.pass(1);
 			room += client.windowBytes() - 16_000;
@@ -140,10 +143,10 @@ class Http2ConnectionTests {
 	@Test
 	void dataIsSentWhenASettingEnlargesTheWindow() {
 		TestConnection client = new TestConnection(LargeStream::new).open();
-		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 0 }));
+		client.send(TestConnection.frame(Http2FrameTypes.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 0 }));
 		client.send(TestConnection.request(1, true));
 		client.sentBytes();
-		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 1 }));
+		client.send(TestConnection.frame(Http2FrameTypes.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, 1 }));
 		assertThat(client.sentBytes()).isEqualTo(2 * Frames.HEAD_BYTES + 1);
 	}
 
@@ -156,7 +159,7 @@ class Http2ConnectionTests {
 			settings.putShort((short) Frames.INITIAL_WINDOW_SIZE).putInt(window);
 		}
 
-		client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, settings.array()));
+		client.send(TestConnection.frame(Http2FrameTypes.SETTINGS, 0, 0, settings.array()));
 		client.pass(1);
 
 		assertThat(client.streams).allMatch((stream) -> stream.sendWindow == 2_730 && !stream.isCancelled);
@@ -168,7 +171,7 @@ class Http2ConnectionTests {
 		TestConnection client = withOpenStreams(streams);
 
 		for (int i = 0; i < 2_730 && !client.connection.isOver(); i++) {
-			client.send(TestConnection.frame(Frames.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, (byte) i }));
+			client.send(TestConnection.frame(Http2FrameTypes.SETTINGS, 0, 0, new byte[] { 0, 4, 0, 0, 0, (byte) i }));
 			client.pass(1);
 		}
 
@@ -194,10 +197,10 @@ class Http2ConnectionTests {
 		TestConnection client = new TestConnection(LargeStream::new).open();
 		client.send(TestConnection.requests(4));
 
-		client.send(TestConnection.frame(Frames.RST_STREAM, 0, 5, new byte[4]));
+		client.send(TestConnection.frame(Http2FrameTypes.RST_STREAM, 0, 5, new byte[4]));
 		assertThat(client.streams).extracting((stream) -> stream.queued).containsExactly(false, true, false, true);
 
-		client.send(TestConnection.frame(Frames.WINDOW_UPDATE, 0, 0, new byte[] { 1, 0, 0, 0 }));
+		client.send(TestConnection.frame(Http2FrameTypes.WINDOW_UPDATE, 0, 0, new byte[] { 1, 0, 0, 0 }));
 		assertThat(client.streams).extracting((stream) -> stream.sendWindow)
 			.containsExactly(0, 0, Frames.FIRST_WINDOW, 0);
 	}
@@ -219,12 +222,13 @@ class Http2ConnectionTests {
 		TestConnection client = new TestConnection().open();
 		client.send(TestConnection.request(1, false));
 		client.channel.pipeline().fireUserEventTriggered(HttpConnection.DRAIN);
-		client.send(TestConnection.frame(Frames.PING, Frames.ACK, 0, "kv-drain".getBytes(StandardCharsets.US_ASCII)));
+		client.send(TestConnection.frame(Http2FrameTypes.PING, Http2Flags.ACK, 0,
+				"kv-drain".getBytes(StandardCharsets.US_ASCII)));
 		client.send(TestConnection.request(3, false));
-		client.send(TestConnection.frame(Frames.DATA, 0, 3, (byte) 1));
-		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 3));
+		client.send(TestConnection.frame(Http2FrameTypes.DATA, 0, 3, (byte) 1));
+		client.send(TestConnection.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, 3));
 		assertThat(client.streams).hasSize(1);
-		client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 1));
+		client.send(TestConnection.frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, 1));
 		assertThat(client.streams.get(0).isOver()).isTrue();
 		assertThat(client.streams.get(0).isCancelled).isFalse();
 	}
@@ -233,10 +237,12 @@ class Http2ConnectionTests {
 	void aRequestWithAnInvalidMethodIsRejected() {
 		TestConnection client = new TestConnection().open();
 		byte[] fields = { 2, 3, 'A', ' ', 'B', (byte) 0x84, (byte) 0x86 };
-		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 1, fields));
+		client.send(TestConnection.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, 1,
+				fields));
 		assertThat(client.streams).isEmpty();
 		fields[3] = '-';
-		client.send(TestConnection.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 3, fields));
+		client.send(TestConnection.frame(Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS | Http2Flags.END_STREAM, 3,
+				fields));
 		assertThat(client.streams).hasSize(1);
 	}
 
@@ -249,25 +255,25 @@ class Http2ConnectionTests {
 			.open();
 		client.send(TestConnection.request(1, false));
 		client.send(TestConnection.request(3, false));
-		client.send(TestConnection.frame(Frames.DATA, 0, 3, (byte) 1));
+		client.send(TestConnection.frame(Http2FrameTypes.DATA, 0, 3, (byte) 1));
 		TestStream failing = client.streams.get(1);
 		if (where.equals("deadline")) {
 			failing.setDeadline(System.nanoTime());
 			client.pass(1);
 		}
 		else if (where.equals("cancelled")) {
-			client.send(TestConnection.frame(Frames.RST_STREAM, 0, 3, (byte) 0, (byte) 0, (byte) 0, (byte) 8));
+			client.send(TestConnection.frame(Http2FrameTypes.RST_STREAM, 0, 3, (byte) 0, (byte) 0, (byte) 0, (byte) 8));
 		}
 		else if (where.equals("submitted")) {
 			failing.submit(failing, 0);
 			client.pass(1);
 		}
 		else {
-			client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 3));
+			client.send(TestConnection.frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, 3));
 		}
 		assertThat(failing.isOver()).isTrue();
 		client.sentBytes();
-		client.send(TestConnection.frame(Frames.DATA, Frames.END_STREAM, 1));
+		client.send(TestConnection.frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, 1));
 		assertThat(client.sentBytes()).isPositive();
 		assertThat(client.streams.get(0).isOver()).isTrue();
 		assertThat(client.streams.get(0).isCancelled).isFalse();

@@ -13,6 +13,8 @@ import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 
 /** A connection without a network, with a clock that the test controls. */
 final class TestConnection {
@@ -56,8 +58,8 @@ final class TestConnection {
 	TestConnection open() {
 		this.channel.pipeline().addLast(this.connection);
 		send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-		send(frame(Frames.SETTINGS, 0, 0));
-		send(frame(Frames.SETTINGS, Frames.ACK, 0));
+		send(frame(Http2FrameTypes.SETTINGS, 0, 0));
+		send(frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0));
 		return this;
 	}
 
@@ -76,8 +78,8 @@ final class TestConnection {
 
 	/** POST to /, with fields of the static table. */
 	static byte[] request(int stream, boolean end) {
-		int flags = Frames.END_HEADERS | (end ? Frames.END_STREAM : 0);
-		return frame(Frames.HEADERS, flags, stream, (byte) 0x83, (byte) 0x84, (byte) 0x86);
+		int flags = Http2Flags.END_HEADERS | (end ? Http2Flags.END_STREAM : 0);
+		return frame(Http2FrameTypes.HEADERS, flags, stream, (byte) 0x83, (byte) 0x84, (byte) 0x86);
 	}
 
 	/** Many requests in one piece. */
@@ -113,7 +115,7 @@ final class TestConnection {
 				int length = sent.readUnsignedMedium();
 				int type = sent.readByte();
 				int stream = sent.skipBytes(1).readInt();
-				bytes += (type == Frames.WINDOW_UPDATE && stream == 0) ? sent.getInt(sent.readerIndex()) : 0;
+				bytes += (type == Http2FrameTypes.WINDOW_UPDATE && stream == 0) ? sent.getInt(sent.readerIndex()) : 0;
 				sent.skipBytes(length);
 			}
 			sent.release();
