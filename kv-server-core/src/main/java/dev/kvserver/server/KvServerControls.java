@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
@@ -86,7 +87,7 @@ public final class KvServerControls {
 	 */
 	private void awaitLog(long deadline) {
 		try {
-			propose(InternalRaftRequest.newBuilder().setLeaseRevoke(LeaseRevokeRequest.getDefaultInstance()),
+			propose(InternalRaftRequest.newBuilder().setLeaseRevoke(LeaseRevokeRequest.getDefaultInstance()).build(),
 					LeaseRevokeResponse.class, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
 		}
 		catch (EtcdException ex) {
@@ -110,12 +111,9 @@ public final class KvServerControls {
 	 * @throws KvTimeoutException if it takes longer
 	 */
 	public void alarm(AlarmType type, boolean raised, Duration timeout) {
-		AlarmRequest request = AlarmRequest.newBuilder()
-			.setAction(raised ? AlarmRequest.AlarmAction.ACTIVATE : AlarmRequest.AlarmAction.DEACTIVATE)
-			.setMemberID(this.engine.get().data().memberId())
-			.setAlarm(type)
-			.build();
-		propose(InternalRaftRequest.newBuilder().setAlarm(request), AlarmResponse.class, timeout);
+		AlarmRequest.AlarmAction action = raised ? AlarmRequest.AlarmAction.ACTIVATE
+				: AlarmRequest.AlarmAction.DEACTIVATE;
+		propose(AlarmStore.request(action, type, this.engine.get().data().memberId()), AlarmResponse.class, timeout);
 	}
 
 	/**
@@ -145,9 +143,9 @@ public final class KvServerControls {
 		this.engine.get().consensus().isolate(isolated);
 	}
 
-	private <T extends Message> void propose(InternalRaftRequest.Builder request, Class<T> type, Duration timeout) {
+	private <T extends Message> void propose(InternalRaftRequest request, Class<T> type, Duration timeout) {
 		FutureCompletion<T> done = new FutureCompletion<>(type);
-		this.engine.get().proposer().propose(request.build(), done);
+		this.engine.get().proposer().propose(request, done);
 		BlockingCall.await(done.future(), timeout);
 	}
 

@@ -25,15 +25,10 @@ public record AuthOptions(String token, Duration tokenTtl, int bcryptCost, @Null
 	 */
 	public AuthOptions {
 		String type = token.split(",", -1)[0];
-		if (!type.equals("jwt") && !token.equals("simple")) {
-			throw new IllegalArgumentException("auth.token: " + type + " (expected: simple or jwt,...)");
-		}
-		if (tokenTtl.toSeconds() < 1 || tokenTtl.toSeconds() > Integer.MAX_VALUE / 2) {
-			throw new IllegalArgumentException("auth.tokenTtl: " + tokenTtl + " (expected: a second or more)");
-		}
-		if (bcryptCost < 4 || bcryptCost > 31) {
-			throw new IllegalArgumentException("auth.bcryptCost: " + bcryptCost + " (expected: 4 to 31)");
-		}
+		Checks.require(type.equals("jwt") || token.equals("simple"), "auth.token", type, "simple or jwt,...");
+		Checks.require(tokenTtl.toSeconds() >= 1 && tokenTtl.toSeconds() <= Integer.MAX_VALUE / 2, "auth.tokenTtl",
+				tokenTtl, "a second or more");
+		Checks.require(bcryptCost >= 4 && bcryptCost <= 31, "auth.bcryptCost", bcryptCost, "4 to 31");
 	}
 
 	/** Creates options without a {@link #declaration()}. */

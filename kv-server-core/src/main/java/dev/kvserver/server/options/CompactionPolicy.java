@@ -45,9 +45,8 @@ public sealed interface CompactionPolicy {
 		 * Checks the period.
 		 */
 		public Periodic {
-			if (retention.compareTo(MIN) < 0 || retention.compareTo(MAX) > 0) {
-				throw new IllegalArgumentException("retention: " + retention + " (expected: a second to 100 years)");
-			}
+			Checks.require(retention.compareTo(MIN) >= 0 && retention.compareTo(MAX) <= 0, "retention", retention,
+					"a second to 100 years");
 		}
 
 	}
@@ -63,9 +62,7 @@ public sealed interface CompactionPolicy {
 		 * Checks the number.
 		 */
 		public Revisions {
-			if (retention <= 0) {
-				throw new IllegalArgumentException("retention: " + retention + " (expected: above 0)");
-			}
+			Checks.require(retention > 0, "retention", retention, "above 0");
 		}
 
 	}

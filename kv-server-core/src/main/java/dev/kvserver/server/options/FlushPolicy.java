@@ -22,14 +22,8 @@ public record FlushPolicy(int entriesMax, int filesMax) {
 	 * Checks the limits.
 	 */
 	public FlushPolicy {
-		requireNotNegative("entriesMax", entriesMax);
-		requireNotNegative("filesMax", filesMax);
-	}
-
-	private static void requireNotNegative(String name, int value) {
-		if (value < 0) {
-			throw new IllegalArgumentException(name + ": " + value + " (expected: >= 0)");
-		}
+		Checks.require(entriesMax >= 0, "entriesMax", entriesMax, ">= 0");
+		Checks.require(filesMax >= 0, "filesMax", filesMax, ">= 0");
 	}
 
 	/** Returns a copy with another {@link #entriesMax()}. */

@@ -84,10 +84,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 	 * @return the options
 	 */
 	public KvServerOptions withCluster(ClusterOptions value) {
-		return new KvServerOptions(this.name, this.version, value, this.port, this.inProcessName, this.advertisedUrls,
-				this.store, this.log, this.compaction, this.lease, this.endpoints, this.services, this.maxTxnOps,
-				this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace, this.auth,
-				this.clock, this.memoryBytes);
+		return with(value, this.store);
 	}
 
 	/**
@@ -104,7 +101,7 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 	 * @return the options
 	 */
 	public KvServerOptions withRestore(@Nullable RestoreOptions value) {
-		return with(this.store.withRestore(value));
+		return with(this.cluster, this.store.withRestore(value));
 	}
 
 	/**
@@ -113,12 +110,12 @@ public record KvServerOptions(String name, String version, ClusterOptions cluste
 	 * @return the options
 	 */
 	public KvServerOptions withBackup(@Nullable KvBackup value) {
-		return with(this.store.withBackup(value));
+		return with(this.cluster, this.store.withBackup(value));
 	}
 
-	private KvServerOptions with(StoreOptions value) {
-		return new KvServerOptions(this.name, this.version, this.cluster, this.port, this.inProcessName,
-				this.advertisedUrls, value, this.log, this.compaction, this.lease, this.endpoints, this.services,
+	private KvServerOptions with(ClusterOptions nextCluster, StoreOptions nextStore) {
+		return new KvServerOptions(this.name, this.version, nextCluster, this.port, this.inProcessName,
+				this.advertisedUrls, nextStore, this.log, this.compaction, this.lease, this.endpoints, this.services,
 				this.maxTxnOps, this.watchProgressNotifyInterval, this.onFailure, this.requestLog, this.shutdownGrace,
 				this.auth, this.clock, this.memoryBytes);
 	}

@@ -18,9 +18,7 @@ public record LeaseOptions(boolean checkpoint, boolean checkpointPersist) {
 	 * Checks the options.
 	 */
 	public LeaseOptions {
-		if (checkpointPersist && !checkpoint) {
-			throw new IllegalArgumentException("checkpointPersist: true (expected: only together with checkpoint)");
-		}
+		Checks.require(checkpoint || !checkpointPersist, "checkpointPersist", true, "only together with checkpoint");
 	}
 
 	/** Returns a copy with another {@link #checkpoint()}. */

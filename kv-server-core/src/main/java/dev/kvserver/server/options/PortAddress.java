@@ -27,10 +27,8 @@ public record PortAddress(SocketAddress address, Serves serves, Encryption encry
 	 */
 	public PortAddress {
 		boolean file = address instanceof UnixDomainSocketAddress && serves == Serves.ALL;
-		if (!file && !(address instanceof InetSocketAddress)) {
-			throw new IllegalArgumentException(
-					"address: " + address + " (expected: a network address, or a unix socket for gRPC)");
-		}
+		Checks.require(file || address instanceof InetSocketAddress, "address", address,
+				"a network address, or a unix socket for gRPC");
 	}
 
 	/**

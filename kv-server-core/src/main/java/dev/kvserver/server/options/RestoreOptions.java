@@ -20,9 +20,7 @@ public record RestoreOptions(Path from, long bumpRevision, @Nullable String back
 	 * Checks the value.
 	 */
 	public RestoreOptions {
-		if (bumpRevision < 0) {
-			throw new IllegalArgumentException("bumpRevision: " + bumpRevision + " (expected: 0 or more)");
-		}
+		Checks.notNegative(bumpRevision, "bumpRevision");
 	}
 
 	/**

@@ -34,12 +34,9 @@ public sealed interface SyncPolicy {
 		 * Checks the values.
 		 */
 		public Interval {
-			if (interval.isNegative() || interval.isZero() || interval.compareTo(INTERVAL_MAX) > 0) {
-				throw new IllegalArgumentException("interval: " + interval + " (expected: above 0, at most an hour)");
-			}
-			if (writesMax <= 0) {
-				throw new IllegalArgumentException("writesMax: " + writesMax + " (expected: above 0)");
-			}
+			Checks.require(!interval.isNegative() && !interval.isZero() && interval.compareTo(INTERVAL_MAX) <= 0,
+					"interval", interval, "above 0, at most an hour");
+			Checks.require(writesMax > 0, "writesMax", writesMax, "above 0");
 		}
 
 	}

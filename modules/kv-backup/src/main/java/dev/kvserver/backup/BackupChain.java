@@ -84,7 +84,7 @@ final class BackupChain {
 				chain.downloadSnapshot();
 			}
 			catch (BackupException ex) {
-				damage = requireDamage(ex);
+				damage = ex.requireDamage();
 				logger.warn("{}. Trying an older snapshot", ex.getMessage());
 				continue;
 			}
@@ -105,13 +105,6 @@ final class BackupChain {
 		chain.downloadSnapshot();
 		chain.downloadSegments(RestorePoint.LATEST);
 		return chain;
-	}
-
-	private static BackupException requireDamage(BackupException failure) {
-		if (failure.kind() != BackupException.Kind.DAMAGED) {
-			throw failure;
-		}
-		return failure;
 	}
 
 	private static boolean isAfter(StoreMoment moment, RestorePoint point) {
@@ -170,7 +163,7 @@ final class BackupChain {
 			}
 		}
 		catch (BackupException ex) {
-			reason = String.valueOf(requireDamage(ex).getMessage());
+			reason = String.valueOf(ex.requireDamage().getMessage());
 		}
 		requireComplete(point, reason);
 	}

@@ -37,6 +37,14 @@ public final class BackupException extends RuntimeException {
 		return this.kind;
 	}
 
+	/** Returns this exception if it reports damage, and throws it otherwise. */
+	BackupException requireDamage() {
+		if (this.kind != Kind.DAMAGED) {
+			throw this;
+		}
+		return this;
+	}
+
 	/** The kinds of failure. */
 	public enum Kind {
 

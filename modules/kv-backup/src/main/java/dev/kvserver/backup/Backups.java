@@ -107,9 +107,7 @@ public final class Backups implements AutoCloseable {
 					.file());
 			}
 			catch (BackupException ex) {
-				if (ex.kind() != BackupException.Kind.DAMAGED) {
-					throw ex;
-				}
+				ex.requireDamage();
 				damage.add(ex.getMessage());
 			}
 			doneBytes += timeline.sizeBytes(object);

@@ -172,9 +172,7 @@ final class Keeper {
 			compare(manifest, snapshot, position, live);
 		}
 		catch (BackupException ex) {
-			if (ex.kind() != BackupException.Kind.DAMAGED) {
-				throw ex;
-			}
+			ex.requireDamage();
 			this.damage = "The verification has failed, so a new snapshot follows. " + ex.getMessage();
 			this.snapshotNeeded = true;
 			throw BackupException.damaged(this.damage);

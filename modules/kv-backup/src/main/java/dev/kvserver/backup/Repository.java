@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -164,14 +165,8 @@ final class Repository implements AutoCloseable {
 
 	/** Returns {@code null} if the manifest is missing or damaged. */
 	@Nullable Manifest read(String timeline) {
-		try (InputStream in = this.store.get(Manifest.FOLDER + timeline)) {
-			return (in != null)
-					? Manifest.parse(timeline, new String(in.readNBytes(MANIFEST_BYTES_MAX), StandardCharsets.UTF_8))
-					: null;
-		}
-		catch (IOException ex) {
-			throw unreadable(ex);
-		}
+		String text = readText(Manifest.FOLDER + timeline, MANIFEST_BYTES_MAX);
+		return (text != null) ? Manifest.parse(timeline, text) : null;
 	}
 
 	void write(Manifest manifest, Workspace workspace) throws IOException {
@@ -180,8 +175,12 @@ final class Repository implements AutoCloseable {
 
 	/** Returns the last probe that a starting server has written; empty for none. */
 	String readProbe() {
-		try (InputStream in = this.store.get(PROBE)) {
-			return (in != null) ? new String(in.readNBytes(BUFFER_BYTES), StandardCharsets.UTF_8) : "";
+		return Objects.requireNonNullElse(readText(PROBE, BUFFER_BYTES), "");
+	}
+
+	private @Nullable String readText(String name, int bytesMax) {
+		try (InputStream in = this.store.get(name)) {
+			return (in != null) ? new String(in.readNBytes(bytesMax), StandardCharsets.UTF_8) : null;
 		}
 		catch (IOException ex) {
 			throw unreadable(ex);

@@ -193,7 +193,8 @@ final class TlsFlags {
 			tls.allowedCommonNames(names)
 				.allowedHostnames(hosts)
 				.revocationList(revoked.isEmpty() ? null : Path.of(revoked))
-				.clientAddress(this.side == Side.PEER && !this.values.bool(EtcdFlag.PEER_SKIP_CLIENT_SAN_VERIFICATION));
+				.clientAddress(
+						this.side.equals(Side.PEER) && !this.values.bool(EtcdFlag.PEER_SKIP_CLIENT_SAN_VERIFICATION));
 		}
 		return tls.build();
 	}
@@ -209,54 +210,19 @@ final class TlsFlags {
 		return hosts;
 	}
 
-	private enum Side {
+	private record Side(String directoryName, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities,
+			EtcdFlag clientAuth, EtcdFlag names, EtcdFlag hosts, EtcdFlag revoked, EtcdFlag clientCertificate,
+			EtcdFlag clientKey) {
 
-		CLIENT("client", EtcdFlag.CERT_FILE, EtcdFlag.KEY_FILE, EtcdFlag.AUTO_TLS, EtcdFlag.TRUSTED_CA_FILE,
-				EtcdFlag.CLIENT_CERT_AUTH, EtcdFlag.CLIENT_CERT_ALLOWED_CN, EtcdFlag.CLIENT_CERT_ALLOWED_HOSTNAME,
-				EtcdFlag.CLIENT_CRL_FILE, EtcdFlag.CLIENT_CERT_FILE, EtcdFlag.CLIENT_KEY_FILE),
+		static final Side CLIENT = new Side("client", EtcdFlag.CERT_FILE, EtcdFlag.KEY_FILE, EtcdFlag.AUTO_TLS,
+				EtcdFlag.TRUSTED_CA_FILE, EtcdFlag.CLIENT_CERT_AUTH, EtcdFlag.CLIENT_CERT_ALLOWED_CN,
+				EtcdFlag.CLIENT_CERT_ALLOWED_HOSTNAME, EtcdFlag.CLIENT_CRL_FILE, EtcdFlag.CLIENT_CERT_FILE,
+				EtcdFlag.CLIENT_KEY_FILE);
 
-		PEER("peer", EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE, EtcdFlag.PEER_AUTO_TLS,
-				EtcdFlag.PEER_TRUSTED_CA_FILE, EtcdFlag.PEER_CLIENT_CERT_AUTH, EtcdFlag.PEER_CERT_ALLOWED_CN,
-				EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, EtcdFlag.PEER_CRL_FILE, EtcdFlag.PEER_CLIENT_CERT_FILE,
-				EtcdFlag.PEER_CLIENT_KEY_FILE);
-
-		private final String directoryName;
-
-		private final EtcdFlag certificate;
-
-		private final EtcdFlag key;
-
-		private final EtcdFlag auto;
-
-		private final EtcdFlag authorities;
-
-		private final EtcdFlag clientAuth;
-
-		private final EtcdFlag names;
-
-		private final EtcdFlag hosts;
-
-		private final EtcdFlag revoked;
-
-		private final EtcdFlag clientCertificate;
-
-		private final EtcdFlag clientKey;
-
-		Side(String directoryName, EtcdFlag certificate, EtcdFlag key, EtcdFlag auto, EtcdFlag authorities,
-				EtcdFlag clientAuth, EtcdFlag names, EtcdFlag hosts, EtcdFlag revoked, EtcdFlag clientCertificate,
-				EtcdFlag clientKey) {
-			this.directoryName = directoryName;
-			this.certificate = certificate;
-			this.key = key;
-			this.auto = auto;
-			this.authorities = authorities;
-			this.clientAuth = clientAuth;
-			this.names = names;
-			this.hosts = hosts;
-			this.revoked = revoked;
-			this.clientCertificate = clientCertificate;
-			this.clientKey = clientKey;
-		}
+		static final Side PEER = new Side("peer", EtcdFlag.PEER_CERT_FILE, EtcdFlag.PEER_KEY_FILE,
+				EtcdFlag.PEER_AUTO_TLS, EtcdFlag.PEER_TRUSTED_CA_FILE, EtcdFlag.PEER_CLIENT_CERT_AUTH,
+				EtcdFlag.PEER_CERT_ALLOWED_CN, EtcdFlag.PEER_CERT_ALLOWED_HOSTNAME, EtcdFlag.PEER_CRL_FILE,
+				EtcdFlag.PEER_CLIENT_CERT_FILE, EtcdFlag.PEER_CLIENT_KEY_FILE);
 
 	}
 

@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -80,15 +79,11 @@ final class QuotaAlarm implements Runnable {
 	}
 
 	private void propose(AlarmRequest.AlarmAction action) {
-		AlarmRequest request = AlarmRequest.newBuilder()
-			.setAction(action)
-			.setMemberID(this.memberId)
-			.setAlarm(AlarmType.NOSPACE)
-			.build();
-		this.proposer.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), Completion.of((response) -> {
-			this.own = action == AlarmRequest.AlarmAction.ACTIVATE;
-			this.changing.set(false);
-		}, (failure) -> this.changing.set(false)));
+		this.proposer.propose(AlarmStore.request(action, AlarmType.NOSPACE, this.memberId),
+				Completion.of((response) -> {
+					this.own = action == AlarmRequest.AlarmAction.ACTIVATE;
+					this.changing.set(false);
+				}, (failure) -> this.changing.set(false)));
 	}
 
 }

@@ -1,6 +1,7 @@
 package dev.kvserver.etcd.log;
 
 import java.util.Map;
+import java.util.Objects;
 
 import dev.kvserver.server.flags.FlagException;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -47,10 +48,7 @@ record Rotation(long maxBytes, int maxAgeDays, int maxBackups, boolean localTime
 	}
 
 	private static int number(Map<?, ?> map, String key) throws FlagException {
-		Object value = map.get(key);
-		if (value == null) {
-			return 0;
-		}
+		Object value = Objects.requireNonNullElse(map.get(key), 0);
 		if (!(value instanceof Integer number)) {
 			throw invalid(value, key, "int");
 		}
@@ -58,10 +56,7 @@ record Rotation(long maxBytes, int maxAgeDays, int maxBackups, boolean localTime
 	}
 
 	private static boolean bool(Map<?, ?> map, String key) throws FlagException {
-		Object value = map.get(key);
-		if (value == null) {
-			return false;
-		}
+		Object value = Objects.requireNonNullElse(map.get(key), false);
 		if (!(value instanceof Boolean bool)) {
 			throw invalid(value, key, "bool");
 		}

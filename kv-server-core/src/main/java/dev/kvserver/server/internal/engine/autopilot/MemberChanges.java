@@ -17,6 +17,7 @@ import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
@@ -84,10 +85,7 @@ final class MemberChanges {
 				.setMemberUpdate(
 						MemberUpdateRequest.newBuilder().setID(member.getID()).addAllPeerURLs(member.getPeerURLsList()))
 				.build();
-			case DISARM -> request.setAlarm(AlarmRequest.newBuilder()
-				.setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-				.setAlarm(AlarmType.NOSPACE)
-				.setMemberID(member.getID())).build();
+			case DISARM -> AlarmStore.request(AlarmRequest.AlarmAction.DEACTIVATE, AlarmType.NOSPACE, member.getID());
 		};
 	}
 

@@ -6,12 +6,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
-import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.internal.engine.Engine;
+import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.Completion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,10 +100,9 @@ final class SpaceRule {
 	}
 
 	private static void propose(AlarmAction action, Survey survey, Engine engine) {
-		AlarmRequest request = AlarmRequest.newBuilder().setAction(action).setAlarm(ALARM.getAlarm()).build();
 		engine.consensus()
 			.proposerOfLeader(survey.self().getTerm())
-			.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(), Completion.of((response) -> {
+			.propose(AlarmStore.request(action, ALARM.getAlarm(), 0), Completion.of((response) -> {
 			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
 	}
 

@@ -1,19 +1,17 @@
 package dev.kvserver.server.internal.engine.serving;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.transport.port.CallCounting;
+import dev.kvserver.server.internal.transport.port.InProcessPort;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -76,14 +74,9 @@ public final class AttachedServices {
 	}
 
 	private Running run(Engine on) {
-		List<ServerInterceptor> interceptors = new ArrayList<>(this.interceptors.apply(on));
-		interceptors.add(0, new CallCounting(on.metrics().calls()));
 		Services services = this.source.apply(on);
 		return new Running(services,
-				services.bind()
-					.stream()
-					.map((service) -> ServerInterceptors.interceptForward(service, interceptors))
-					.toList());
+				InProcessPort.guard(services.bind(), this.interceptors.apply(on), on.metrics().calls()));
 	}
 
 	private void down(Engine failed) {

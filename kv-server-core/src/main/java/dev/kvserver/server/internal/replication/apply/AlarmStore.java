@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Bucket;
 import dev.kvserver.server.internal.store.storage.Storage;
@@ -52,6 +53,13 @@ public final class AlarmStore {
 		alarms.active = List.copyOf(stored);
 		alarms.seen = alarms.active;
 		return alarms;
+	}
+
+	/** The log entry that raises or disarms an alarm of a member. */
+	public static InternalRaftRequest request(AlarmRequest.AlarmAction action, AlarmType type, long memberId) {
+		return InternalRaftRequest.newBuilder()
+			.setAlarm(AlarmRequest.newBuilder().setAction(action).setAlarm(type).setMemberID(memberId))
+			.build();
 	}
 
 	/**

@@ -2,8 +2,6 @@ package dev.kvserver.server.internal.replication.apply;
 
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
-import dev.kvserver.proto.etcdserverpb.AlarmResponse;
-import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
@@ -46,12 +44,6 @@ final class AppliedHeaders {
 		}
 		else if (response instanceof LeaseRevokeResponse.Builder revoke) {
 			complete(revoke.getHeaderBuilder(), term);
-		}
-		else if (response instanceof CompactionResponse.Builder compaction) {
-			complete(compaction.getHeaderBuilder(), term);
-		}
-		else if (response instanceof AlarmResponse.Builder alarm) {
-			complete(alarm.getHeaderBuilder(), term);
 		}
 		else {
 			Descriptors.FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");

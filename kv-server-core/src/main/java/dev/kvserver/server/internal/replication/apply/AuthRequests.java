@@ -58,11 +58,9 @@ final class AuthRequests {
 		return (ofUser != null) ? ofUser : applyToRole(request, batch);
 	}
 
-	private AuthenticateResponse.Builder login(InternalAuthenticateRequest request) {
+	private Message.Builder login(InternalAuthenticateRequest request) {
 		String token = this.auth.login(request.getName(), request.getSimpleToken(), this.index.getAsLong());
-		AuthenticateResponse.Builder response = AuthenticateResponse.newBuilder().setToken(token);
-		response.getHeaderBuilder().setRevision(this.store.revision());
-		return response;
+		return headed(AuthenticateResponse.newBuilder().setToken(token));
 	}
 
 	private Message.@Nullable Builder applyToUser(InternalRaftRequest request, WriteBatch batch) {

@@ -7,10 +7,11 @@ import java.util.function.Consumer;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
 
 /**
  * Limits how long transactions over many keys delay other writes. Only one of them is in
@@ -69,14 +70,12 @@ final class ExpensiveTxns {
 		waiting.begin();
 	}
 
-	private final class Waiting implements Completion {
-
-		private final Completion completion;
+	private final class Waiting extends ForwardingCompletion {
 
 		private final Consumer<Completion> propose;
 
 		Waiting(Completion completion, Consumer<Completion> propose) {
-			this.completion = completion;
+			super(completion);
 			this.propose = propose;
 		}
 
@@ -90,34 +89,7 @@ final class ExpensiveTxns {
 		}
 
 		@Override
-		public void done(Message response) {
-			next();
-			this.completion.done(response);
-		}
-
-		@Override
-		public void done(Message response, ResponseMemory taken) {
-			next();
-			this.completion.done(response, taken);
-		}
-
-		@Override
-		public void failed(Throwable failure) {
-			next();
-			this.completion.failed(failure);
-		}
-
-		@Override
-		public void onAbandoned(Runnable action) {
-			this.completion.onAbandoned(action);
-		}
-
-		@Override
-		public boolean isAbandoned() {
-			return this.completion.isAbandoned();
-		}
-
-		private void next() {
+		protected void onEnd(@Nullable Message response) {
 			Queue<Waiting> all = ExpensiveTxns.this.queue;
 			Waiting next;
 			synchronized (all) {

@@ -9,7 +9,6 @@ import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.EmptyResponse;
 import dev.kvserver.proto.etcdserverpb.HashKVResponse;
-import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.internal.replication.apply.AlarmStore;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -62,12 +61,8 @@ public final class HashComparison {
 				completion.done(EmptyResponse.getDefaultInstance());
 				return;
 			}
-			AlarmRequest request = AlarmRequest.newBuilder()
-				.setAction(AlarmRequest.AlarmAction.ACTIVATE)
-				.setMemberID(alarm.getMemberID())
-				.setAlarm(alarm.getAlarm())
-				.build();
-			this.proposer.propose(InternalRaftRequest.newBuilder().setAlarm(request).build(),
+			this.proposer.propose(
+					AlarmStore.request(AlarmRequest.AlarmAction.ACTIVATE, alarm.getAlarm(), alarm.getMemberID()),
 					UnaryCompletion.replacing(EmptyResponse::getDefaultInstance, completion));
 		});
 	}

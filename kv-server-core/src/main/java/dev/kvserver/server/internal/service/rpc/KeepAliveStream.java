@@ -131,11 +131,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 		end();
 	}
 
-	synchronized void drain() {
-		if (!this.ended) {
-			end();
-			this.responses.onError(Statuses.of(EtcdError.STOPPED.exception()));
-		}
+	void drain() {
+		refuse(EtcdError.STOPPED.exception());
 	}
 
 	private synchronized void refuse(Throwable refusal) {

@@ -1,7 +1,6 @@
 package dev.kvserver.server.internal.service.rpc;
 
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.Message;
@@ -21,7 +20,6 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import org.jspecify.annotations.Nullable;
 
@@ -117,14 +115,7 @@ public final class LeaderCalls implements LeaderCallHandler {
 	}
 
 	private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
-		LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
-		Lease lease = this.lessor.find(request.getID());
-		if (lease == null) {
-			return response.setTTL(-1).build();
-		}
-		response.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(this.clock.nanoTime())))
-			.setGrantedTTL(lease.ttlSeconds());
-		return response.build();
+		return LeaseTimes.timeToLive(request.getID(), this.lessor.find(request.getID()), this.clock.nanoTime()).build();
 	}
 
 }

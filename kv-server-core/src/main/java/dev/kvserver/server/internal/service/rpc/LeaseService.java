@@ -5,11 +5,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import com.google.protobuf.Message;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -135,7 +133,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			quota.add(Cost.LEASE.storedBytes());
 			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
 			if (request.getID() == 0) {
-				complete.setID(randomId());
+				complete.setID(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
 			}
 			proposer.accept(InternalRaftRequest.newBuilder().setLeaseGrant(complete));
 		});
@@ -173,17 +171,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			return;
 		}
 		Lease lease = this.lessor.find(request.getID());
-		if (lease == null) {
-			Message gone = LeaseTimeToLiveResponse.newBuilder()
-				.setHeader(this.headers.current())
-				.setID(request.getID())
-				.setTTL(-1)
-				.build();
-			completion.done(gone);
-			return;
-		}
-		LeaseTimeToLiveResponse time = timeToLive(lease);
-		if (request.getKeys()) {
+		LeaseTimeToLiveResponse time = LeaseTimes.timeToLive(request.getID(), lease, this.times.nanoTime())
+			.setHeader(this.headers.current())
+			.build();
+		if (lease != null && request.getKeys()) {
 			run(lease.keyCount(), completion, () -> respondWithKeys(time, lease::keys, credentials, completion));
 		}
 		else {
@@ -211,15 +202,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 				});
 			}
 		});
-	}
-
-	private LeaseTimeToLiveResponse timeToLive(Lease lease) {
-		return LeaseTimeToLiveResponse.newBuilder()
-			.setHeader(this.headers.current())
-			.setID(lease.id())
-			.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(this.times.nanoTime())))
-			.setGrantedTTL(lease.ttlSeconds())
-			.build();
 	}
 
 	/** A response that waits for memory keeps no keys, and reads them again. */
@@ -288,15 +270,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			Lease lease = this.lessor.find(response.getID());
 			respondWithKeys(ofLeader, (lease != null) ? lease::keys : List::of, credentials, completion);
 		}));
-	}
-
-	private static long randomId() {
-		long id;
-		do {
-			id = ThreadLocalRandom.current().nextLong() & Long.MAX_VALUE;
-		}
-		while (id == 0);
-		return id;
 	}
 
 }

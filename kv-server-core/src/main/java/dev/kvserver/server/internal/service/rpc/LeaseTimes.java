@@ -1,13 +1,17 @@
 package dev.kvserver.server.internal.service.rpc;
 
+import java.util.concurrent.TimeUnit;
+
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.store.lease.LateRenewal;
+import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +69,19 @@ public final class LeaseTimes {
 		}
 		this.cluster.callLeader(LeaderCall.TIME_TO_LIVE, request, completion);
 		return true;
+	}
+
+	/**
+	 * The remaining and the granted time of a lease, without a header.
+	 * @param lease the lease with the id, or {@code null} if there is none
+	 */
+	static LeaseTimeToLiveResponse.Builder timeToLive(long id, @Nullable Lease lease, long nowNanos) {
+		LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder().setID(id);
+		if (lease == null) {
+			return response.setTTL(-1);
+		}
+		return response.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(nowNanos)))
+			.setGrantedTTL(lease.ttlSeconds());
 	}
 
 	/**

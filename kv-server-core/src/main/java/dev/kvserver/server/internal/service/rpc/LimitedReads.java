@@ -9,10 +9,11 @@ import java.util.function.Function;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
 import dev.kvserver.server.internal.store.auth.Credentials;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs long reads on a pool that all users share. A user can only have a few of them
@@ -78,50 +79,23 @@ public final class LimitedReads {
 	}
 
 	/** Releases the user's concurrency slot before it forwards the outcome. */
-	private final class Admitted implements Completion {
+	private final class Admitted extends ForwardingCompletion {
 
 		private final String user;
-
-		private final Completion call;
 
 		private final AtomicBoolean finished = new AtomicBoolean();
 
 		Admitted(String user, Completion call) {
+			super(call);
 			this.user = user;
-			this.call = call;
 		}
 
 		/** Releases the slot only once, since a failed send completes the call again. */
-		private Completion finished() {
+		@Override
+		protected void onEnd(@Nullable Message response) {
 			if (this.finished.compareAndSet(false, true)) {
 				finish(this.user);
 			}
-			return this.call;
-		}
-
-		@Override
-		public void done(Message response) {
-			finished().done(response);
-		}
-
-		@Override
-		public void done(Message response, ResponseMemory taken) {
-			finished().done(response, taken);
-		}
-
-		@Override
-		public void failed(Throwable failure) {
-			finished().failed(failure);
-		}
-
-		@Override
-		public void onAbandoned(Runnable action) {
-			this.call.onAbandoned(action);
-		}
-
-		@Override
-		public boolean isAbandoned() {
-			return this.call.isAbandoned();
 		}
 
 	}

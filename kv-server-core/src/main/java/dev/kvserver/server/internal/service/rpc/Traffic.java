@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
 import dev.kvserver.server.internal.replication.log.Nesting;
-import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.Histogram;
 
 /**
@@ -84,7 +84,7 @@ public final class Traffic {
 	}
 
 	/** Adds a sample before it passes the outcome on. */
-	private final class Sampled implements Completion {
+	private final class Sampled extends ForwardingCompletion {
 
 		private final long begin = Histogram.begin();
 
@@ -94,51 +94,17 @@ public final class Traffic {
 
 		private final TrafficRing target;
 
-		private final Completion completion;
-
 		Sampled(Message request, int weight, TrafficRing target, Completion completion) {
+			super(completion);
 			this.request = request;
 			this.weight = weight;
 			this.target = target;
-			this.completion = completion;
 		}
 
 		@Override
-		public void done(Message response) {
-			add(response);
-			this.completion.done(response);
-		}
-
-		@Override
-		public void done(Message response, ResponseMemory taken) {
-			add(response);
-			this.completion.done(response, taken);
-		}
-
-		@Override
-		public void failed(Throwable failure) {
-			add(null);
-			this.completion.failed(failure);
-		}
-
-		private void add(@Nullable Message response) {
+		protected void onEnd(@Nullable Message response) {
 			this.target.add(TrafficSample.of(this.request, response, this.weight, Traffic.this.clock.nanoTime(),
 					Histogram.begin() - this.begin));
-		}
-
-		@Override
-		public ResponseMemory memory() {
-			return this.completion.memory();
-		}
-
-		@Override
-		public void onAbandoned(Runnable action) {
-			this.completion.onAbandoned(action);
-		}
-
-		@Override
-		public boolean isAbandoned() {
-			return this.completion.isAbandoned();
 		}
 
 	}

@@ -27,11 +27,11 @@ final class UnusedFamilies {
 
 	private void disk() {
 		String commit = "etcd_debugging_disk_backend_commit_";
-		empty(commit + "rebalance_duration_seconds",
+		this.registry.histogram(commit + "rebalance_duration_seconds",
 				"The latency distributions of commit.rebalance called by bboltdb backend.", Durations.ofDisk());
-		empty(commit + "spill_duration_seconds", "The latency distributions of commit.spill called by bboltdb backend.",
-				Durations.ofDisk());
-		empty("etcd_debugging_snap_save_marshalling_duration_seconds",
+		this.registry.histogram(commit + "spill_duration_seconds",
+				"The latency distributions of commit.spill called by bboltdb backend.", Durations.ofDisk());
+		this.registry.histogram("etcd_debugging_snap_save_marshalling_duration_seconds",
 				"The marshalling cost distributions of save called by snapshot.", Durations.ofDisk());
 	}
 
@@ -68,10 +68,6 @@ final class UnusedFamilies {
 	private void none(String name, MetricType type, String help) {
 		this.registry.add(name, type, help, (sink) -> {
 		});
-	}
-
-	private void empty(String name, String help, Histogram histogram) {
-		this.registry.histogram(name, help, histogram);
 	}
 
 }

@@ -10,7 +10,6 @@ import dev.kvserver.server.failure.NameInUseException;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 
@@ -70,7 +69,7 @@ public final class InProcessPort implements AutoCloseable {
 			List<? extends ServerInterceptor> interceptors, CallMetrics calls) {
 		List<ServerInterceptor> all = new ArrayList<>(interceptors);
 		all.add(0, new CallCounting(calls));
-		return services.stream().map((service) -> ServerInterceptors.interceptForward(service, all)).toList();
+		return KvPort.intercept(services, all);
 	}
 
 	/**
