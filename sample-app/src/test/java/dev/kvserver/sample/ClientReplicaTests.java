@@ -23,13 +23,13 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvReport;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvSnapshotWebEndpoint;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.info.KvInfoContributorAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.metrics.KvMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -226,7 +226,8 @@ class ClientReplicaTests {
 	@ImportAutoConfiguration({ KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class,
 			KvClientAutoConfiguration.class, KvConfigAutoConfiguration.class,
 			KvServerHealthContributorAutoConfiguration.class, KvInfoContributorAutoConfiguration.class,
-			KvEndpointAutoConfiguration.class, MetricsAutoConfiguration.class, KvMetricsAutoConfiguration.class })
+			KvServerEndpointAutoConfiguration.class, MetricsAutoConfiguration.class,
+			KvServerMetricsAutoConfiguration.class })
 	static class Application {
 
 		private volatile KvClusterLeaderEvent leader = new KvClusterLeaderEvent(-1, "", false);

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ClusterMemberTests {
 	void memberWithoutMajorityIsDown(@TempDir Path directory) {
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-					KvServerHealthContributorAutoConfiguration.class, KvEndpointAutoConfiguration.class))
+					KvServerHealthContributorAutoConfiguration.class, KvServerEndpointAutoConfiguration.class))
 			.withPropertyValues("kv.cluster.name=a", MEMBERS, PORT, "kv.server.store.data-dir=" + directory,
 					"management.endpoints.web.exposure.include=kv")
 			.run((context) -> {

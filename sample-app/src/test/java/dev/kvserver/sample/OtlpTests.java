@@ -13,7 +13,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.Sample;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.metrics.KvMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 import io.micrometer.registry.otlp.OtlpConfig;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -43,7 +43,7 @@ class OtlpTests {
 		OtlpMeterRegistry registry = registry(temporality);
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, MetricsAutoConfiguration.class,
-					KvMetricsAutoConfiguration.class))
+					KvServerMetricsAutoConfiguration.class))
 			.withBean(OtlpMeterRegistry.class, () -> registry)
 			.withPropertyValues("kv.server.store.data-dir=" + directory)
 			.run((context) -> {

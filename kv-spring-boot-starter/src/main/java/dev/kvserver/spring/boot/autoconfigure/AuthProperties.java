@@ -128,7 +128,7 @@ public class AuthProperties {
 	 * @throws RuntimeException if a property is invalid; the message has its name
 	 */
 	public @Nullable AuthDeclaration declaration() {
-		return PropertiesUsers.declaration(this);
+		return AuthDeclarationMapper.declaration(this);
 	}
 
 	AuthOptions options() {

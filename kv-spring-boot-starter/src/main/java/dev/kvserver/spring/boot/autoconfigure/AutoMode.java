@@ -44,13 +44,13 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 			return;
 		}
 		Binder binder = Binder.get(environment);
-		Pod pod = Pod.current();
+		PodDefaults pod = PodDefaults.current();
 		String url = find(binder, pod);
 		if (url != null) {
 			logger.info("Using the existing KV server at " + url);
 			environment.getPropertySources()
-				.addFirst(new MapPropertySource("kvServerFound",
-						Map.of("kv.server.mode", "external", "kv.client.endpoints", url, Standby.URL_PROPERTY, url)));
+				.addFirst(new MapPropertySource("kvServerFound", Map.of("kv.server.mode", "external",
+						"kv.client.endpoints", url, StandbyServer.URL_PROPERTY, url)));
 			return;
 		}
 		String own = address(binder, pod);
@@ -63,13 +63,13 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 	 * Returns the URL of an existing server, or {@code null} if this application has to
 	 * start one.
 	 */
-	static @Nullable String find(Binder binder, Pod pod) {
+	static @Nullable String find(Binder binder, PodDefaults pod) {
 		String url = address(binder, pod);
 		return (url != null && exists(url)) ? url : null;
 	}
 
 	/** Returns the URL that instances share, or {@code null} if there is none. */
-	private static @Nullable String address(Binder binder, Pod pod) {
+	private static @Nullable String address(Binder binder, PodDefaults pod) {
 		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		pod.locate(properties.getStore(), cluster);

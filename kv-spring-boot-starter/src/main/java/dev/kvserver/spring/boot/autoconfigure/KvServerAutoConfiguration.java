@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
-@ImportRuntimeHints(KvRuntimeHints.class)
+@ImportRuntimeHints(ServerRuntimeHints.class)
 public final class KvServerAutoConfiguration {
 
 	@Bean
@@ -45,33 +45,35 @@ public final class KvServerAutoConfiguration {
 			KvBackupProperties backup, Clock clock, ApplicationContext context, ObjectProvider<SslBundles> bundles,
 			ObjectProvider<KvKeepalivePolicy> keepalive, ObjectProvider<KvServerOptionsCustomizer> customizers) {
 		String name = context.getEnvironment().getProperty("spring.application.name", "");
-		KvServerOptions.Builder builder = PropertiesOptions.builder(properties, cluster,
+		KvServerOptions.Builder builder = ServerOptionsMapper.builder(properties, cluster,
 				name.isEmpty() ? "default" : name, bundles.getIfAvailable(), keepalive.getIfAvailable());
 		builder.clock(clock);
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
 		KvServerOptions options = builder.build();
 		PeerSecurity.requireProtection(options, options.auth().requiresAuth());
 		// Backups are added last, since a customizer may replace the store options.
-		return PropertiesOptions.checkMemory(PropertiesBackup.addTo(options, backup, context.getClassLoader()));
+		return ServerOptionsMapper.checkMemory(BackupOptionsMapper.addTo(options, backup, context.getClassLoader()));
 	}
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvStoreFactory kvStoreFactory(ObjectProvider<EarlyServer> early) {
-		return new EarlyServer.Factory(early.getIfAvailable());
+	KvServerFactory kvServerFactory(ObjectProvider<DefaultBootstrapServer> early) {
+		return new DefaultBootstrapServer.Factory(early.getIfAvailable());
 	}
 
 	@Bean(destroyMethod = "close")
-	@ConditionalOnMissingBean({ OpenServer.class, KvServer.class })
-	OpenServer kvOpenServer(KvStoreFactory factory, KvServerOptions options, ObjectProvider<EarlyServer> early) {
+	@ConditionalOnMissingBean({ ManagedServer.class, KvServer.class })
+	ManagedServer kvManagedServer(KvServerFactory factory, KvServerOptions options,
+			ObjectProvider<DefaultBootstrapServer> early) {
 		// Another factory opens the same directory.
-		EarlyServer other = (factory instanceof EarlyServer.Factory) ? null : early.getIfAvailable();
-		return new OpenServer(factory, (other != null) ? other.closeFor(options) : options);
+		DefaultBootstrapServer other = (factory instanceof DefaultBootstrapServer.Factory) ? null
+				: early.getIfAvailable();
+		return new ManagedServer(factory, (other != null) ? other.closeFor(options) : options);
 	}
 
 	@Bean(destroyMethod = "")
 	@ConditionalOnMissingBean
-	KvServer kvServer(OpenServer open) {
+	KvServer kvServer(ManagedServer open) {
 		return open.server();
 	}
 
@@ -91,7 +93,7 @@ public final class KvServerAutoConfiguration {
 			ApplicationServices.checkDenied(properties.getInterceptors(), List.of());
 		}
 		InterceptorChain chain = new InterceptorChain(properties.getInterceptors(),
-				properties.getAuth().getPrincipals(), Standby.application(context));
+				properties.getAuth().getPrincipals(), StandbyServer.application(context));
 		chain.restrictions().forEach((restriction) -> PeerSecurity.requireProtection(options, restriction));
 		return chain;
 	}
@@ -101,8 +103,8 @@ public final class KvServerAutoConfiguration {
 	@Lazy(false)
 	@ConditionalOnBean(SslBundles.class)
 	@ConditionalOnMissingBean
-	TlsReload kvServerTlsReload(KvServer server, SslBundles bundles) {
-		TlsReload reload = new TlsReload(server);
+	SslBundleReloader kvServerTlsReload(KvServer server, SslBundles bundles) {
+		SslBundleReloader reload = new SslBundleReloader(server);
 		reload.watch(bundles);
 		return reload;
 	}

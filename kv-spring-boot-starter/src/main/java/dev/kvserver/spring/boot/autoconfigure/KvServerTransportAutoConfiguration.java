@@ -60,7 +60,7 @@ public final class KvServerTransportAutoConfiguration {
 	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
 			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
 			KvConsoleProperties consoleProperties, V2Setup v2) {
-		ApplicationServices services = new ApplicationServices(Standby.application(context),
+		ApplicationServices services = new ApplicationServices(StandbyServer.application(context),
 				properties.getGrpc().getServices(), properties.getInterceptors());
 		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
 		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),

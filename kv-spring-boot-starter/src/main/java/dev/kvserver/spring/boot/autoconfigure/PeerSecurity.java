@@ -46,14 +46,14 @@ final class PeerSecurity {
 	 * @param bundles the application's SSL bundles, if it has any
 	 * @param data the data directory, {@code null} for in-memory data
 	 * @param ofClients the TLS options of the client port, {@code null} for none
-	 * @throws SecurityPropertyException if the secret or the certificates are not safe
+	 * @throws InvalidPropertiesException if the secret or the certificates are not safe
 	 */
 	PeerSecurity(KvClusterProperties properties, @Nullable SslBundles bundles, @Nullable Path data,
 			@Nullable TlsOptions ofClients) {
-		TlsOptions certificates = PropertiesTls.ofPeers(properties.getTls(), bundles, data);
+		TlsOptions certificates = TlsOptionsMapper.ofPeers(properties.getTls(), bundles, data);
 		ClusterSecret secret = secret(properties);
 		if (secret != null && certificates != null) {
-			throw new SecurityPropertyException("Both 'kv.cluster.secret' and 'kv.cluster.tls' are set.",
+			throw new InvalidPropertiesException("Both 'kv.cluster.secret' and 'kv.cluster.tls' are set.",
 					"Remove one of them: members use either the secret or their certificates.");
 		}
 		if (certificates != null && ofClients != null) {
@@ -68,7 +68,7 @@ final class PeerSecurity {
 		String previous = properties.getPreviousSecret();
 		if (current == null) {
 			if (previous != null) {
-				throw new SecurityPropertyException("'kv.cluster.previous-secret' is set without 'kv.cluster.secret'.",
+				throw new InvalidPropertiesException("'kv.cluster.previous-secret' is set without 'kv.cluster.secret'.",
 						"Set 'kv.cluster.secret' to the new secret. " + GENERATE);
 			}
 			return null;
@@ -80,14 +80,14 @@ final class PeerSecurity {
 	private static ClusterSecret read(String property, String value, Function<String, ClusterSecret> conversion) {
 		// Spring Boot binds a placeholder without a value as it is.
 		if (value.contains("${")) {
-			throw new SecurityPropertyException("'" + property + "' contains a placeholder that has no value.",
+			throw new InvalidPropertiesException("'" + property + "' contains a placeholder that has no value.",
 					"Set the property or the environment variable that it names.");
 		}
 		try {
 			return conversion.apply(value);
 		}
 		catch (IllegalArgumentException ex) {
-			throw new SecurityPropertyException("'" + property + "' is too weak: " + ex.getMessage() + ".", GENERATE);
+			throw new InvalidPropertiesException("'" + property + "' is too weak: " + ex.getMessage() + ".", GENERATE);
 		}
 	}
 
@@ -99,7 +99,7 @@ final class PeerSecurity {
 		for (X509Certificate ofMembers : authorities(members)) {
 			if (authorities(clients).stream()
 				.anyMatch((ofClients) -> includes(ofMembers, ofClients) || includes(ofClients, ofMembers))) {
-				throw new SecurityPropertyException(
+				throw new InvalidPropertiesException(
 						"Both 'kv.cluster.tls.bundle' and 'kv.server.tls.bundle' trust the CA '"
 								+ ofMembers.getSubjectX500Principal()
 								+ "', so the certificate of any client would be that of a member.",
@@ -111,7 +111,8 @@ final class PeerSecurity {
 
 	/** Returns the CAs of a bundle. Loading a self-signed source would generate it. */
 	private static List<X509Certificate> authorities(TlsOptions options) {
-		TrustManagerFactory trust = (options.source() instanceof BundleMaterial bundle) ? bundle.load().trust() : null;
+		TrustManagerFactory trust = (options.source() instanceof SslBundleTlsSource bundle) ? bundle.load().trust()
+				: null;
 		return (trust == null) ? List.of()
 				: Stream.of(trust.getTrustManagers())
 					.filter(X509TrustManager.class::isInstance)
@@ -147,7 +148,7 @@ final class PeerSecurity {
 	/**
 	 * Creates the options of the port.
 	 * @param listen the addresses, may be empty
-	 * @throws SecurityPropertyException if strangers on other machines would be accepted
+	 * @throws InvalidPropertiesException if strangers on other machines would be accepted
 	 */
 	PortOptions port(List<PortAddress> listen) {
 		List<PortAddress> addresses = isSecret(this.tls) ? listen.stream()
@@ -159,7 +160,7 @@ final class PeerSecurity {
 			return port;
 		}
 		if (!port.unprotectedAddresses().isEmpty()) {
-			throw new SecurityPropertyException(exposure(port), remedy(hasCertificates()));
+			throw new InvalidPropertiesException(exposure(port), remedy(hasCertificates()));
 		}
 		// Whoever responds at the http URL of another member could send requests, too.
 		return (this.tls != null && !port.acceptsAnyone()) ? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
@@ -184,7 +185,7 @@ final class PeerSecurity {
 	 */
 	static void requireProtection(KvServerOptions options, String restriction) {
 		if (!options.cluster().authAllowed()) {
-			throw new SecurityPropertyException(
+			throw new InvalidPropertiesException(
 					"The port for other members is not protected. Any user of this machine "
 							+ "could read and change all data there, and so bypass " + restriction + ".",
 					remedy(options.cluster().port().tls() != null));

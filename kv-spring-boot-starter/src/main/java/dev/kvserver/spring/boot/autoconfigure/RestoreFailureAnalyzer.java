@@ -12,7 +12,7 @@ class RestoreFailureAnalyzer extends AbstractFailureAnalyzer<RestoreException> {
 
 	@Override
 	protected FailureAnalysis analyze(Throwable rootFailure, RestoreException cause) {
-		if (String.valueOf(cause.getMessage()).contains(PropertiesBackup.RESTORE)) {
+		if (String.valueOf(cause.getMessage()).contains(BackupOptionsMapper.RESTORE)) {
 			return new FailureAnalysis(cause.getMessage() + ".",
 					"Check 'kv.backup.location', its credentials and 'kv.backup.encryption-keys', and start again. "
 							+ "If the newest backup is damaged, restore an earlier one by hand (docs/backup.md). "

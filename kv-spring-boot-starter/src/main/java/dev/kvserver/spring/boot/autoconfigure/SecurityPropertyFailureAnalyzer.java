@@ -4,10 +4,10 @@ import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /** Failure analyzer for invalid properties whose values may be secret. */
-class SecurityPropertyFailureAnalyzer extends AbstractFailureAnalyzer<SecurityPropertyException> {
+class SecurityPropertyFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPropertiesException> {
 
 	@Override
-	protected FailureAnalysis analyze(Throwable rootFailure, SecurityPropertyException cause) {
+	protected FailureAnalysis analyze(Throwable rootFailure, InvalidPropertiesException cause) {
 		return new FailureAnalysis(cause.problem(), cause.action(), cause);
 	}
 

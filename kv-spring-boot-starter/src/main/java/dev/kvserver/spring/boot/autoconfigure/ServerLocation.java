@@ -24,7 +24,7 @@ public record ServerLocation(boolean embedded, @Nullable String url) {
 		if (!binder.bind("kv.server.enabled", Boolean.class).orElse(true) || mode.equalsIgnoreCase("external")) {
 			return new ServerLocation(false, null);
 		}
-		String url = mode.equalsIgnoreCase("auto") ? AutoMode.find(binder, Pod.current()) : null;
+		String url = mode.equalsIgnoreCase("auto") ? AutoMode.find(binder, PodDefaults.current()) : null;
 		return new ServerLocation(url == null, url);
 	}
 

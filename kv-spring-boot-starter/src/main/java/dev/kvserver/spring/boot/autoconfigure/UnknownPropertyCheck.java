@@ -101,7 +101,7 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 			String key = object.getLastElement(Form.ORIGINAL);
 			String other = spellings.putIfAbsent(object.getParent() + KnownProperties.plain(key), key);
 			if (other != null && !other.equals(key)) {
-				throw new SecurityPropertyException(
+				throw new InvalidPropertiesException(
 						"The names '%s' and '%s' in '%s' only differ in case or punctuation.".formatted(other, key,
 								object.getParent()),
 						"Rename one of them, or spell them the same.");

@@ -110,7 +110,7 @@ public final class KvSerialization implements KvCodec<Object> {
 			throw new IllegalArgumentException("The value is nested too deeply", ex);
 		}
 		ByteString bytes = output.toByteString();
-		records.retainAll(SerialCost.check(bytes));
+		records.retainAll(DeserializationLimits.check(bytes));
 		if (!records.isEmpty()) {
 			throw new IllegalArgumentException(
 					"The value refers back to a record, which Java's serialization cannot read: " + records);
@@ -120,7 +120,7 @@ public final class KvSerialization implements KvCodec<Object> {
 
 	@Override
 	public Object decode(ByteString bytes) {
-		try (ObjectInputStream in = new CheckedInput(bytes, SerialCost.check(bytes))) {
+		try (ObjectInputStream in = new CheckedInput(bytes, DeserializationLimits.check(bytes))) {
 			return requireNonNull(in.readObject());
 		}
 		catch (IOException | ClassNotFoundException | StackOverflowError ex) {
@@ -240,7 +240,8 @@ public final class KvSerialization implements KvCodec<Object> {
 		@Override
 		protected Class<?> resolveClass(ObjectStreamClass description) throws IOException, ClassNotFoundException {
 			Class<?> type = check(super.resolveClass(description));
-			// SerialCost relies on the name, and the JDK reads only the fields of
+			// DeserializationLimits relies on the name, and the JDK reads only the fields
+			// of
 			// records.
 			if (!type.getName().equals(description.getName())
 					|| (type.isRecord() && this.notRecords.contains(type.getName()))) {

@@ -25,7 +25,7 @@ final class LeaderRole implements KvElectionListener {
 
 	private final ApplicationEventPublisher events;
 
-	private final LeaderWork work = new LeaderWork();
+	private final LeaderTasks work = new LeaderTasks();
 
 	private volatile @Nullable KvElection election;
 
@@ -68,7 +68,7 @@ final class LeaderRole implements KvElectionListener {
 		return this.name;
 	}
 
-	LeaderWork work() {
+	LeaderTasks work() {
 		return this.work;
 	}
 
@@ -82,7 +82,7 @@ final class LeaderRole implements KvElectionListener {
 	}
 
 	/** Runs a task if this instance is the leader, and returns whether it was run. */
-	<E extends Throwable> boolean run(LeaderWork.Work<E> task) throws E {
+	<E extends Throwable> boolean run(LeaderTasks.Work<E> task) throws E {
 		return this.work.run(this::leadership, task);
 	}
 

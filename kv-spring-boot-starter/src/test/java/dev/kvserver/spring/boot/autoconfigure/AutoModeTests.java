@@ -101,8 +101,8 @@ class AutoModeTests {
 
 	@Test
 	void memberOfAClusterDoesNotUseAnExistingServer(@TempDir Path volume) {
-		Pod machine = new Pod(false, () -> true, () -> "machine", volume);
-		Pod pod = new Pod(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
+		PodDefaults machine = new PodDefaults(false, () -> true, () -> "machine", volume);
+		PodDefaults pod = new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume);
 		try (RemoteServer server = new RemoteServer(null)) {
 			assertThat(find(server, machine, Map.of())).isNotNull();
 			assertThat(find(server, machine, Map.of("kv.cluster.members", "a=http://a:1,b=http://b:1"))).isNull();
@@ -114,7 +114,7 @@ class AutoModeTests {
 		}
 	}
 
-	private static @Nullable String find(RemoteServer server, Pod pod, Map<String, String> properties) {
+	private static @Nullable String find(RemoteServer server, PodDefaults pod, Map<String, String> properties) {
 		MapConfigurationPropertySource source = new MapConfigurationPropertySource(properties);
 		source.put("kv.server.listen.addresses", "127.0.0.1:" + server.server().port());
 		return AutoMode.find(new Binder(source), pod);

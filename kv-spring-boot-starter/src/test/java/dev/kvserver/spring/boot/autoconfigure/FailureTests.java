@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +34,8 @@ class FailureTests {
 	private final States states = new States();
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvEndpointAutoConfiguration.class,
-				KvServerHealthContributorAutoConfiguration.class))
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
+				KvServerEndpointAutoConfiguration.class, KvServerHealthContributorAutoConfiguration.class))
 		.withBean(Clock.class, () -> this.clock)
 		.withBean(States.class, () -> this.states);
 

@@ -81,7 +81,7 @@ class KubernetesManifestTests {
 		Map<String, Object> set = requireNonNull(this.specs.get("StatefulSet"));
 		Map<String, Object> container = get(set, "template", "spec", "containers", 0);
 		assertThat(container).doesNotContainKeys("args", "command");
-		assertThat(Pod.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
+		assertThat(PodDefaults.VOLUME).hasToString(get(container, "volumeMounts", 0, "mountPath"));
 		int replicas = get(set, "replicas");
 		String service = get(set, "serviceName");
 		List<String> pods = IntStream.range(0, replicas).mapToObj((pod) -> "app-" + pod).toList();
@@ -179,14 +179,14 @@ class KubernetesManifestTests {
 	void classPathAndHostAreOnlyLookedUpIfTheyMatter(boolean kubernetes, @Nullable String service) {
 		KvClusterProperties cluster = new KvClusterProperties();
 		cluster.setService(service);
-		new Pod(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
+		new PodDefaults(kubernetes, () -> fail("class path"), () -> fail("host"), this.volume)
 			.complete(new KvServerProperties(), cluster);
 		assertThat(cluster.getService()).isEqualTo(service);
 	}
 
 	@Test
 	void podWithoutTheSecretDoesNotStart() {
-		assertThatExceptionOfType(SecurityPropertyException.class).isThrownBy(() -> options(POD, Map.of()))
+		assertThatExceptionOfType(InvalidPropertiesException.class).isThrownBy(() -> options(POD, Map.of()))
 			.withMessageContaining("'kv.cluster.secret'");
 	}
 
@@ -216,8 +216,8 @@ class KubernetesManifestTests {
 	private KvServerOptions options(String host, Binder binder) {
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new Pod(true, () -> true, () -> host, this.volume).complete(server, cluster);
-		return PropertiesOptions.builder(server, cluster, "default", null, null).build();
+		new PodDefaults(true, () -> true, () -> host, this.volume).complete(server, cluster);
+		return ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
 	}
 
 }

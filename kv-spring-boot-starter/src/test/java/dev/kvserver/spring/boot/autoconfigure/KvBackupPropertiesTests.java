@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -41,9 +40,9 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
-import dev.kvserver.spring.boot.autoconfigure.metrics.KvMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 
 import static dev.kvserver.testing.Waiting.await;
 import static java.util.Objects.requireNonNull;
@@ -177,8 +176,8 @@ class KvBackupPropertiesTests {
 	void failingLocationIsReportedAndLeavesTheServerHealthy() throws IOException {
 		Path obstacle = Files.createFile(this.directory.resolve("obstacle"));
 		this.contextRunner
-			.withConfiguration(AutoConfigurations.of(KvEndpointAutoConfiguration.class,
-					KvMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class,
+					KvServerMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
 			.withBean(SimpleMeterRegistry.class)
 			.withPropertyValues("kv.backup.location=file:" + obstacle, "kv.backup.interval=40ms",
 					"management.endpoints.web.exposure.include=kv")
@@ -207,7 +206,7 @@ class KvBackupPropertiesTests {
 	private static KvServerOptions options(String... properties) {
 		StandardEnvironment environment = new StandardEnvironment();
 		TestPropertyValues.of(properties).applyTo(environment);
-		return PropertiesBackup.addTo(KvServerOptions.builder().build(),
+		return BackupOptionsMapper.addTo(KvServerOptions.builder().build(),
 				Binder.get(environment).bindOrCreate("kv.backup", KvBackupProperties.class), null);
 	}
 

@@ -160,7 +160,7 @@ class KvServerAutoConfigurationTests {
 	@Test
 	void factoryOfTheUserOpensAndClosesTheServerAfterItsUsers() {
 		List<String> seen = new ArrayList<>();
-		KvStoreFactory factory = new KvStoreFactory() {
+		KvServerFactory factory = new KvServerFactory() {
 
 			@Override
 			public KvServer open(KvServerOptions options) {
@@ -175,9 +175,9 @@ class KvServerAutoConfigurationTests {
 			}
 
 		};
-		this.contextRunner.withBean(KvStoreFactory.class, () -> factory)
+		this.contextRunner.withBean(KvServerFactory.class, () -> factory)
 			.withPropertyValues("kv.server.name=m1")
-			.run((context) -> assertThat(context).hasSingleBean(KvStoreFactory.class));
+			.run((context) -> assertThat(context).hasSingleBean(KvServerFactory.class));
 		assertThat(seen).containsExactly("open m1", "close null");
 	}
 
@@ -187,7 +187,7 @@ class KvServerAutoConfigurationTests {
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((first) -> {
 				KvServer shared = first.getBean(KvServer.class);
-				this.contextRunner.withBean(KvStoreFactory.class, () -> new KvStoreFactory() {
+				this.contextRunner.withBean(KvServerFactory.class, () -> new KvServerFactory() {
 
 					@Override
 					public KvServer open(KvServerOptions options) {

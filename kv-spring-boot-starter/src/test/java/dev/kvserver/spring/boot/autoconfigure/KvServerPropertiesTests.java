@@ -39,7 +39,7 @@ class KvServerPropertiesTests {
 				"false");
 		KvServerProperties properties = new Binder(new MapConfigurationPropertySource(likeEtcd))
 			.bindOrCreate("kv.server", KvServerProperties.class);
-		KvServerOptions options = PropertiesOptions
+		KvServerOptions options = ServerOptionsMapper
 			.builder(properties, new KvClusterProperties(), "default", null, null)
 			.build();
 		KvServerOptions expected = KvServerOptions.builder().clock(options.clock()).build();

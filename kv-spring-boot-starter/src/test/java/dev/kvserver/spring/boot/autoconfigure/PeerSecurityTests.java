@@ -149,7 +149,7 @@ class PeerSecurityTests {
 			""")
 	void unsafePropertiesAreRefused(String properties, String message) {
 		with(properties,
-				(context) -> assertThatExceptionOfType(SecurityPropertyException.class)
+				(context) -> assertThatExceptionOfType(InvalidPropertiesException.class)
 					.isThrownBy(() -> options(context))
 					.withMessageContaining(message)
 					.withMessageNotContaining(SECRET));
@@ -202,7 +202,7 @@ class PeerSecurityTests {
 	/** The options of the port, which is not opened. */
 	private static PortOptions options(ApplicationContext context) {
 		Binder binder = Binder.get(context.getEnvironment());
-		return PropertiesOptions
+		return ServerOptionsMapper
 			.builder(binder.bindOrCreate("kv.server", KvServerProperties.class),
 					binder.bindOrCreate("kv.cluster", KvClusterProperties.class), "default",
 					context.getBean(SslBundles.class), null)

@@ -192,8 +192,8 @@ class ReplicaPropertiesTests {
 		Binder binder = new Binder(new MapConfigurationPropertySource(all));
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new Pod(true, () -> true, () -> host, this.directory.resolve("volume")).complete(server, cluster);
-		return PropertiesOptions.builder(server, cluster, "default", null, null).build();
+		new PodDefaults(true, () -> true, () -> host, this.directory.resolve("volume")).complete(server, cluster);
+		return ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
 	}
 
 }

@@ -39,7 +39,7 @@ final class CacheLoads {
 
 	private final ChangeFeed feed;
 
-	private final LocalCopy copy;
+	private final NearCache copy;
 
 	private final CacheWriter writer;
 
@@ -50,7 +50,7 @@ final class CacheLoads {
 	/** The latest load of each id. */
 	private final Map<String, Load> running = new ConcurrentHashMap<>();
 
-	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, LocalCopy copy, CacheWriter writer,
+	CacheLoads(String cache, KvTimer timer, ChangeFeed feed, NearCache copy, CacheWriter writer,
 			@Nullable SharedValues shared, KvLocks locks) {
 		this.cache = cache;
 		this.timer = timer;
@@ -65,20 +65,20 @@ final class CacheLoads {
 	 * Begins a lookup when the store has confirmed the copy, or has failed to.
 	 * @throws IllegalArgumentException if the key cannot be used
 	 */
-	CompletableFuture<Miss> begin(Object key) {
+	CompletableFuture<CacheMiss> begin(Object key) {
 		String id = CacheKeys.id(key);
 		return this.feed.confirm()
-			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable Epoch>completedFuture(null)
+			.thenCompose((epoch) -> (epoch == null) ? CompletableFuture.<@Nullable FeedEpoch>completedFuture(null)
 					: this.writer.settled(id).thenCompose((settled) -> this.feed.confirm()))
 			.thenApply((epoch) -> this.copy.miss(key, id, epoch));
 	}
 
 	/** Looks for a value. If there is none, the result allows to store one. */
-	CompletableFuture<Found> find(Miss miss) {
+	CompletableFuture<Found> find(CacheMiss miss) {
 		return read(miss).thenCompose(this::mark);
 	}
 
-	private CompletableFuture<Found> read(Miss miss) {
+	private CompletableFuture<Found> read(CacheMiss miss) {
 		Found local = new Found(miss, (miss.epoch() != null) ? this.copy.find(miss.key()) : null, 0);
 		return ask(local, SharedValues::read);
 	}
@@ -88,7 +88,7 @@ final class CacheLoads {
 	}
 
 	private CompletableFuture<Found> ask(Found before,
-			BiFunction<SharedValues, Miss, CompletableFuture<Found>> request) {
+			BiFunction<SharedValues, CacheMiss, CompletableFuture<Found>> request) {
 		SharedValues store = this.shared;
 		if (store == null || !needsStore(before)) {
 			return CompletableFuture.completedFuture(before);
@@ -109,7 +109,7 @@ final class CacheLoads {
 
 	private boolean needsStore(Found found) {
 		return this.shared != null && found.value() == null && found.miss().epoch() != null
-				&& found.miss().marker() != Miss.NO_STORE;
+				&& found.miss().marker() != CacheMiss.NO_STORE;
 	}
 
 	/**
@@ -117,7 +117,7 @@ final class CacheLoads {
 	 * Throws what the codec throws.
 	 * @return completes, always normally, when other instances can find the value
 	 */
-	CompletableFuture<?> fill(Miss miss, @Nullable Object value) {
+	CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
 		SharedValues store = this.shared;
 		ByteString bytes = (store != null) ? store.encode(value) : ByteString.EMPTY;
 		if (store == null || miss.marker() <= 0) {
@@ -142,14 +142,14 @@ final class CacheLoads {
 	}
 
 	/** Without the store, only the age of a load limits how stale its value is. */
-	private boolean mayUse(Miss earlier, Miss later) {
+	private boolean mayUse(CacheMiss earlier, CacheMiss later) {
 		boolean recent = this.feed.isRecent(earlier.nanos(), later.nanos());
 		return (earlier.epoch() != null) ? this.copy.isCurrent(earlier) && (later.epoch() != null || recent) : recent;
 	}
 
 	/** Stops later callers from joining the running load of an ID, or all loads. */
 	void abandon(String id) {
-		if (id.equals(Change.ALL)) {
+		if (id.equals(CacheChange.ALL)) {
 			this.running.clear();
 		}
 		else {
@@ -211,11 +211,11 @@ final class CacheLoads {
 		/** The thread that calls a blocking loader. */
 		final @Nullable Thread thread;
 
-		private final Miss miss;
+		private final CacheMiss miss;
 
 		private volatile @Nullable KvOwnership hold;
 
-		Load(Miss miss, @Nullable Thread thread) {
+		Load(CacheMiss miss, @Nullable Thread thread) {
 			this.miss = miss;
 			this.thread = thread;
 		}

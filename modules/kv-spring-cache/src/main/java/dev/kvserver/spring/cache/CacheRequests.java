@@ -11,10 +11,13 @@ final class CacheRequests {
 	private CacheRequests() {
 	}
 
-	/** Deletes an entry, or {@link Change#ALL}, below a prefix that ends with a slash. */
+	/**
+	 * Deletes an entry, or {@link CacheChange#ALL}, below a prefix that ends with a
+	 * slash.
+	 */
 	static RequestOp delete(String prefix, String id) {
 		DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder();
-		if (id.equals(Change.ALL)) {
+		if (id.equals(CacheChange.ALL)) {
 			// The character after the slash.
 			delete.setKey(ByteString.copyFromUtf8(prefix))
 				.setRangeEnd(ByteString.copyFromUtf8(prefix.substring(0, prefix.length() - 1) + "0"));

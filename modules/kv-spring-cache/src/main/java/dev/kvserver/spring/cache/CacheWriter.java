@@ -43,7 +43,7 @@ final class CacheWriter {
 
 	private final ChangeFeed feed;
 
-	private final LocalCopy copy;
+	private final NearCache copy;
 
 	private final @Nullable SharedValues shared;
 
@@ -58,7 +58,7 @@ final class CacheWriter {
 	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
 	private boolean repeating;
 
-	CacheWriter(String cache, KvClient client, ChangeFeed feed, LocalCopy copy, @Nullable SharedValues shared) {
+	CacheWriter(String cache, KvClient client, ChangeFeed feed, NearCache copy, @Nullable SharedValues shared) {
 		this.cache = cache;
 		this.client = client;
 		this.feed = feed;
@@ -82,8 +82,8 @@ final class CacheWriter {
 	}
 
 	private CompletableFuture<Boolean> sendEviction(String id, KvClient sender) {
-		Change change = new Change(true, this.cache, id);
-		Epoch epoch = this.feed.epoch();
+		CacheChange change = new CacheChange(true, this.cache, id);
+		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = TxnRequest.newBuilder()
 			.addAllSuccess((this.shared != null) ? this.shared.evict(id) : List.of())
 			.build();
@@ -109,7 +109,8 @@ final class CacheWriter {
 	 * @param earlier the miss that the value may have been loaded after
 	 * @param waits whether the caller waits for the result
 	 */
-	CompletableFuture<?> put(Object key, String id, @Nullable Object value, @Nullable Miss earlier, boolean waits) {
+	CompletableFuture<?> put(Object key, String id, @Nullable Object value, @Nullable CacheMiss earlier,
+			boolean waits) {
 		ByteString bytes;
 		try {
 			bytes = (this.shared != null) ? this.shared.encode(value) : ByteString.EMPTY;
@@ -122,12 +123,12 @@ final class CacheWriter {
 		CompletableFuture<?> done = begin(id, waits);
 		this.copy.block(id);
 		return this.feed.confirm().thenCompose((confirmed) -> {
-			Epoch epoch = this.feed.epoch();
+			FeedEpoch epoch = this.feed.epoch();
 			if (earlier != null && epoch != null && earlier.epoch() == epoch) {
 				return sendPut(earlier, bytes);
 			}
 			// The value was not loaded after a miss, so no earlier eviction affects it.
-			return sendPut(new Miss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
+			return sendPut(new CacheMiss(key, id, epoch, Long.MAX_VALUE, 0, 0), bytes);
 		}).whenComplete((written, failure) -> {
 			if (!waits && !this.deferred.remove(id, done) && failure == null) {
 				// The caller's next change may have reached the store first.
@@ -141,8 +142,8 @@ final class CacheWriter {
 		});
 	}
 
-	private CompletableFuture<@Nullable Written> sendPut(Miss miss, ByteString bytes) {
-		Change change = new Change(false, this.cache, miss.id());
+	private CompletableFuture<@Nullable Written> sendPut(CacheMiss miss, ByteString bytes) {
+		CacheChange change = new CacheChange(false, this.cache, miss.id());
 		RequestOp announcement = this.feed.announce(change);
 		CompletableFuture<TxnResponse> sent = (this.shared != null) ? this.shared.put(miss, bytes, announcement)
 				: this.client.txnAsync(TxnRequest.newBuilder().addSuccess(announcement).build());
@@ -158,7 +159,7 @@ final class CacheWriter {
 	CompletableFuture<?> settled(String id) {
 		CompletableFuture<?> none = CompletableFuture.completedFuture(null);
 		return CompletableFuture.allOf(this.deferred.getOrDefault(id, none),
-				this.deferred.getOrDefault(Change.ALL, none));
+				this.deferred.getOrDefault(CacheChange.ALL, none));
 	}
 
 	long failureCount() {
@@ -173,7 +174,7 @@ final class CacheWriter {
 
 	private CompletableFuture<?> begin(String id, boolean waits) {
 		CompletableFuture<?> done = new CompletableFuture<>();
-		if (id.equals(Change.ALL)) {
+		if (id.equals(CacheChange.ALL)) {
 			this.deferred.clear();
 		}
 		if (waits) {
@@ -186,7 +187,7 @@ final class CacheWriter {
 	}
 
 	/** The instance sees its change at once, without waiting for the watch. */
-	private void acknowledged(Change change, @Nullable Epoch epoch, TxnResponse response) {
+	private void acknowledged(CacheChange change, @Nullable FeedEpoch epoch, TxnResponse response) {
 		if (epoch != null) {
 			epoch.committed(response.getHeader().getRevision());
 			this.copy.apply(change, epoch, response.getHeader().getRevision());
@@ -218,11 +219,11 @@ final class CacheWriter {
 
 	private synchronized void add(String id) {
 		if (this.lost.size() == LOST_MAX) {
-			this.copy.block(Change.ALL);
+			this.copy.block(CacheChange.ALL);
 			forget();
-			this.lost.add(Change.ALL);
+			this.lost.add(CacheChange.ALL);
 		}
-		else if (!this.lost.contains(Change.ALL) && this.lost.add(id)) {
+		else if (!this.lost.contains(CacheChange.ALL) && this.lost.add(id)) {
 			this.copy.block(id);
 		}
 	}
@@ -259,7 +260,7 @@ final class CacheWriter {
 	 * @param miss has the revision of the put
 	 * @param loadedAt the revision after which an eviction makes the value obsolete
 	 */
-	private record Written(Miss miss, long loadedAt) {
+	private record Written(CacheMiss miss, long loadedAt) {
 
 	}
 

@@ -35,7 +35,7 @@ import org.springframework.core.NestedExceptionUtils;
  * the checks, so an idle application sends none.
  * <p>
  * The watch is not resumed, since the next server may have another history. The
- * {@link Epoch} ends with the stream, and the copies are emptied. Thread-safe.
+ * {@link FeedEpoch} ends with the stream, and the copies are emptied. Thread-safe.
  */
 final class ChangeFeed implements AutoCloseable {
 
@@ -56,13 +56,13 @@ final class ChangeFeed implements AutoCloseable {
 
 	private final long timeoutNanos;
 
-	private final Map<String, LocalCopy> copies = new ConcurrentHashMap<>();
+	private final Map<String, NearCache> copies = new ConcurrentHashMap<>();
 
 	/** Keeps checks out of the trace, the gRPC context and the test of a caller. */
 	private final Executor threads = Executors.newCachedThreadPool(ChangeFeed::thread);
 
 	/** The epoch of the watch stream. Written under the lock, like the next fields. */
-	private volatile @Nullable Epoch epoch;
+	private volatile @Nullable FeedEpoch epoch;
 
 	/** Completes, always normally, after the check that is running. */
 	private volatile @Nullable CompletableFuture<?> checking;
@@ -91,17 +91,17 @@ final class ChangeFeed implements AutoCloseable {
 		return thread;
 	}
 
-	void register(String cache, LocalCopy copy) {
+	void register(String cache, NearCache copy) {
 		this.copies.put(cache, copy);
 	}
 
 	/** The operation that tells all instances of a change. */
-	RequestOp announce(Change change) {
+	RequestOp announce(CacheChange change) {
 		return LockKeys.put(this.key, ByteString.copyFromUtf8(change.text()), 0);
 	}
 
 	/** The current epoch, even if it is not confirmed. */
-	@Nullable Epoch epoch() {
+	@Nullable FeedEpoch epoch() {
 		return this.epoch;
 	}
 
@@ -109,8 +109,8 @@ final class ChangeFeed implements AutoCloseable {
 	 * Returns the epoch if its entries may be used, and otherwise {@code null}. Starts a
 	 * check if one is due, and does not block.
 	 */
-	@Nullable Epoch confirmed(long nowNanos) {
-		Epoch current = this.epoch;
+	@Nullable FeedEpoch confirmed(long nowNanos) {
+		FeedEpoch current = this.epoch;
 		if (current != null && nowNanos - current.confirmedNanos() < this.intervalNanos) {
 			return current;
 		}
@@ -129,12 +129,12 @@ final class ChangeFeed implements AutoCloseable {
 	 * Like {@link #confirmed}, but waits for a check unless the last one has failed.
 	 * Never fails.
 	 */
-	CompletableFuture<@Nullable Epoch> confirm() {
+	CompletableFuture<@Nullable FeedEpoch> confirm() {
 		return confirm(CHECKS_PER_LOOKUP_MAX);
 	}
 
-	private CompletableFuture<@Nullable Epoch> confirm(int checks) {
-		Epoch confirmed = confirmed(this.timer.nanoTime());
+	private CompletableFuture<@Nullable FeedEpoch> confirm(int checks) {
+		FeedEpoch confirmed = confirmed(this.timer.nanoTime());
 		return (confirmed != null || this.failing || checks == 0) ? CompletableFuture.completedFuture(confirmed)
 				: check().thenCompose((checked) -> confirm(checks - 1));
 	}
@@ -184,7 +184,7 @@ final class ChangeFeed implements AutoCloseable {
 	}
 
 	private void begin(Check check, KeyValue last, long revision) {
-		ChangeStream begun = new ChangeStream(new Epoch(revision, check.sentNanos), last);
+		ChangeStream begun = new ChangeStream(new FeedEpoch(revision, check.sentNanos), last);
 		this.stream = begun;
 		// The check ends when the server has accepted the watch.
 		begun.waiting = check;
@@ -220,7 +220,7 @@ final class ChangeFeed implements AutoCloseable {
 		this.stream = null;
 		this.epoch = null;
 		open.close(reason);
-		this.copies.values().forEach(LocalCopy::empty);
+		this.copies.values().forEach(NearCache::empty);
 	}
 
 	/** Empties all copies, and forgets that the store has failed. */
@@ -265,7 +265,7 @@ final class ChangeFeed implements AutoCloseable {
 	/** The watch of an epoch. Guarded by the feed. */
 	private final class ChangeStream implements KvStore.WatchListener {
 
-		private final Epoch period;
+		private final FeedEpoch period;
 
 		/** The key with the last change that was applied. */
 		private KeyValue last;
@@ -276,7 +276,7 @@ final class ChangeFeed implements AutoCloseable {
 
 		private long awaitedRevision;
 
-		ChangeStream(Epoch period, KeyValue last) {
+		ChangeStream(FeedEpoch period, KeyValue last) {
 			this.period = period;
 			this.last = last;
 		}
@@ -317,13 +317,13 @@ final class ChangeFeed implements AutoCloseable {
 		}
 
 		private boolean apply(KeyValue next) {
-			Change change = Change.parse(next.getValue().toStringUtf8());
+			CacheChange change = CacheChange.parse(next.getValue().toStringUtf8());
 			if (change == null || next.getVersion() != this.last.getVersion() + 1) {
 				return false;
 			}
 			this.last = next;
 			this.period.committed(next.getModRevision());
-			LocalCopy copy = ChangeFeed.this.copies.get(change.cache());
+			NearCache copy = ChangeFeed.this.copies.get(change.cache());
 			if (copy != null) {
 				copy.apply(change, this.period, next.getModRevision());
 			}

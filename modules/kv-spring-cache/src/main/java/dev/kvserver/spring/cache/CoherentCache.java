@@ -30,7 +30,7 @@ final class CoherentCache implements Cache {
 	private final Parts parts;
 
 	/** Kept here to shorten the path of a hit. */
-	private final LocalCopy copy;
+	private final NearCache copy;
 
 	private final LongAdder hits;
 
@@ -40,7 +40,7 @@ final class CoherentCache implements Cache {
 	private final boolean waits;
 
 	/** The miss of an invocation. */
-	private volatile @Nullable Miss missed;
+	private volatile @Nullable CacheMiss missed;
 
 	CoherentCache(String name, Parts parts) {
 		this(name, parts, Caller.UNKNOWN, true);
@@ -56,8 +56,8 @@ final class CoherentCache implements Cache {
 	}
 
 	/** What the views of a cache share. */
-	record Parts(LocalCopy copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
-			ThreadLocal<@Nullable Miss> lastMiss) {
+	record Parts(NearCache copy, CacheLoads loads, CacheWriter writer, KvTimer timer, Counts counts,
+			ThreadLocal<@Nullable CacheMiss> lastMiss) {
 
 	}
 
@@ -253,7 +253,7 @@ final class CoherentCache implements Cache {
 		return future.isDone() ? future : future.thenApplyAsync((value) -> value);
 	}
 
-	private CompletableFuture<?> fill(Miss miss, @Nullable Object value) {
+	private CompletableFuture<?> fill(CacheMiss miss, @Nullable Object value) {
 		this.parts.counts().puts().increment();
 		return this.parts.loads().fill(miss, value);
 	}
@@ -262,14 +262,14 @@ final class CoherentCache implements Cache {
 	public void put(Object key, @Nullable Object value) {
 		if (this.caller == Caller.CACHEABLE) {
 			// There is no miss if the lookup has failed, or was not made.
-			Miss miss = this.missed;
+			CacheMiss miss = this.missed;
 			if (miss != null && miss.key().equals(key)) {
 				finish(fill(miss, value));
 			}
 			return;
 		}
 		String id = CacheKeys.id(key);
-		Miss earlier = takeLastMiss(id);
+		CacheMiss earlier = takeLastMiss(id);
 		this.parts.loads().abandon(id);
 		this.parts.counts().puts().increment();
 		finish(this.parts.writer().put(key, id, value, earlier, this.waits));
@@ -278,9 +278,9 @@ final class CoherentCache implements Cache {
 	/**
 	 * Returns the miss of this thread that the value of a put may have been loaded after.
 	 */
-	private @Nullable Miss takeLastMiss(String id) {
-		Miss last = this.parts.lastMiss().get();
-		if (last == null || !(id.equals(last.id()) || id.equals(Change.ALL))) {
+	private @Nullable CacheMiss takeLastMiss(String id) {
+		CacheMiss last = this.parts.lastMiss().get();
+		if (last == null || !(id.equals(last.id()) || id.equals(CacheChange.ALL))) {
 			return null;
 		}
 		this.parts.lastMiss().remove();
@@ -311,12 +311,12 @@ final class CoherentCache implements Cache {
 
 	@Override
 	public void clear() {
-		finish(remove(Change.ALL));
+		finish(remove(CacheChange.ALL));
 	}
 
 	@Override
 	public boolean invalidate() {
-		return Boolean.TRUE.equals(finish(remove(Change.ALL)));
+		return Boolean.TRUE.equals(finish(remove(CacheChange.ALL)));
 	}
 
 	private CompletableFuture<Boolean> remove(String id) {

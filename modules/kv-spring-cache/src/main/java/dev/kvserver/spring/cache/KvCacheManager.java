@@ -140,7 +140,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 						this.codecs.getOrDefault(name, this.serialization))
 				: null;
 		KvTimer timer = this.client.timer();
-		LocalCopy copy = new LocalCopy(this.feed, timer, maxEntries, timeToLive);
+		NearCache copy = new NearCache(this.feed, timer, maxEntries, timeToLive);
 		CacheWriter writer = new CacheWriter(storedName, this.client, this.feed, copy, shared);
 		CacheLoads loads = new CacheLoads(storedName, timer, this.feed, copy, writer, shared, this.locks);
 		this.feed.register(storedName, copy);

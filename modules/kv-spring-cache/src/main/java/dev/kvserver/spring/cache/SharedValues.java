@@ -69,22 +69,22 @@ final class SharedValues {
 	 * @param value what was found, {@code null} for nothing
 	 * @param remainingNanos the time until the value expires
 	 */
-	record Found(Miss miss, @Nullable ValueWrapper value, long remainingNanos) {
+	record Found(CacheMiss miss, @Nullable ValueWrapper value, long remainingNanos) {
 
-		static Found nothing(Miss miss) {
+		static Found nothing(CacheMiss miss) {
 			return new Found(miss, null, 0);
 		}
 
 	}
 
-	CompletableFuture<Found> read(Miss miss) {
+	CompletableFuture<Found> read(CacheMiss miss) {
 		return this.client
 			.txnAsync(TxnRequest.newBuilder().addSuccess(LockKeys.get(LockKeys.one(valueKey(miss)))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
 	/** Reads a value, and creates a marker unless there is one. */
-	CompletableFuture<Found> mark(Miss miss) {
+	CompletableFuture<Found> mark(CacheMiss miss) {
 		return this.client
 			.txnAsync(MARKER_TIME,
 					(lease) -> TxnRequest.newBuilder()
@@ -96,8 +96,8 @@ final class SharedValues {
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
 	}
 
-	private Found found(Miss before, TxnResponse response, long marker) {
-		Miss miss = before.marked(response.getHeader().getRevision(), marker);
+	private Found found(CacheMiss before, TxnResponse response, long marker) {
+		CacheMiss miss = before.marked(response.getHeader().getRevision(), marker);
 		RangeResponse range = response.getResponses(0).getResponseRange();
 		try {
 			return (range.getKvsCount() > 0) ? decode(miss, range.getKvs(0)) : Found.nothing(miss);
@@ -115,7 +115,7 @@ final class SharedValues {
 	}
 
 	/** The server may still have a value whose deadline has passed. */
-	private Found decode(Miss miss, KeyValue stored) {
+	private Found decode(CacheMiss miss, KeyValue stored) {
 		Instant deadline = DeadlineLeases.deadline(stored.getLease());
 		Duration remaining = (deadline != null) ? Duration.between(this.client.timer().now(), deadline)
 				: this.timeToLive;
@@ -137,7 +137,7 @@ final class SharedValues {
 	}
 
 	/** Stores a loaded value, unless its key was evicted or set since the miss. */
-	CompletableFuture<TxnResponse> fill(Miss miss, ByteString value) {
+	CompletableFuture<TxnResponse> fill(CacheMiss miss, ByteString value) {
 		return this.client.txnAsync(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
 					.addCompare(LockKeys.createdAt(markerKey(miss), miss.marker()))
@@ -150,7 +150,7 @@ final class SharedValues {
 	 * Sets a value. If the miss has a marker, and the key was evicted since, the value
 	 * may be old as well as new. The key is deleted then.
 	 */
-	CompletableFuture<TxnResponse> put(Miss miss, ByteString value, RequestOp announcement) {
+	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
 		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
 					(miss.marker() > 0) ? List.of(LockKeys.createdAt(markerKey(miss), miss.marker())) : List.of())
@@ -168,11 +168,11 @@ final class SharedValues {
 		return List.of(CacheRequests.delete(this.values, id), CacheRequests.delete(this.misses, id));
 	}
 
-	private ByteString valueKey(Miss miss) {
+	private ByteString valueKey(CacheMiss miss) {
 		return ByteString.copyFromUtf8(this.values + miss.id());
 	}
 
-	private ByteString markerKey(Miss miss) {
+	private ByteString markerKey(CacheMiss miss) {
 		return ByteString.copyFromUtf8(this.misses + miss.id());
 	}
 

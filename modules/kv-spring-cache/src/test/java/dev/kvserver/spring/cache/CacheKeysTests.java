@@ -38,7 +38,8 @@ class CacheKeysTests {
 				Optional.of(1), Map.of(1, 2), Map.of(2, 1), new Seat("a", 1), new Seat("a", 2), DayOfWeek.MONDAY,
 				"MONDAY", LocalDate.EPOCH, Locale.GERMANY, String.class, "x".repeat(999) + "a", "x".repeat(999) + "b")
 			.map(CacheKeys::id)
-			.map(ByteString::copyFromUtf8)).doesNotHaveDuplicates().doesNotContain(ByteString.copyFromUtf8(Change.ALL));
+			.map(ByteString::copyFromUtf8)).doesNotHaveDuplicates()
+			.doesNotContain(ByteString.copyFromUtf8(CacheChange.ALL));
 	}
 
 	@Test

@@ -253,7 +253,7 @@ class CoherenceTests {
 		return value;
 	}
 
-	private static LocalCopy copy(Instance instance) {
+	private static NearCache copy(Instance instance) {
 		return ((CoherentCache) instance.cache()).parts().copy();
 	}
 

@@ -29,16 +29,16 @@ public final class JetcdAutoConfiguration {
 	@Lazy
 	@ConditionalOnBean(KvServer.class)
 	@ConditionalOnMissingBean
-	EmbeddedServices kvEmbeddedServices(KvServer server, InterceptorChain chain) {
-		return new EmbeddedServices(server.grpcServices(chain.interceptors(), chain.authenticator()));
+	InProcessRedirect kvInProcessRedirect(KvServer server, InterceptorChain chain) {
+		return new InProcessRedirect(server.grpcServices(chain.interceptors(), chain.authenticator()));
 	}
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean
 	Client jetcdClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<SslBundles> bundles,
-			ObjectProvider<EmbeddedServices> embedded) {
-		JetcdClients clients = new JetcdClients(properties, details, bundles.getIfAvailable());
-		EmbeddedServices services = details.getEndpoints().isEmpty() ? embedded.getIfAvailable() : null;
+			ObjectProvider<InProcessRedirect> embedded) {
+		JetcdClientFactory clients = new JetcdClientFactory(properties, details, bundles.getIfAvailable());
+		InProcessRedirect services = details.getEndpoints().isEmpty() ? embedded.getIfAvailable() : null;
 		return (services != null) ? clients.embedded(services) : clients.remote();
 	}
 

@@ -43,7 +43,7 @@ public final class KvClientAutoConfiguration {
 	@ConditionalOnMissingBean(KvStore.class)
 	GrpcKvStore kvRemoteStore(KvClientProperties properties, KvConnectionDetails details,
 			ObjectProvider<KvChannelCustomizer> customizers, ObjectProvider<SslBundles> bundles) {
-		return connect(new PropertiesClient(properties, details, bundles.getIfAvailable()), customizers);
+		return connect(new ClientFactory(properties, details, bundles.getIfAvailable()), customizers);
 	}
 
 	@Bean(destroyMethod = "close")
@@ -52,7 +52,7 @@ public final class KvClientAutoConfiguration {
 			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
 			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer, ObjectProvider<MajorityWait> majority,
 			Environment environment) {
-		PropertiesClient source = new PropertiesClient(properties, details, bundles.getIfAvailable());
+		ClientFactory source = new ClientFactory(properties, details, bundles.getIfAvailable());
 		KvStore store = stores.getObject();
 		KvClientBuilder builder;
 		if (store instanceof GrpcKvStore) {
@@ -79,7 +79,7 @@ public final class KvClientAutoConfiguration {
 		return builder.build();
 	}
 
-	private static GrpcKvStore connect(PropertiesClient source, ObjectProvider<KvChannelCustomizer> customizers) {
+	private static GrpcKvStore connect(ClientFactory source, ObjectProvider<KvChannelCustomizer> customizers) {
 		GrpcKvStoreBuilder channel = source.channel();
 		customizers.orderedStream().forEach((customizer) -> customizer.customize(channel));
 		return source.connect(channel);

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure.client;
 
-import dev.kvserver.spring.boot.autoconfigure.Standby;
+import dev.kvserver.spring.boot.autoconfigure.StandbyServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,20 +17,21 @@ import org.springframework.context.annotation.Lazy;
  * stops.
  */
 @AutoConfiguration
-@ConditionalOnProperty(Standby.URL_PROPERTY)
+@ConditionalOnProperty(StandbyServer.URL_PROPERTY)
 public final class KvStandbyAutoConfiguration {
 
 	@Bean(destroyMethod = "close")
 	@Lazy(false)
 	@ConditionalOnMissingBean
-	Standby kvStandby(ConfigurableApplicationContext context, @Value("${" + Standby.URL_PROPERTY + "}") String url) {
+	StandbyServer kvStandby(ConfigurableApplicationContext context,
+			@Value("${" + StandbyServer.URL_PROPERTY + "}") String url) {
 		// Clients of this application may use the server of the standby, so it is closed
 		// after them.
 		ConfigurableListableBeanFactory beans = context.getBeanFactory();
 		for (String details : beans.getBeanNamesForType(KvConnectionDetails.class, true, false)) {
 			beans.registerDependentBean("kvStandby", details);
 		}
-		return new Standby(context, url);
+		return new StandbyServer(context, url);
 	}
 
 }

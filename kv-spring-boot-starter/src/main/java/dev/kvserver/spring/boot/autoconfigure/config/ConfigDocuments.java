@@ -50,7 +50,7 @@ final class ConfigDocuments {
 	 * @return the properties, in ascending order of precedence
 	 * @throws KvConfigException if a document cannot be read
 	 */
-	List<ImportedProperty> read(ConfigSource source, List<KvEntry> entries, Activation activation) {
+	List<ImportedProperty> read(ConfigSource source, List<KvEntry> entries, DocumentActivation activation) {
 		List<ImportedProperty> properties = new ArrayList<>();
 		switch (source.format()) {
 			case KEY_VALUE -> entries.forEach((entry) -> addProperty(source, entry, properties));
@@ -73,7 +73,7 @@ final class ConfigDocuments {
 	}
 
 	private static void addDocument(PropertySourceLoader loader, ConfigSource source, String name,
-			List<KvEntry> entries, Activation activation, List<ImportedProperty> properties) {
+			List<KvEntry> entries, DocumentActivation activation, List<ImportedProperty> properties) {
 		ByteString key = ByteString.copyFromUtf8(source.prefix() + name);
 		for (KvEntry entry : entries) {
 			if (entry.key().equals(key)) {
@@ -82,7 +82,8 @@ final class ConfigDocuments {
 		}
 	}
 
-	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry, Activation activation) {
+	private static List<PropertySource<?>> load(PropertySourceLoader loader, KvEntry entry,
+			DocumentActivation activation) {
 		// Spring Boot's default for properties files is ISO 8859-1.
 		Charset encoding = entry.value().isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
 		try {
@@ -117,7 +118,7 @@ final class ConfigDocuments {
 		if (document instanceof EnumerablePropertySource<?> names) {
 			for (String name : names.getPropertyNames()) {
 				Object value = document.getProperty(name);
-				if (value != null && !name.startsWith(Activation.PROPERTIES)) {
+				if (value != null && !name.startsWith(DocumentActivation.PROPERTIES)) {
 					Origin origin = OriginLookup.getOrigin(document, name);
 					properties.add(new ImportedProperty(name, OriginTrackedValue.of(value, origin), entry));
 				}

@@ -28,8 +28,8 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.spring.boot.autoconfigure.EarlyServer;
-import dev.kvserver.spring.boot.autoconfigure.client.EarlyClient;
+import dev.kvserver.spring.boot.autoconfigure.DefaultBootstrapServer;
+import dev.kvserver.spring.boot.autoconfigure.client.BootstrapClient;
 import io.grpc.Status;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -46,7 +46,7 @@ import static java.util.Objects.requireNonNull;
  * The imported configuration, and the client to reload it. Created while the environment
  * is prepared, and registered as a bean later. Keys are read into {@link ImportedKeys},
  * converted by {@link ConfigDocuments}, and filtered by the {@link ImportPolicy} before
- * they reach the environment. Once the application runs, only {@link ValidChanges} do.
+ * they reach the environment. Once the application runs, only {@link ChangeValidator} do.
  * Thread-safe.
  */
 final class ImportedConfig implements AutoCloseable {
@@ -66,7 +66,7 @@ final class ImportedConfig implements AutoCloseable {
 	private final ImportedKeys keys = new ImportedKeys();
 
 	/** Guarded by this. */
-	private final ValidChanges changes = new ValidChanges(this::validate);
+	private final ChangeValidator changes = new ChangeValidator(this::validate);
 
 	/** The typed values of the application; {@code null} while it starts. */
 	private volatile @Nullable KvConfigs holders;
@@ -104,7 +104,7 @@ final class ImportedConfig implements AutoCloseable {
 	private final AtomicInteger outages = new AtomicInteger();
 
 	/** Created on first use. Guarded by this. */
-	private @Nullable EarlyClient early;
+	private @Nullable BootstrapClient early;
 
 	ImportedConfig(Binder binder, ImportPolicy policy) {
 		this.binder = binder;
@@ -126,11 +126,11 @@ final class ImportedConfig implements AutoCloseable {
 	 */
 	synchronized void register(BootstrapContextClosedEvent event) {
 		ConfigurableListableBeanFactory beans = event.getApplicationContext().getBeanFactory();
-		EarlyServer server = (this.early != null) ? this.early.server() : null;
+		DefaultBootstrapServer server = (this.early != null) ? this.early.server() : null;
 		beans.registerSingleton("kvImportedConfig", this);
 		event.getApplicationContext().addBeanFactoryPostProcessor(new ExpressionGuard(() -> this.untrusted));
 		if (server != null) {
-			beans.registerSingleton("kvEarlyServer", server);
+			beans.registerSingleton("kvBootstrapServer", server);
 		}
 		if (beans instanceof DefaultSingletonBeanRegistry registry) {
 			registry.registerDisposableBean("kvImportedConfig", this::close);
@@ -154,7 +154,7 @@ final class ImportedConfig implements AutoCloseable {
 	 * nothing to wait for
 	 */
 	boolean awaitMajority() {
-		EarlyServer server = (this.holders == null) ? early().server() : null;
+		DefaultBootstrapServer server = (this.holders == null) ? early().server() : null;
 		return server != null && server.awaitMajority();
 	}
 
@@ -255,7 +255,7 @@ final class ImportedConfig implements AutoCloseable {
 	private synchronized void report(Set<KvConfigRefusal> refusedNow) {
 		Set<ByteString> used = properties().stream().map((each) -> each.entry().key()).collect(Collectors.toSet());
 		List<KvConfigRefusal> held = new ArrayList<>();
-		for (HeldKey key : Stream.concat(this.keys.held().stream(), this.changes.held().stream()).toList()) {
+		for (RejectedKey key : Stream.concat(this.keys.held().stream(), this.changes.held().stream()).toList()) {
 			KvConfigRefusal whole = key.refusal();
 			refusedNow.removeIf((previous) -> previous.key().equals(whole.key()));
 			if (!setsNothing(key.entry(), refusedNow) || used.contains(key.key())) {
@@ -409,7 +409,7 @@ final class ImportedConfig implements AutoCloseable {
 	}
 
 	private TxnResponse read(TxnRequest request) {
-		EarlyClient source = early();
+		BootstrapClient source = early();
 		KvClient client = source.client();
 		if (client == null) {
 			throw new MissingConfigException(
@@ -431,11 +431,11 @@ final class ImportedConfig implements AutoCloseable {
 		}
 	}
 
-	private MissingConfigException unavailable(EarlyClient source, RuntimeException cause) {
+	private MissingConfigException unavailable(BootstrapClient source, RuntimeException cause) {
 		this.outages.incrementAndGet();
 		// The other lines are a stack trace of gRPC.
 		String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-		EarlyServer server = source.server();
+		DefaultBootstrapServer server = source.server();
 		if (server != null) {
 			server.requireMember();
 			reason = server.reason().isEmpty() ? reason : server.reason();
@@ -451,10 +451,10 @@ final class ImportedConfig implements AutoCloseable {
 				"Check 'kv.client.endpoints'" + UNLESS_OPTIONAL, cause);
 	}
 
-	private synchronized EarlyClient early() {
-		EarlyClient current = this.early;
+	private synchronized BootstrapClient early() {
+		BootstrapClient current = this.early;
 		if (current == null) {
-			current = new EarlyClient(this.binder);
+			current = new BootstrapClient(this.binder);
 			this.early = current;
 		}
 		return current;
@@ -469,11 +469,11 @@ final class ImportedConfig implements AutoCloseable {
 	 */
 	synchronized void attach(KvConfigs typed, Supplier<@Nullable KvStore> embedded, @Nullable SslBundles bundles) {
 		this.holders = typed;
-		EarlyClient source = early();
+		BootstrapClient source = early();
 		KvStore store = source.endpoints().isEmpty() ? embedded.get() : null;
 		if (store != null) {
 			source.use(store);
-			EarlyServer server = source.server();
+			DefaultBootstrapServer server = source.server();
 			if (server != null && server.restoresIntoMemory() && !server.store().equals(store)) {
 				this.revision = 0;
 			}
@@ -508,10 +508,10 @@ final class ImportedConfig implements AutoCloseable {
 	 */
 	@Override
 	public synchronized void close() {
-		EarlyClient current = this.early;
+		BootstrapClient current = this.early;
 		if (current != null) {
 			current.close();
-			EarlyServer server = current.server();
+			DefaultBootstrapServer server = current.server();
 			if (server != null) {
 				server.close();
 			}

@@ -96,9 +96,9 @@ final class ImportedKeys {
 	}
 
 	/** Returns the keys whose changes are rejected. */
-	List<HeldKey> held() {
-		List<HeldKey> held = new ArrayList<>();
-		this.rejected.forEach((change) -> change.forEach((key, entry) -> held.add(new HeldKey(key, entry,
+	List<RejectedKey> held() {
+		List<RejectedKey> held = new ArrayList<>();
+		this.rejected.forEach((change) -> change.forEach((key, entry) -> held.add(new RejectedKey(key, entry,
 				"the application has failed to use this change, and keeps the previous value"))));
 		return held;
 	}

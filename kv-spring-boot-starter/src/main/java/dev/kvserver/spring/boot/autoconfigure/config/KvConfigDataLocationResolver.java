@@ -41,7 +41,7 @@ final class KvConfigDataLocationResolver implements ConfigDataLocationResolver<K
 			ConfigDataLocation location, Profiles profiles) {
 		Binder binder = context.getBinder();
 		KvConfigProperties properties = binder.bindOrCreate("kv.config", KvConfigProperties.class);
-		Activation activation = Activation.of(profiles.getAccepted(), binder);
+		DocumentActivation activation = DocumentActivation.of(profiles.getAccepted(), binder);
 		if (!properties.isEnabled()) {
 			return List.of(new KvConfigDataResource(List.of(), activation, true));
 		}

@@ -13,7 +13,7 @@ final class KvConfigDataResource extends ConfigDataResource {
 
 	private final List<ConfigSource> sources;
 
-	private final Activation activation;
+	private final DocumentActivation activation;
 
 	private final boolean optional;
 
@@ -24,7 +24,7 @@ final class KvConfigDataResource extends ConfigDataResource {
 	 * @param activation decides which documents apply
 	 * @param optional whether the application starts without it
 	 */
-	KvConfigDataResource(List<ConfigSource> sources, Activation activation, boolean optional) {
+	KvConfigDataResource(List<ConfigSource> sources, DocumentActivation activation, boolean optional) {
 		this.sources = sources;
 		this.activation = activation;
 		this.optional = optional;
@@ -34,7 +34,7 @@ final class KvConfigDataResource extends ConfigDataResource {
 		return this.sources;
 	}
 
-	Activation activation() {
+	DocumentActivation activation() {
 		return this.activation;
 	}
 

@@ -13,7 +13,10 @@ import org.springframework.core.annotation.Order;
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class KvConfigFailureAnalyzer extends AbstractFailureAnalyzer<KvConfigException> {
 
-	/** Also finds what {@link StartFailure} has added to a failure of the application. */
+	/**
+	 * Also finds what {@link StartupFailureExplainer} has added to a failure of the
+	 * application.
+	 */
 	@Override
 	public @Nullable FailureAnalysis analyze(Throwable failure) {
 		for (Throwable suppressed : failure.getSuppressed()) {

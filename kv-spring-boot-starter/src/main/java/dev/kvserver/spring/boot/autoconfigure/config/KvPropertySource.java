@@ -22,14 +22,14 @@ final class KvPropertySource extends EnumerablePropertySource<ConfigSource> impl
 	/** Properties that only the thread that validates them sees. */
 	private volatile @Nullable Trial trial;
 
-	private final Activation activation;
+	private final DocumentActivation activation;
 
-	KvPropertySource(ConfigSource source, Activation activation) {
+	KvPropertySource(ConfigSource source, DocumentActivation activation) {
 		super("kv:" + source.prefix(), source);
 		this.activation = activation;
 	}
 
-	Activation activation() {
+	DocumentActivation activation() {
 		return this.activation;
 	}
 

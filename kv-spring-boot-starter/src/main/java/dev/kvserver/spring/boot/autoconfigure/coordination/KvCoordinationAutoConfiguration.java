@@ -99,7 +99,7 @@ public final class KvCoordinationAutoConfiguration {
 		KvLeadership.Settings settings = new KvLeadership.Settings(properties.getPrefix(), properties.getTimeToLive(),
 				(identity != null) ? identity : identity(context.getEnvironment()), properties.getHandOverTimeout());
 		return new KvLeadership(context, clients::getObject, settings, methods,
-				new SeparateStores(servers, details, context.getEnvironment())::warn);
+				new DefaultEmbeddedServer(servers, details, context.getEnvironment())::warn);
 	}
 
 	/** Calls all listeners of the application. */

@@ -1,9 +1,5 @@
 package dev.kvserver.spring.boot.autoconfigure.devtools;
 
-import dev.kvserver.spring.boot.autoconfigure.EmbeddedServerCondition;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvStoreFactory;
-
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -12,6 +8,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.devtools.restart.Restarter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+
+import dev.kvserver.spring.boot.autoconfigure.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerFactory;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that keeps in-memory data when the
@@ -24,9 +24,9 @@ import org.springframework.context.annotation.Conditional;
 public final class KvDevtoolsAutoConfiguration {
 
 	@Bean
-	@ConditionalOnMissingBean(KvStoreFactory.class)
-	KeptStore kvKeptStore() {
-		return new KeptStore();
+	@ConditionalOnMissingBean(KvServerFactory.class)
+	RestartServerFactory kvRestartServerFactory() {
+		return new RestartServerFactory();
 	}
 
 }

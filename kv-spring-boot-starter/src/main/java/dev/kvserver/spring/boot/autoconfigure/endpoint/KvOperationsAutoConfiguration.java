@@ -12,8 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * {@link EnableAutoConfiguration Auto-configuration} for the endpoint
- * {@code kvoperations}.
+ * {@link EnableAutoConfiguration Auto-configuration} for the endpoint {@code kvadmin}.
  */
 @AutoConfiguration(after = KvServerAutoConfiguration.class)
 @ConditionalOnClass({ Endpoint.class, ConditionalOnAvailableEndpoint.class })
@@ -23,8 +22,8 @@ public final class KvOperationsAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	@ConditionalOnAvailableEndpoint
-	KvOperationsWebEndpoint kvOperationsWebEndpoint(KvServer server) {
-		return new KvOperationsWebEndpoint(server);
+	KvAdminWebEndpoint kvAdminWebEndpoint(KvServer server) {
+		return new KvAdminWebEndpoint(server);
 	}
 
 }

@@ -11,7 +11,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.interceptor.ApplicationServerLimit;
+import dev.kvserver.spring.boot.autoconfigure.interceptor.BridgeLoginLimit;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -39,14 +39,14 @@ public final class KvGrpcBridgeAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KvGrpcServices kvGrpcServices(KvServer server, InterceptorChain chain) {
-		return server.grpcServices(ApplicationServerLimit.following(chain), chain.authenticator());
+		return server.grpcServices(BridgeLoginLimit.following(chain), chain.authenticator());
 	}
 
 	@Bean
 	@GlobalServerInterceptor
 	@ConditionalOnMissingBean
-	ApplicationServerLimit kvApplicationServerLimit(InterceptorChain chain, KvGrpcServices services) {
-		return new ApplicationServerLimit(chain, services);
+	BridgeLoginLimit kvApplicationServerLimit(InterceptorChain chain, KvGrpcServices services) {
+		return new BridgeLoginLimit(chain, services);
 	}
 
 	@Bean

@@ -68,7 +68,7 @@ public final class ApplicationServices {
 			return List.of();
 		}
 		Map<String, GrpcServiceSpec> found = discover();
-		KnownNames.check(PROPERTY, this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(),
+		NameListValidator.check(PROPERTY, this.wanted.stream().filter((name) -> !name.equals(ALL)).toList(),
 				"gRPC service bean", found.keySet());
 		found.keySet().removeIf((name) -> !this.wanted.contains(ALL) && !this.wanted.contains(name));
 		GrpcServiceConfigurer configurer = this.context.getBeanProvider(GrpcServiceConfigurer.class)
@@ -129,7 +129,7 @@ public final class ApplicationServices {
 					service.getMethods().forEach((each) -> known.add(each.getFullMethodName()));
 				}
 			}
-			KnownNames.check(InterceptorProperties.PREFIX + "deny.methods", List.of(method), "method", known);
+			NameListValidator.check(InterceptorProperties.PREFIX + "deny.methods", List.of(method), "method", known);
 		}
 	}
 

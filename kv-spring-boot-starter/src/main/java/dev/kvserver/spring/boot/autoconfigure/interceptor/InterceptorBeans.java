@@ -39,7 +39,7 @@ final class InterceptorBeans {
 	List<String> names() {
 		return this.all.stream()
 			.filter((name) -> !name.equals(InterceptorChain.OBSERVATION_BEAN) && !isSpringsObservation(name)
-					&& !this.context.isTypeMatch(name, ApplicationServerLimit.class)
+					&& !this.context.isTypeMatch(name, BridgeLoginLimit.class)
 					&& !this.context.isTypeMatch(name, GrpcExceptionHandlerInterceptor.class))
 			.toList();
 	}

@@ -96,8 +96,9 @@ public final class InterceptorChain {
 
 	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
 		List<String> known = Stream.concat(BUILT_IN_NAMES.stream(), beans.names().stream()).toList();
-		KnownNames.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
-		KnownNames.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor", known);
+		NameListValidator.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
+		NameListValidator.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor",
+				known);
 
 	}
 
@@ -126,11 +127,11 @@ public final class InterceptorChain {
 			return own;
 		}
 		if (!hasSpringSecurity(context)) {
-			throw new InvalidConfigurationPropertyValueException(PrincipalUsers.PROPERTY + "[0].user",
+			throw new InvalidConfigurationPropertyValueException(PrincipalAuthenticator.PROPERTY + "[0].user",
 					principals.get(0).getUser(),
 					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security'.");
 		}
-		return new PrincipalUsers(principals, own);
+		return new PrincipalAuthenticator(principals, own);
 	}
 
 	static boolean hasSpringSecurity(ApplicationContext context) {

@@ -1,14 +1,14 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.HighCardinalityKey;
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.HighCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.micrometer.common.KeyValues;
 
 /**
  * Default convention: observations are named {@code kv.client.calls}, and have the keys
- * of {@link KvObservationDocumentation#CLIENT_CALL}.
+ * of {@link ClientObservations#CLIENT_CALL}.
  */
 public class DefaultKvClientObservationConvention implements KvClientObservationConvention {
 

@@ -3,13 +3,13 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 import java.util.List;
 
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.HighCardinalityKey;
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.HighCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
 /**
  * Default convention: observations are named {@code kv.listener.calls}, and have the keys
- * of {@link KvObservationDocumentation#LISTENER}.
+ * of {@link ClientObservations#LISTENER}.
  */
 public class DefaultKvListenerObservationConvention implements KvListenerObservationConvention {
 

@@ -2,12 +2,12 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import java.util.Locale;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
 /**
  * Default convention: observations are named {@code kv.lock.acquire}, and have the keys
- * of {@link KvObservationDocumentation#LOCK}.
+ * of {@link ClientObservations#LOCK}.
  */
 public class DefaultKvLockObservationConvention implements KvLockObservationConvention {
 

@@ -1,13 +1,13 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.micrometer.common.KeyValues;
 
 /**
  * Default convention: observations are named {@code kv.server.calls}, and have the keys
- * of {@link KvObservationDocumentation#SERVER_CALL}.
+ * of {@link ClientObservations#SERVER_CALL}.
  */
 public class DefaultKvServerObservationConvention implements KvServerObservationConvention {
 

@@ -13,7 +13,6 @@ import io.grpc.Status;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
@@ -69,7 +68,7 @@ final class KvObservationInterceptor implements KvServerInterceptor, SmartInitia
 			return next.startCall(call, headers);
 		}
 		KvServerObservationContext context = new KvServerObservationContext(call, headers);
-		Observation observation = KvObservationDocumentation.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
+		Observation observation = ClientObservations.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
 				this.registry);
 		boolean logged = LOGGED.contains(call.getMethodDescriptor().getFullMethodName());
 		ObservedCall<Q, A> observed = new ObservedCall<>(call, observation, context,

@@ -14,7 +14,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
@@ -67,7 +66,7 @@ final class ObservationTracer implements KvTracer, SmartInitializingSingleton {
 		KvClientObservationContext context = new KvClientObservationContext(method, request, headers);
 		Settings known = this.settings;
 		return new ObservedSpan(
-				KvObservationDocumentation.CLIENT_CALL.start(known.calls(), CALLS, () -> context, known.registry()),
+				ClientObservations.CLIENT_CALL.start(known.calls(), CALLS, () -> context, known.registry()),
 				context::end);
 	}
 
@@ -75,8 +74,7 @@ final class ObservationTracer implements KvTracer, SmartInitializingSingleton {
 	public Span lock(String name, boolean leadership) {
 		KvLockObservationContext context = new KvLockObservationContext(name, leadership);
 		Settings known = this.settings;
-		return new ObservedSpan(
-				KvObservationDocumentation.LOCK.start(known.locks(), LOCKS, () -> context, known.registry()),
+		return new ObservedSpan(ClientObservations.LOCK.start(known.locks(), LOCKS, () -> context, known.registry()),
 				context::end);
 	}
 
@@ -84,7 +82,7 @@ final class ObservationTracer implements KvTracer, SmartInitializingSingleton {
 	public Span listener(String name, List<KvEvent> events) {
 		Settings known = this.settings;
 		return new ObservedSpan(
-				KvObservationDocumentation.LISTENER.start(known.listeners(), LISTENERS,
+				ClientObservations.LISTENER.start(known.listeners(), LISTENERS,
 						() -> new KvListenerObservationContext(name, events), known.registry()),
 				(result, failure) -> true);
 	}

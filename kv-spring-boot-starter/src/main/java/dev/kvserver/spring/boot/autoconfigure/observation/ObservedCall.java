@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationDocumentation.LowCardinalityKey;
+import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -84,7 +84,7 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 		synchronized (this.lock) {
 			if (!this.responded) {
-				this.wait = KvObservationDocumentation.LOG_WAIT.observation(this.waits)
+				this.wait = ClientObservations.LOG_WAIT.observation(this.waits)
 					.parentObservation(this.observation)
 					.lowCardinalityKeyValue(LowCardinalityKey.METHOD
 						.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))

@@ -33,7 +33,7 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 
 	private final KvRegistrar registrar;
 
-	private final ServedInstances instances;
+	private final LocalInstances instances;
 
 	private final Duration drainDelay;
 
@@ -48,7 +48,7 @@ public final class ApplicationRegistration implements SmartLifecycle, Applicatio
 
 	private volatile boolean running;
 
-	ApplicationRegistration(ApplicationContext context, KvRegistrar registrar, ServedInstances instances,
+	ApplicationRegistration(ApplicationContext context, KvRegistrar registrar, LocalInstances instances,
 			Duration drainDelay) {
 		this.context = context;
 		this.registrar = registrar;

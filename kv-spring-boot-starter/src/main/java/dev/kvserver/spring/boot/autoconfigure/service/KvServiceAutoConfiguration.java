@@ -43,7 +43,7 @@ public final class KvServiceAutoConfiguration {
 	ApplicationRegistration kvApplicationRegistration(ApplicationContext context, KvServices services,
 			ObjectProvider<KvRegistrar> registrars, KvRegistrationProperties properties,
 			ObjectProvider<GrpcServerLifecycle> grpcServers) {
-		ServedInstances instances = new ServedInstances(context.getEnvironment(), properties,
+		LocalInstances instances = new LocalInstances(context.getEnvironment(), properties,
 				() -> grpcAddress(context, grpcServers));
 		return new ApplicationRegistration(context, registrars.getIfAvailable(() -> services::register), instances,
 				properties.getDrainDelay());

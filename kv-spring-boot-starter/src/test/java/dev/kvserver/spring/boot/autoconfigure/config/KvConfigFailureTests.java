@@ -19,9 +19,9 @@ import dev.kvserver.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.spring.boot.autoconfigure.EarlyServer;
+import dev.kvserver.spring.boot.autoconfigure.DefaultBootstrapServer;
+import dev.kvserver.spring.boot.autoconfigure.KvServerFactory;
 import dev.kvserver.spring.boot.autoconfigure.KvServerOptionsCustomizer;
-import dev.kvserver.spring.boot.autoconfigure.KvStoreFactory;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -141,7 +141,7 @@ class KvConfigFailureTests {
 		}
 		try (ConfigurableApplicationContext second = ImportingApplication.run(properties)) {
 			assertThat(second.getEnvironment().getProperty("a")).isEqualTo("1");
-			assertThat(second.getBean(KvStore.class)).isSameAs(second.getBean(EarlyServer.class).store());
+			assertThat(second.getBean(KvStore.class)).isSameAs(second.getBean(DefaultBootstrapServer.class).store());
 			second.getBean(KvClient.class).put("config/orders/a", "2");
 			assertThat(second.getBean(ImportingApplication.class).nextChange()).containsExactly("a");
 		}
@@ -234,7 +234,7 @@ class KvConfigFailureTests {
 	}
 
 	/** Cannot use the server of the import, like the factory for the developer tools. */
-	static class OwnFactory implements KvStoreFactory {
+	static class OwnFactory implements KvServerFactory {
 
 		@Override
 		public KvServer open(KvServerOptions options) {

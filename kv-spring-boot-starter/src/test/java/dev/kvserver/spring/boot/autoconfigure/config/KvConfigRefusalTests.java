@@ -18,7 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvClientEndpoint;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -304,7 +304,7 @@ class KvConfigRefusalTests {
 	}
 
 	/** Spring evaluates the text after it has resolved the placeholders. */
-	@ImportAutoConfiguration({ KvCoordinationAutoConfiguration.class, KvEndpointAutoConfiguration.class })
+	@ImportAutoConfiguration({ KvCoordinationAutoConfiguration.class, KvServerEndpointAutoConfiguration.class })
 	static class Texts {
 
 		private final String text;

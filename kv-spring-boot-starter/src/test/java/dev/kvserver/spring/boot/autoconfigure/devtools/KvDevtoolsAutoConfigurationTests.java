@@ -21,15 +21,14 @@ import dev.kvserver.client.KvWatchListener;
 import dev.kvserver.client.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerFactory;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvStoreFactory;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.devtools.restart.Restarter;
@@ -154,17 +153,18 @@ class KvDevtoolsAutoConfigurationTests {
 	@Test
 	void nothingIsKeptWhenDisabledOrWithoutTheToolsOrServer() {
 		this.contextRunner.withPropertyValues("kv.server.devtools.keep-store=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(KeptStore.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(RestartServerFactory.class));
 		this.contextRunner.withClassLoader(new FilteredClassLoader(Restarter.class))
-			.run((context) -> assertThat(context).doesNotHaveBean(KeptStore.class).hasSingleBean(KvServer.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(RestartServerFactory.class)
+				.hasSingleBean(KvServer.class));
 		this.contextRunner.withPropertyValues("kv.server.enabled=false")
-			.run((context) -> assertThat(context).doesNotHaveBean(KeptStore.class));
+			.run((context) -> assertThat(context).doesNotHaveBean(RestartServerFactory.class));
 	}
 
 	@Test
 	void factoryOfTheUserIsUsed() {
-		this.contextRunner.withBean("own", KvStoreFactory.class, () -> KvServer::open)
-			.run((context) -> assertThat(context).hasSingleBean(KvStoreFactory.class).hasBean("own"));
+		this.contextRunner.withBean("own", KvServerFactory.class, () -> KvServer::open)
+			.run((context) -> assertThat(context).hasSingleBean(KvServerFactory.class).hasBean("own"));
 	}
 
 	private static void put(KvStore store) {

@@ -10,7 +10,7 @@ import dev.kvserver.spring.boot.autoconfigure.GrpcClient;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.grpc.KvGrpcBridgeAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.observation.KvObservationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.observation.KvServerObservationAutoConfiguration;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -47,7 +47,7 @@ class InterceptorChainTests {
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerTransportAutoConfiguration.class, KvObservationAutoConfiguration.class,
+				KvServerTransportAutoConfiguration.class, KvServerObservationAutoConfiguration.class,
 				ObservationAutoConfiguration.class, GrpcServerObservationAutoConfiguration.class))
 		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 

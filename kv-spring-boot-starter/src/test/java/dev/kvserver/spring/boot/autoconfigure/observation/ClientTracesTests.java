@@ -28,7 +28,7 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.health.KvRemoteHealthContributorAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.metrics.KvMetricsAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.listener.KvListener;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -206,7 +206,7 @@ class ClientTracesTests {
 		Traces.UNTRACED
 			.withConfiguration(
 					AutoConfigurations.of(MetricsAutoConfiguration.class, CompositeMeterRegistryAutoConfiguration.class,
-							SimpleMetricsExportAutoConfiguration.class, KvMetricsAutoConfiguration.class))
+							SimpleMetricsExportAutoConfiguration.class, KvServerMetricsAutoConfiguration.class))
 			.withBean(Started.class, () -> started)
 			.withBean(Listener.class)
 			.run((context) -> {

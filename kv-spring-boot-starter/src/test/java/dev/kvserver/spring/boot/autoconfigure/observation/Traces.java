@@ -37,7 +37,7 @@ final class Traces extends SpanHandler {
 		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class,
 				KvListenerAutoConfiguration.class, KvCoordinationAutoConfiguration.class,
 				KvIntegrationAutoConfiguration.class, KvShedLockAutoConfiguration.class,
-				KvObservationAutoConfiguration.class, KvClientObservationAutoConfiguration.class,
+				KvServerObservationAutoConfiguration.class, KvClientObservationAutoConfiguration.class,
 				ObservationAutoConfiguration.class))
 		.withPropertyValues("kv.server.mode=standalone", "kv.client.request-timeout=60s", "kv.lock.time-to-live=5m");
 

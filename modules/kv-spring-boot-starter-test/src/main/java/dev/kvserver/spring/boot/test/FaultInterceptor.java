@@ -39,7 +39,7 @@ final class FaultInterceptor implements KvServerInterceptor {
 			};
 		}
 		if (fault instanceof Fault.Hold hold) {
-			return WaitingListener.of(hold, () -> start(call, headers, next));
+			return DeferredCallListener.of(hold, () -> start(call, headers, next));
 		}
 		return start(call, headers, next);
 	}

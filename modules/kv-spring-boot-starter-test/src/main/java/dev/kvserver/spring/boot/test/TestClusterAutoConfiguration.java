@@ -68,8 +68,8 @@ public final class TestClusterAutoConfiguration {
 	@Bean
 	@Primary
 	KvConnectionDetails testClusterConnectionDetails(KvTestCluster cluster, Environment environment) {
-		return new TestConnectionDetails(cluster.endpoints(), SafeDefaults.declaresUsers(environment) ? USER : null,
-				this.password);
+		return new TestConnectionDetails(cluster.endpoints(),
+				IsolationDefaults.declaresUsers(environment) ? USER : null, this.password);
 	}
 
 }

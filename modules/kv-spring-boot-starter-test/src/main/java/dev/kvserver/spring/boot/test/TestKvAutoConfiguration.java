@@ -78,7 +78,7 @@ public final class TestKvAutoConfiguration {
 	KvConnectionDetails testKvConnectionDetails(Environment environment) {
 		KvClientProperties client = Binder.get(environment).bindOrCreate("kv.client", KvClientProperties.class);
 		return new TestConnectionDetails(List.of(),
-				SafeDefaults.declaresUsers(environment) ? client.getUsername() : null, client.getPassword());
+				IsolationDefaults.declaresUsers(environment) ? client.getUsername() : null, client.getPassword());
 	}
 
 	/** Called first, so that the application can replace the executor. */

@@ -44,15 +44,15 @@ final class TestKvProperties implements ApplicationContextInitializer<Configurab
 			DefaultPropertiesPropertySource.addOrMerge(Map.of(RETENTION, "0"), environment.getPropertySources());
 		}
 		if (!replace) {
-			SafeDefaults.remove(environment.getPropertySources());
+			IsolationDefaults.remove(environment.getPropertySources());
 			return;
 		}
 		Transport transport = environment.getProperty(TRANSPORT, Transport.class);
 		if (transport == null) {
 			return;
 		}
-		Map<String, Object> properties = new LinkedHashMap<>(SafeDefaults.PROPERTIES);
-		SafeDefaults.keepLogin(environment, properties);
+		Map<String, Object> properties = new LinkedHashMap<>(IsolationDefaults.PROPERTIES);
+		IsolationDefaults.keepLogin(environment, properties);
 		// Must be unique in the JVM, which can have contexts of several tests.
 		properties.put("kv.server.in-process.name", "kv-test-" + UUID.randomUUID());
 		properties.put("kv.server.listen.enabled", transport != Transport.IN_PROCESS);

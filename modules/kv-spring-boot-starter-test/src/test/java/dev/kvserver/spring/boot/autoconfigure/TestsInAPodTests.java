@@ -27,8 +27,9 @@ class TestsInAPodTests {
 		Binder binder = Binder.get(environment);
 		KvServerProperties server = binder.bindOrCreate("kv.server", KvServerProperties.class);
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
-		new Pod(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume).complete(server, cluster);
-		KvServerOptions options = PropertiesOptions.builder(server, cluster, "default", null, null).build();
+		new PodDefaults(true, () -> true, () -> "app-0.app.default.svc.cluster.local", volume).complete(server,
+				cluster);
+		KvServerOptions options = ServerOptionsMapper.builder(server, cluster, "default", null, null).build();
 		assertThat(options.store().dataDirectory()).isNull();
 		assertThat(options.cluster().peers()).isNull();
 		assertThat(options.cluster().port().addresses()).isEmpty();

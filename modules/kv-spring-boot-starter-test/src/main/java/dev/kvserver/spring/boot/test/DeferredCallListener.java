@@ -1,0 +1,74 @@
+package dev.kvserver.spring.boot.test;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.grpc.ServerCall.Listener;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listener of a call that has not started. Stores events until the call is started.
+ *
+ * @param <Q> the type of the request
+ */
+final class DeferredCallListener<Q> extends Listener<Q> {
+
+	/** Guarded by this. */
+	private final Queue<Consumer<Listener<Q>>> pending = new ArrayDeque<>();
+
+	/** Guarded by this. */
+	private @Nullable Listener<Q> delegate;
+
+	private DeferredCallListener() {
+	}
+
+	static <Q> Listener<Q> of(Fault.Hold hold, Supplier<Listener<Q>> start) {
+		DeferredCallListener<Q> listener = new DeferredCallListener<>();
+		var unused = hold.released().thenRun(() -> listener.begin(start));
+		return listener;
+	}
+
+	private synchronized void begin(Supplier<Listener<Q>> start) {
+		Listener<Q> started = start.get();
+		this.pending.forEach((event) -> event.accept(started));
+		this.pending.clear();
+		this.delegate = started;
+	}
+
+	private synchronized void deliver(Consumer<Listener<Q>> event) {
+		if (this.delegate != null) {
+			event.accept(this.delegate);
+		}
+		else {
+			this.pending.add(event);
+		}
+	}
+
+	@Override
+	public void onMessage(Q message) {
+		deliver((listener) -> listener.onMessage(message));
+	}
+
+	@Override
+	public void onHalfClose() {
+		deliver(Listener::onHalfClose);
+	}
+
+	@Override
+	public void onCancel() {
+		deliver(Listener::onCancel);
+	}
+
+	@Override
+	public void onComplete() {
+		deliver(Listener::onComplete);
+	}
+
+	@Override
+	public void onReady() {
+		deliver(Listener::onReady);
+	}
+
+}

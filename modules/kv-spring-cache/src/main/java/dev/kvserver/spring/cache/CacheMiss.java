@@ -1,0 +1,30 @@
+package dev.kvserver.spring.cache;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lookup that has found nothing. It decides whether the value that is loaded afterwards
+ * may still be stored.
+ *
+ * @param key the key
+ * @param id the text of the key
+ * @param epoch the epoch of the lookup; {@code null} if the value must not be stored
+ * @param revision a revision that was committed before the load began
+ * @param nanos the time of the lookup
+ * @param marker the revision that created the marker of a shared cache, 0 for none
+ */
+record CacheMiss(Object key, String id, @Nullable FeedEpoch epoch, long revision, long nanos, long marker) {
+
+	/** The marker value after a store failure. The store is not queried again. */
+	static final long NO_STORE = -1;
+
+	CacheMiss localOnly() {
+		return marked(this.revision, NO_STORE);
+	}
+
+	/** This miss after the store has confirmed it. */
+	CacheMiss marked(long storeRevision, long markerRevision) {
+		return new CacheMiss(this.key, this.id, this.epoch, storeRevision, this.nanos, markerRevision);
+	}
+
+}

@@ -1,0 +1,246 @@
+package dev.kvserver.spring.cache;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.RemovalCause;
+import dev.kvserver.client.KvTimer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The entries of one cache in this instance. Thread-safe; lookups take no lock.
+ * <p>
+ * Each entry has the revision at which it was current, and only later changes remove it.
+ * A load can end after the change that makes it obsolete has arrived. So the revisions of
+ * changes are remembered, by the hash of the key, which needs no cleanup. A collision
+ * only keeps a value from being stored.
+ */
+final class NearCache {
+
+	private static final int SLOTS = 2048;
+
+	private final ChangeFeed feed;
+
+	private final KvTimer timer;
+
+	private final long timeToLiveNanos;
+
+	private final Cache<Object, Entry> entries;
+
+	/** Changes name their entry by the text of its key. */
+	private final Map<String, Entry> byId = new ConcurrentHashMap<>();
+
+	private final LongAdder displaced = new LongAdder();
+
+	/** Guarded by this, like the following fields. */
+	private final long[] changedAt = new long[SLOTS];
+
+	private final long[] evictedAt = new long[SLOTS];
+
+	private long clearedAt;
+
+	/** The number of unacknowledged changes of this instance, by id. */
+	private final Map<String, Integer> blocked = new HashMap<>();
+
+	private long sweptNanos;
+
+	NearCache(ChangeFeed feed, KvTimer timer, long maxEntries, Duration timeToLive) {
+		this.feed = feed;
+		this.timer = timer;
+		this.timeToLiveNanos = TimeUnit.NANOSECONDS.convert(timeToLive);
+		this.sweptNanos = timer.nanoTime();
+		// Caffeine's own expiry would read the clock a second time in each hit.
+		this.entries = Caffeine.newBuilder().maximumSize(maxEntries).evictionListener(this::displaced).build();
+	}
+
+	private void displaced(@Nullable Object key, @Nullable Entry entry, RemovalCause cause) {
+		if (entry != null) {
+			this.byId.remove(entry.id, entry);
+			this.displaced.increment();
+		}
+	}
+
+	/**
+	 * The path of a hit. A flag that a timer clears would be cheaper than the clock, but
+	 * would still be set when a suspended process continues.
+	 */
+	@Nullable Entry find(Object key) {
+		long nowNanos = this.timer.nanoTime();
+		// Read the epoch first: a later confirmation may already have evicted the entry.
+		FeedEpoch epoch = this.feed.confirmed(nowNanos);
+		Entry entry = this.entries.getIfPresent(key);
+		return (entry != null && entry.epoch == epoch && !entry.isExpired(nowNanos)) ? entry : null;
+	}
+
+	/** Called before a value is loaded. */
+	synchronized CacheMiss miss(Object key, String id, @Nullable FeedEpoch epoch) {
+		long revision = (epoch != null) ? epoch.revision() : 0;
+		return new CacheMiss(key, id, isBlocked(id) ? null : epoch, revision, this.timer.nanoTime(), 0);
+	}
+
+	/** Whether no change of the key is known since a miss. */
+	synchronized boolean isCurrent(CacheMiss miss) {
+		FeedEpoch epoch = miss.epoch();
+		return epoch != null && !epoch.hasEnded() && !isBlocked(miss.id())
+				&& Math.max(this.clearedAt, this.changedAt[slot(miss.id())]) <= miss.revision();
+	}
+
+	/** Whether an eviction of the key is known after a revision. */
+	synchronized boolean isEvictedAfter(String id, long revision) {
+		return Math.max(this.clearedAt, this.evictedAt[slot(id)]) > revision;
+	}
+
+	/** Stores a value that was loaded after a miss, unless it is obsolete. */
+	void store(CacheMiss miss, @Nullable Object value) {
+		store(miss, miss.revision(), value, Long.MAX_VALUE);
+	}
+
+	/**
+	 * Stores a value, unless it is obsolete.
+	 * @param miss has the revision after which any change removes the value
+	 * @param loadedAt the revision after which evictions remove it; not a later one
+	 * @param value the value
+	 * @param remainingNanos limits the time to live
+	 */
+	synchronized void store(CacheMiss miss, long loadedAt, @Nullable Object value, long remainingNanos) {
+		if (!isCurrent(miss) || isEvictedAfter(miss.id(), loadedAt)) {
+			return;
+		}
+		long nowNanos = this.timer.nanoTime();
+		if (nowNanos - this.sweptNanos >= this.timeToLiveNanos) {
+			this.sweptNanos = nowNanos;
+			removeIf((entry) -> entry.isExpired(nowNanos));
+		}
+		Entry entry = new Entry(miss, loadedAt, value, nowNanos + Math.min(remainingNanos, this.timeToLiveNanos));
+		remove(miss.id(), (previous) -> true);
+		this.byId.put(entry.id, entry);
+		this.entries.put(entry.key, entry);
+	}
+
+	/** Applies a change of any instance. Applying it again has no effect. */
+	synchronized void apply(CacheChange change, FeedEpoch epoch, long revision) {
+		if (epoch.hasEnded()) {
+			return;
+		}
+		if (change.id().equals(CacheChange.ALL)) {
+			this.clearedAt = Math.max(this.clearedAt, revision);
+		}
+		else {
+			int slot = slot(change.id());
+			this.changedAt[slot] = Math.max(this.changedAt[slot], revision);
+			this.evictedAt[slot] = Math.max(this.evictedAt[slot], change.eviction() ? revision : 0);
+		}
+		remove(change.id(), (entry) -> (change.eviction() ? entry.loadedAt : entry.revision) < revision);
+	}
+
+	/**
+	 * Removes an entry, or all, and stores none until {@link #unblock} is called as
+	 * often.
+	 * @return whether there was an entry that had not expired
+	 */
+	synchronized boolean block(String id) {
+		this.blocked.merge(id, 1, Integer::sum);
+		return remove(id, (entry) -> true);
+	}
+
+	synchronized void unblock(String id) {
+		this.blocked.computeIfPresent(id, (same, count) -> (count > 1) ? count - 1 : null);
+	}
+
+	/** Called when an epoch has ended. */
+	synchronized void empty() {
+		removeIf((entry) -> true);
+		Arrays.fill(this.changedAt, 0);
+		Arrays.fill(this.evictedAt, 0);
+		this.clearedAt = 0;
+	}
+
+	/** The number of entries, including expired ones that were not removed yet. */
+	long size() {
+		return this.entries.estimatedSize();
+	}
+
+	/** The number of entries that were removed to make room. */
+	long displacedCount() {
+		return this.displaced.sum();
+	}
+
+	private boolean isBlocked(String id) {
+		return this.blocked.containsKey(id) || this.blocked.containsKey(CacheChange.ALL);
+	}
+
+	private static int slot(String id) {
+		return Math.floorMod(id.hashCode(), SLOTS);
+	}
+
+	private boolean remove(String id, Predicate<Entry> obsolete) {
+		if (id.equals(CacheChange.ALL)) {
+			return removeIf(obsolete);
+		}
+		Entry entry = this.byId.get(id);
+		return entry != null && obsolete.test(entry) && remove(entry);
+	}
+
+	private boolean removeIf(Predicate<Entry> obsolete) {
+		boolean removed = false;
+		for (Entry entry : this.byId.values()) {
+			removed |= obsolete.test(entry) && remove(entry);
+		}
+		return removed;
+	}
+
+	private boolean remove(Entry entry) {
+		this.byId.remove(entry.id, entry);
+		return this.entries.asMap().remove(entry.key, entry) && !entry.isExpired(this.timer.nanoTime());
+	}
+
+	/** An entry is its own wrapper, so that a hit allocates nothing. */
+	static final class Entry implements ValueWrapper {
+
+		private final Object key;
+
+		private final String id;
+
+		private final @Nullable Object value;
+
+		private final FeedEpoch epoch;
+
+		private final long revision;
+
+		private final long loadedAt;
+
+		private final long deadlineNanos;
+
+		private Entry(CacheMiss miss, long loadedAt, @Nullable Object value, long deadlineNanos) {
+			this.key = miss.key();
+			this.id = miss.id();
+			this.value = value;
+			this.epoch = requireNonNull(miss.epoch());
+			this.revision = miss.revision();
+			this.loadedAt = loadedAt;
+			this.deadlineNanos = deadlineNanos;
+		}
+
+		@Override
+		public @Nullable Object get() {
+			return this.value;
+		}
+
+		private boolean isExpired(long nowNanos) {
+			return nowNanos - this.deadlineNanos >= 0;
+		}
+
+	}
+
+}
