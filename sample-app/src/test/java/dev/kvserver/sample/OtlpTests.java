@@ -13,6 +13,7 @@ import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.Sample;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 import io.micrometer.registry.otlp.OtlpConfig;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
@@ -43,7 +44,7 @@ class OtlpTests {
 		OtlpMeterRegistry registry = registry(temporality);
 		new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, MetricsAutoConfiguration.class,
-					KvServerMetricsAutoConfiguration.class))
+					KvServerMetricsAutoConfiguration.class, KvClientMetricsAutoConfiguration.class))
 			.withBean(OtlpMeterRegistry.class, () -> registry)
 			.withPropertyValues("kv.server.store.data-dir=" + directory)
 			.run((context) -> {

@@ -1,20 +1,14 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-import dev.kvserver.server.options.PortAddress;
-import dev.kvserver.server.options.PortAddress.Encryption;
-import dev.kvserver.server.options.PortAddress.Serves;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
@@ -74,7 +68,7 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
 		pod.locate(properties.getStore(), cluster);
 		// Each member of a cluster has its own server.
-		return new InitialMembers(cluster).hasOthers() ? null : url(properties);
+		return new InitialMembers(cluster).hasOthers() ? null : properties.getListen().localUrl(properties.getTls());
 	}
 
 	/** Whether there is a server. Waits for one that another instance is starting. */
@@ -90,32 +84,6 @@ final class AutoMode implements ApplicationContextInitializer<ConfigurableApplic
 			LockSupport.parkNanos(PAUSE_NANOS);
 		}
 		return false;
-	}
-
-	/**
-	 * Returns the URL of the configured address on this machine, or {@code null} if it
-	 * has no fixed port.
-	 */
-	private static @Nullable String url(KvServerProperties properties) {
-		ListenProperties listen = properties.getListen();
-		if (!listen.isEnabled() || listen.getAddresses().isEmpty()) {
-			return null;
-		}
-		String text = listen.getAddresses().get(0);
-		try {
-			PortAddress listened = PortAddress.of(List.of(ListenUrl.parse(text, properties.getTls())), Serves.ALL)
-				.get(0);
-			if (!(listened.address() instanceof InetSocketAddress address) || address.getPort() == 0) {
-				return null;
-			}
-			String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
-			return ((properties.getTls().wanted() && listened.encryption() != Encryption.NONE) ? "https://" : "http://")
-					+ (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-		}
-		catch (IllegalArgumentException ex) {
-			throw new InvalidConfigurationPropertyValueException("kv.server.listen.addresses[0]", text,
-					ex.getMessage() + ".");
-		}
 	}
 
 	@Override

@@ -16,6 +16,7 @@ import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.autoconfigure.client.BootstrapServer;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ import org.springframework.util.FileSystemUtils;
  * unless its final options differ, for example because of customizers or declared users.
  * Thread-safe.
  */
-public final class DefaultBootstrapServer implements AutoCloseable {
+public final class DefaultBootstrapServer implements BootstrapServer {
 
 	private static final Log logger = LogFactory.getLog(DefaultBootstrapServer.class);
 
@@ -117,49 +118,30 @@ public final class DefaultBootstrapServer implements AutoCloseable {
 				: options.withBackup(deferred), backup, fresh, cluster.getStartTimeout());
 	}
 
-	/**
-	 * The store of the server.
-	 * @return the store, usable until the server is closed
-	 */
+	@Override
 	public KvStore store() {
 		return this.store;
 	}
 
-	/**
-	 * Whether the data comes from a backup and is only in memory. The server of the
-	 * context can then have lower revisions, such as one that the developer tools have
-	 * kept.
-	 * @return {@code true} if the revisions may not apply to another server
-	 */
+	@Override
 	public boolean restoresIntoMemory() {
 		return this.options.store().backup() != null && this.options.store().dataDirectory() == null
 				&& this.options.cluster().peers() == null;
 	}
 
-	/**
-	 * Checks that the server can still take part in its cluster.
-	 * @throws dev.kvserver.server.failure.MembershipException if it cannot
-	 */
+	@Override
 	public synchronized void requireMember() {
 		if (this.server != null) {
 			this.server.requireMember();
 		}
 	}
 
-	/**
-	 * Returns why the server does not serve.
-	 * @return the reason, empty if there is none or the server was handed over
-	 */
+	@Override
 	public synchronized String reason() {
 		return (this.server != null) ? this.server.health().reason() : "";
 	}
 
-	/**
-	 * Blocks until the cluster has a majority, at most until the start timeout has passed
-	 * since the server was opened. Reports the progress on the console, since Spring Boot
-	 * discards what is logged before it has read the configuration.
-	 * @return whether there is a majority; {@code false} for a single server
-	 */
+	@Override
 	public boolean awaitMajority() {
 		KvServer open;
 		synchronized (this) {
@@ -261,9 +243,6 @@ public final class DefaultBootstrapServer implements AutoCloseable {
 		}
 	}
 
-	/**
-	 * Closes the server unless it was taken over. Closing again does nothing.
-	 */
 	@Override
 	public synchronized void close() {
 		KvServer open = this.server;
@@ -280,19 +259,19 @@ public final class DefaultBootstrapServer implements AutoCloseable {
 	/** Uses the server that is already open if possible. */
 	static final class Factory implements KvServerFactory {
 
-		private final @Nullable DefaultBootstrapServer early;
+		private final @Nullable DefaultBootstrapServer bootstrap;
 
-		Factory(@Nullable DefaultBootstrapServer early) {
-			this.early = early;
+		Factory(@Nullable DefaultBootstrapServer bootstrap) {
+			this.bootstrap = bootstrap;
 		}
 
 		@Override
 		public KvServer open(KvServerOptions options) {
-			if (this.early == null) {
+			if (this.bootstrap == null) {
 				return KvServer.open(options);
 			}
-			KvServer taken = this.early.takeOver(options);
-			return (taken != null) ? taken : KvServer.open(this.early.closeFor(options));
+			KvServer taken = this.bootstrap.takeOver(options);
+			return (taken != null) ? taken : KvServer.open(this.bootstrap.closeFor(options));
 		}
 
 	}

@@ -1,11 +1,10 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 /**
- * Thrown if users or backups are configured wrongly, or the port for other members would
- * not be protected. Unlike Spring Boot's exception for invalid properties, it does not
- * cause their values to be logged.
+ * Thrown if properties are missing, unknown or do not fit together. Unlike Spring Boot's
+ * exception for invalid properties, it does not cause their values to be logged.
  */
-final class InvalidPropertiesException extends RuntimeException {
+public class InvalidPropertiesException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;
 
@@ -14,7 +13,7 @@ final class InvalidPropertiesException extends RuntimeException {
 	private final String action;
 
 	/** Both texts are complete sentences. */
-	InvalidPropertiesException(String problem, String action) {
+	public InvalidPropertiesException(String problem, String action) {
 		super(problem + " " + action);
 		this.problem = problem;
 		this.action = action;

@@ -49,7 +49,6 @@ final class KnownProperties {
 	private final Map<ConfigurationPropertyName, List<String>> containers = new HashMap<>();
 
 	KnownProperties() {
-		CONDITION_PROPERTIES.forEach(this::add);
 		for (KvPropertyGroup group : SpringFactoriesLoader.loadFactories(KvPropertyGroup.class,
 				KnownProperties.class.getClassLoader())) {
 			String prefix = MergedAnnotations.from(group.getClass())
@@ -58,6 +57,7 @@ final class KnownProperties {
 			this.groups.add(prefix);
 			addAll(prefix, group.getClass());
 		}
+		CONDITION_PROPERTIES.stream().filter(this::isInGroup).forEach(this::add);
 	}
 
 	private void addAll(String prefix, Class<?> type) {

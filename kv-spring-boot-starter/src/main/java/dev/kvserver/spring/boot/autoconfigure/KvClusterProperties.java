@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortAddress;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
@@ -210,6 +211,11 @@ public class KvClusterProperties implements KvPropertyGroup {
 	boolean hasAddresses() {
 		return this.service != null || !this.members.isEmpty() || StringUtils.hasText(this.discoverySrv)
 				|| !this.peerUrls.equals(new KvClusterProperties().peerUrls);
+	}
+
+	/** Resolves the listen addresses, for a port with or without TLS. */
+	public List<PortAddress> portAddresses(boolean encrypted) {
+		return ListenUrl.ofPeers(getListenAddresses(), encrypted);
 	}
 
 	public @Nullable String getName() {

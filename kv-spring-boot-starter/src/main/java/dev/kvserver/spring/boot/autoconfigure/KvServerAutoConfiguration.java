@@ -6,12 +6,17 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.autoconfigure.client.EmbeddedServer;
+import dev.kvserver.spring.boot.autoconfigure.client.InProcessRedirect;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.coordination.DefaultEmbeddedServer;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.ApplicationServices;
 import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -27,7 +32,7 @@ import org.springframework.context.annotation.Lazy;
  * {@link EnableAutoConfiguration Auto-configuration} for the embedded server and its
  * store. Other beans can use them until they are destroyed.
  */
-@AutoConfiguration(after = SslAutoConfiguration.class)
+@AutoConfiguration(after = SslAutoConfiguration.class, before = KvClientAutoConfiguration.class)
 @Conditional(EmbeddedServerCondition.class)
 @EnableConfigurationProperties({ KvServerProperties.class, KvClusterProperties.class, KvBackupProperties.class })
 @ImportRuntimeHints(ServerRuntimeHints.class)
@@ -57,17 +62,17 @@ public final class KvServerAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	KvServerFactory kvServerFactory(ObjectProvider<DefaultBootstrapServer> early) {
-		return new DefaultBootstrapServer.Factory(early.getIfAvailable());
+	KvServerFactory kvServerFactory(ObjectProvider<DefaultBootstrapServer> bootstrap) {
+		return new DefaultBootstrapServer.Factory(bootstrap.getIfAvailable());
 	}
 
 	@Bean(destroyMethod = "close")
 	@ConditionalOnMissingBean({ ManagedServer.class, KvServer.class })
 	ManagedServer kvManagedServer(KvServerFactory factory, KvServerOptions options,
-			ObjectProvider<DefaultBootstrapServer> early) {
+			ObjectProvider<DefaultBootstrapServer> bootstrap) {
 		// Another factory opens the same directory.
 		DefaultBootstrapServer other = (factory instanceof DefaultBootstrapServer.Factory) ? null
-				: early.getIfAvailable();
+				: bootstrap.getIfAvailable();
 		return new ManagedServer(factory, (other != null) ? other.closeFor(options) : options);
 	}
 
@@ -129,6 +134,20 @@ public final class KvServerAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvLivenessReporter kvLivenessReporter(KvServer server, ApplicationContext context) {
 		return new KvLivenessReporter(server, context);
+	}
+
+	@Bean(destroyMethod = "close")
+	@Lazy
+	@ConditionalOnClass(name = "io.etcd.jetcd.Client")
+	@ConditionalOnMissingBean
+	InProcessRedirect kvInProcessRedirect(KvServer server, InterceptorChain chain) {
+		return new InProcessRedirect(server.grpcServices(chain.interceptors(), chain.authenticator()));
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	EmbeddedServer kvEmbeddedServer(KvServer server, ApplicationContext context) {
+		return new DefaultEmbeddedServer(server, context);
 	}
 
 }

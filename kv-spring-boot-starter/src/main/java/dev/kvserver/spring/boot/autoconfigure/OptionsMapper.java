@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  *
  * @param <O> the options, or their builder
  */
-final class OptionsMapper<O> {
+public final class OptionsMapper<O> {
 
 	private final String prefix;
 
@@ -75,7 +75,7 @@ final class OptionsMapper<O> {
 	 * @throws InvalidConfigurationPropertyValueException if the conversion throws an
 	 * {@link IllegalArgumentException}
 	 */
-	static <R> R convert(String property, Object value, Supplier<R> conversion) {
+	public static <R> R convert(String property, Object value, Supplier<R> conversion) {
 		try {
 			return conversion.get();
 		}

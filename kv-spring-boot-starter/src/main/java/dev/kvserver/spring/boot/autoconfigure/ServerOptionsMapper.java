@@ -101,7 +101,7 @@ final class ServerOptionsMapper {
 	private static ClusterOptions cluster(KvClusterProperties cluster, KvServerOptions known,
 			@Nullable SslBundles bundles) {
 		PeerSecurity security = new PeerSecurity(cluster, bundles, known.store().dataDirectory(), known.port().tls());
-		List<PortAddress> addresses = ListenUrl.ofPeers(cluster.getListenAddresses(), security.hasTls());
+		List<PortAddress> addresses = cluster.portAddresses(security.hasTls());
 		InitialMembers initial = new InitialMembers(cluster);
 		return OptionsMapper.convert(initial.property(), initial.value(),
 				() -> new ClusterOptionsMapper(cluster, known).options(initial, addresses, security));

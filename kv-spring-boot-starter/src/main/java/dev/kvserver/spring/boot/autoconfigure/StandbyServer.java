@@ -41,6 +41,8 @@ public final class StandbyServer {
 
 	private final String url;
 
+	private final Class<?>[] configurations;
+
 	private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor((task) -> {
 		Thread thread = new Thread(task, "kv-standby");
 		// Keeps the JVM alive, as a server does.
@@ -58,10 +60,12 @@ public final class StandbyServer {
 	 * Starts to monitor the server.
 	 * @param application the context of this application
 	 * @param url the URL of the server
+	 * @param configurations the classes that configure a new server
 	 */
-	public StandbyServer(ConfigurableApplicationContext application, String url) {
+	public StandbyServer(ConfigurableApplicationContext application, String url, Class<?>... configurations) {
 		this.application = application;
 		this.url = url;
+		this.configurations = configurations;
 		this.thread.scheduleWithFixedDelay(this::check, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
 	}
 
@@ -107,7 +111,7 @@ public final class StandbyServer {
 		context.setId(CONTEXT_ID);
 		context.setEnvironment(environment);
 		context.setParent(this.application);
-		context.register(KvServerAutoConfiguration.class, KvServerTransportAutoConfiguration.class);
+		context.register(this.configurations);
 		context.refresh();
 		return context;
 	}

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartupReport {
 
-	private static final Log logger = LogFactory.getLog(KvServerTransportAutoConfiguration.class);
+	private static final Log logger = LogFactory.getLog(StartupReport.class);
 
 	private final KvServerOptions options;
 

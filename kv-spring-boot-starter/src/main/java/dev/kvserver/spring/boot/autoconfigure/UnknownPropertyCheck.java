@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -26,6 +27,8 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
+import dev.kvserver.spring.boot.autoconfigure.client.BootstrapServer;
+
 /**
  * Rejects unknown properties, as etcd rejects unknown flags: with a misspelled data
  * directory, for example, the data would be kept in memory. Unknown environment variables
@@ -38,6 +41,8 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	/** Variables that Kubernetes sets for a service named {@code kv-server}. */
 	private static final Pattern OF_KUBERNETES = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
 
+	private static final Pattern OF_SERVER = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
+
 	private final Environment environment;
 
 	UnknownPropertyCheck(Environment environment) {
@@ -47,11 +52,33 @@ final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
 		Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(this.environment);
+		if (BootstrapServer.Provider.find() == null
+				&& !BootstrapServer.Provider.isDisabled(Binder.get(this.environment))) {
+			sources.forEach(UnknownPropertyCheck::rejectServerProperties);
+		}
 		KnownProperties known = new KnownProperties();
 		Collection<ConfigurationPropertyName> objects = check(sources, known);
 		for (ConfigurationPropertySource source : sources) {
 			if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
 				warn(variables, known, objects);
+			}
+		}
+	}
+
+	private static void rejectServerProperties(ConfigurationPropertySource source) {
+		String problem = "'%s' configures the embedded KV server, which this application does not contain.";
+		String action = "Add 'dev.kvserver:kv-spring-boot-starter' to run the server. Otherwise remove the setting, "
+				+ "or set 'kv.server.enabled=false' to ignore all settings of the server.";
+		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
+			Stream.of(variables.getPropertyNames())
+				.filter(OF_SERVER.asMatchPredicate().and(OF_KUBERNETES.asMatchPredicate().negate()))
+				.forEach((name) -> logger.warn(problem.formatted(name) + " " + action));
+		}
+		else if (source instanceof IterableConfigurationPropertySource properties) {
+			for (ConfigurationPropertyName name : properties) {
+				if (OF_SERVER.matcher(name.toString()).matches()) {
+					throw new InvalidPropertiesException(problem.formatted(name), action);
+				}
 			}
 		}
 	}

@@ -10,12 +10,13 @@ import org.springframework.boot.origin.Origin;
  * Thrown for unknown properties. The message does not contain their values, which may be
  * secret.
  */
-final class UnknownPropertyException extends RuntimeException {
+final class UnknownPropertyException extends InvalidPropertiesException {
 
 	private static final long serialVersionUID = 1L;
 
 	UnknownPropertyException(List<Unknown> unknown) {
-		super(unknown.stream().map(Unknown::toString).collect(Collectors.joining(". ")));
+		super(unknown.stream().map(Unknown::toString).collect(Collectors.joining(". ", "", ".")),
+				"Correct the name, or remove the property, which would have no effect.");
 	}
 
 	/**

@@ -36,9 +36,9 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 
 	private transient @Nullable ConfigurableBeanFactory factory;
 
-	private transient @Nullable ObjectProvider<KvLeadership> leadership;
+	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
 
-	private transient volatile @Nullable KvLeadership found;
+	private transient volatile @Nullable LeadershipLifecycle found;
 
 	private transient Runnable onDestroy = () -> {
 	};
@@ -61,15 +61,15 @@ public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwar
 	public void setBeanFactory(BeanFactory beanFactory) {
 		super.setBeanFactory(beanFactory);
 		this.factory = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
-		ObjectProvider<KvLeadership> known = beanFactory.getBeanProvider(KvLeadership.class);
+		ObjectProvider<LeadershipLifecycle> known = beanFactory.getBeanProvider(LeadershipLifecycle.class);
 		this.leadership = known;
 		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, KvLeaderOnly.class, true),
 				new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method))));
 	}
 
 	/** Caches the bean, since a job can still be called while its context closes. */
-	private KvLeadership leadership(ObjectProvider<KvLeadership> provider) {
-		KvLeadership known = this.found;
+	private LeadershipLifecycle leadership(ObjectProvider<LeadershipLifecycle> provider) {
+		LeadershipLifecycle known = this.found;
 		if (known == null) {
 			known = provider.getObject();
 			this.found = known;

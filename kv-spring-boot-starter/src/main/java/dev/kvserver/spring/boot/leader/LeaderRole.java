@@ -21,7 +21,7 @@ final class LeaderRole implements KvElectionListener {
 
 	private final String name;
 
-	private final KvLeadership.Settings settings;
+	private final LeadershipLifecycle.Settings settings;
 
 	private final ApplicationEventPublisher events;
 
@@ -29,7 +29,7 @@ final class LeaderRole implements KvElectionListener {
 
 	private volatile @Nullable KvElection election;
 
-	LeaderRole(String name, KvLeadership.Settings settings, ApplicationEventPublisher events) {
+	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events) {
 		this.name = name;
 		this.settings = settings;
 		this.events = events;

@@ -40,8 +40,10 @@ import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvBackupStatus;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 
 import static dev.kvserver.testing.Waiting.await;
@@ -177,7 +179,8 @@ class KvBackupPropertiesTests {
 		Path obstacle = Files.createFile(this.directory.resolve("obstacle"));
 		this.contextRunner
 			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class,
-					KvServerMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
+					KvClientEndpointAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
+					KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
 			.withBean(SimpleMeterRegistry.class)
 			.withPropertyValues("kv.backup.location=file:" + obstacle, "kv.backup.interval=40ms",
 					"management.endpoints.web.exposure.include=kv")

@@ -120,7 +120,7 @@ class KvLeaderOnlyTests {
 				assertThat(jobs.started().await(30, TimeUnit.SECONDS)).isTrue();
 				CompletableFuture<Void> closing = CompletableFuture
 					.runAsync(green.getSourceApplicationContext()::close);
-				KvLeadership leadership = green.getBean(KvLeadership.class);
+				LeadershipLifecycle leadership = green.getBean(LeadershipLifecycle.class);
 				await().until(() -> !leadership.isRunning());
 				assertThat(jobs.run()).isNull();
 				assertThat(blue.getBean(Jobs.class).events().granted()).isEmpty();
@@ -218,8 +218,8 @@ class KvLeaderOnlyTests {
 				assertThat(roles).succeedsWithin(Duration.ofSeconds(30));
 				return blue.getBean(KvClient.class);
 			};
-			KvLeadership leadership = new KvLeadership(blue, client,
-					new KvLeadership.Settings("other/", Duration.ofSeconds(10), "blue", Duration.ofSeconds(1)),
+			LeadershipLifecycle leadership = new LeadershipLifecycle(blue, client,
+					new LeadershipLifecycle.Settings("other/", Duration.ofSeconds(10), "blue", Duration.ofSeconds(1)),
 					new KvLeaderOnlyBeanPostProcessor("shop"), () -> {
 					});
 			created.set(leadership);

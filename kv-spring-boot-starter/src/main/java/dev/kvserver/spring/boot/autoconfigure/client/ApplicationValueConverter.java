@@ -4,7 +4,6 @@ import java.lang.reflect.Type;
 import java.time.temporal.TemporalAmount;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.spring.boot.autoconfigure.client.KvListenerAutoConfiguration.JsonValues;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -61,6 +60,14 @@ final class ApplicationValueConverter implements KvValueConverter {
 			return requireNonNull(this.conversions.convert(value.toStringUtf8(), plain), "The value is empty");
 		}
 		return requireNonNull(this.json).read(value.toByteArray(), type);
+	}
+
+	/** Reads JSON. */
+	@FunctionalInterface
+	public interface JsonValues {
+
+		Object read(byte[] value, Type type);
+
 	}
 
 }

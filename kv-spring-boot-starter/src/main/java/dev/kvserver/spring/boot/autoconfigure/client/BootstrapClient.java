@@ -5,8 +5,6 @@ import java.util.List;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.autoconfigure.DefaultBootstrapServer;
-import dev.kvserver.spring.boot.autoconfigure.ServerLocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
@@ -26,7 +24,7 @@ public final class BootstrapClient implements AutoCloseable {
 
 	private final List<String> endpoints;
 
-	private final @Nullable DefaultBootstrapServer server;
+	private final @Nullable BootstrapServer server;
 
 	/** Null while there is no server to connect to. */
 	private @Nullable KvClient client;
@@ -39,19 +37,22 @@ public final class BootstrapClient implements AutoCloseable {
 	public BootstrapClient(Binder binder) {
 		KvClientProperties properties = binder.bindOrCreate("kv.client", KvClientProperties.class);
 		this.bundles = bundles(binder);
-		ServerLocation location = properties.getEndpoints().isEmpty() ? ServerLocation.of(binder)
-				: new ServerLocation(false, null);
-		if (location.url() != null) {
-			properties.setEndpoints(List.of(location.url()));
+		BootstrapServer.Provider provider = BootstrapServer.Provider.find();
+		boolean local = properties.getEndpoints().isEmpty()
+				&& (provider == null || !BootstrapServer.Provider.isDisabled(binder));
+		String shared = (local && provider != null) ? provider.sharedUrl(binder) : null;
+		if (shared != null) {
+			properties.setEndpoints(List.of(shared));
+			local = false;
 		}
 		this.source = new ClientFactory(properties, new PropertiesKvConnectionDetails(properties, this.bundles),
 				this.bundles);
-		this.endpoints = location.embedded() ? List.of() : this.source.endpoints();
-		this.server = location.embedded() ? DefaultBootstrapServer.open(binder, this.bundles) : null;
+		this.endpoints = local ? List.of() : this.source.endpoints();
+		this.server = (local && provider != null) ? provider.open(binder, this.bundles) : null;
 		if (this.server != null) {
 			this.client = this.source.client(this.server.store()).build();
 		}
-		else if (!location.embedded()) {
+		else if (!local) {
 			GrpcKvStore store = this.source.connect(this.source.channel());
 			this.client = this.source.client(store).onClose(store::close).build();
 		}
@@ -68,7 +69,7 @@ public final class BootstrapClient implements AutoCloseable {
 	/**
 	 * The client.
 	 * @return the client, or {@code null} if the embedded server keeps its data in memory
-	 * and is not open yet
+	 * and is not open yet, or if there is neither that server nor an endpoint
 	 */
 	public @Nullable KvClient client() {
 		return this.client;
@@ -78,13 +79,13 @@ public final class BootstrapClient implements AutoCloseable {
 	 * The embedded server.
 	 * @return the server, or {@code null} if it is external or not open
 	 */
-	public @Nullable DefaultBootstrapServer server() {
+	public @Nullable BootstrapServer server() {
 		return this.server;
 	}
 
 	/**
 	 * The external servers.
-	 * @return the endpoints, empty if the server is embedded
+	 * @return the endpoints, empty if the store of the application context is used
 	 */
 	public List<String> endpoints() {
 		return this.endpoints;

@@ -4,16 +4,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.spring.boot.autoconfigure.InvalidPropertiesException;
+import dev.kvserver.spring.boot.autoconfigure.OptionsMapper;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -23,9 +25,18 @@ import org.springframework.util.ClassUtils;
  * Creates clients from {@code kv.client} and the connection details. An exception for an
  * invalid value contains the name of the property.
  */
-final class ClientFactory {
+public final class ClientFactory {
 
-	static final List<String> ENDPOINTS_DEFAULT = List.of("localhost:2379");
+	/** The problem of an application that has no server to use. */
+	public static final String NO_ENDPOINTS = "The property 'kv.client.endpoints' is not set, "
+			+ "and this application has no embedded KV server.";
+
+	/** What to do about {@link #NO_ENDPOINTS}. */
+	public static final String NO_ENDPOINTS_ACTION = "Set 'kv.client.endpoints' to the addresses of "
+			+ "a KV Server or an etcd, such as 'localhost:2379'. To run the server in this application, "
+			+ "add 'dev.kvserver:kv-spring-boot-starter'.";
+
+	private static final List<String> ENDPOINTS_DEFAULT = List.of("localhost:2379");
 
 	private static final String PREFIX = "kv.client.";
 
@@ -73,7 +84,7 @@ final class ClientFactory {
 	}
 
 	GrpcKvStoreBuilder channel() {
-		GrpcKvStoreBuilder builder = start();
+		GrpcKvStoreBuilder builder = withEndpoints(() -> GrpcKvStore.builder(endpoints()));
 		String username = this.details.getUsername();
 		if (username != null) {
 			builder.user(username, Objects.requireNonNullElse(this.details.getPassword(), ""));
@@ -112,24 +123,17 @@ final class ClientFactory {
 	}
 
 	GrpcKvStore connect(GrpcKvStoreBuilder builder) {
-		try {
-			return builder.build();
-		}
-		catch (IllegalArgumentException ex) {
-			throw invalid("endpoints", String.join(",", endpoints()), String.valueOf(ex.getMessage()));
-		}
+		return withEndpoints(builder::build);
 	}
 
-	private GrpcKvStoreBuilder start() {
-		try {
-			return GrpcKvStore.builder(endpoints());
-		}
-		catch (IllegalArgumentException ex) {
-			throw invalid("endpoints", String.join(",", endpoints()), String.valueOf(ex.getMessage()));
-		}
+	private <T> T withEndpoints(Supplier<T> step) {
+		return OptionsMapper.convert(PREFIX + "endpoints", String.join(",", endpoints()), step);
 	}
 
 	List<String> endpoints() {
+		if (this.details.getEndpoints().isEmpty() && BootstrapServer.Provider.find() == null) {
+			throw new InvalidPropertiesException(NO_ENDPOINTS, NO_ENDPOINTS_ACTION);
+		}
 		return this.details.getEndpoints().isEmpty() ? ENDPOINTS_DEFAULT : this.details.getEndpoints();
 	}
 

@@ -20,7 +20,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
  * interceptors: this one redirects all calls to an in-process channel. So the client does
  * not need a port, and can be used until the beans that use it are destroyed.
  */
-final class InProcessRedirect implements ClientInterceptor, AutoCloseable {
+public final class InProcessRedirect implements ClientInterceptor, AutoCloseable {
 
 	private final KvGrpcServices services;
 
@@ -28,7 +28,7 @@ final class InProcessRedirect implements ClientInterceptor, AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	InProcessRedirect(KvGrpcServices services) {
+	public InProcessRedirect(KvGrpcServices services) {
 		this.services = services;
 		String name = "kv-jetcd-" + UUID.randomUUID();
 		InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();

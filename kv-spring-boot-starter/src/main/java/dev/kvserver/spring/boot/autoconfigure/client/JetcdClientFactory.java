@@ -8,9 +8,9 @@ import java.util.Objects;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
+import io.grpc.ClientInterceptor;
 import io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.ssl.SslBundles;
 
@@ -47,8 +47,8 @@ final class JetcdClientFactory {
 	/**
 	 * Creates a client of the embedded server, which does not connect to its endpoint.
 	 */
-	Client embedded(InProcessRedirect services) {
-		return builder(List.of(URI.create("http://localhost"))).interceptor(services).build();
+	Client embedded(ClientInterceptor redirect) {
+		return builder(List.of(URI.create("http://localhost"))).interceptor(redirect).build();
 	}
 
 	private ClientBuilder builder(List<URI> endpoints) {

@@ -6,8 +6,6 @@ import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
 import dev.kvserver.client.KvTracer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.MajorityWait;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -17,6 +15,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
@@ -25,8 +24,9 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  * servers if there are endpoints, and the embedded server without a network connection
  * otherwise.
  */
-@AutoConfiguration(after = { KvServerAutoConfiguration.class, SslAutoConfiguration.class })
+@AutoConfiguration(after = SslAutoConfiguration.class)
 @EnableConfigurationProperties(KvClientProperties.class)
+@ImportRuntimeHints(MessageRuntimeHints.class)
 public final class KvClientAutoConfiguration {
 
 	@Bean
@@ -50,8 +50,8 @@ public final class KvClientAutoConfiguration {
 	@ConditionalOnMissingBean
 	KvClient kvClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<KvStore> stores,
 			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
-			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer, ObjectProvider<MajorityWait> majority,
-			Environment environment) {
+			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer,
+			ObjectProvider<EmbeddedServer> embedded, Environment environment) {
 		ClientFactory source = new ClientFactory(properties, details, bundles.getIfAvailable());
 		KvStore store = stores.getObject();
 		KvClientBuilder builder;
@@ -65,7 +65,7 @@ public final class KvClientAutoConfiguration {
 				source.checkEmbedded();
 			}
 			builder = source.client(store);
-			majority.ifAvailable((wait) -> builder.startAfter(wait.end()));
+			embedded.ifAvailable((server) -> builder.startAfter(server.majority()));
 		}
 		else {
 			GrpcKvStore other = connect(source, channelCustomizers);

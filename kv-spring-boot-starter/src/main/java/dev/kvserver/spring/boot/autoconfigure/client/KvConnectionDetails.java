@@ -16,7 +16,7 @@ public interface KvConnectionDetails extends ConnectionDetails {
 	/**
 	 * The servers to connect to.
 	 * @return the endpoints, each as host:port, with or without http:// or https://;
-	 * empty for the embedded server or, if there is none, localhost:2379
+	 * empty for the embedded server or, if that is turned off, localhost:2379
 	 */
 	List<String> getEndpoints();
 

@@ -1,13 +1,10 @@
 package dev.kvserver.spring.boot.autoconfigure.client;
 
-import java.lang.reflect.Type;
-
 import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.autoconfigure.client.ApplicationValueConverter.JsonValues;
 import dev.kvserver.spring.boot.listener.KvListenerBeanPostProcessor;
 import dev.kvserver.spring.boot.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
-import tools.jackson.databind.json.JsonMapper;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -23,6 +20,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.convert.ConversionService;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for methods annotated with
@@ -63,14 +61,6 @@ public final class KvListenerAutoConfiguration {
 		ConversionService service = beans.getConversionService();
 		return new ApplicationValueConverter(
 				(service != null) ? service : ApplicationConversionService.getSharedInstance(), json.getIfAvailable());
-	}
-
-	/** Reads JSON. */
-	@FunctionalInterface
-	interface JsonValues {
-
-		Object read(byte[] value, Type type);
-
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -1,5 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.client;
 
+import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.StandbyServer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -31,7 +33,8 @@ public final class KvStandbyAutoConfiguration {
 		for (String details : beans.getBeanNamesForType(KvConnectionDetails.class, true, false)) {
 			beans.registerDependentBean("kvStandby", details);
 		}
-		return new StandbyServer(context, url);
+		return new StandbyServer(context, url, KvServerAutoConfiguration.class,
+				KvServerTransportAutoConfiguration.class);
 	}
 
 }

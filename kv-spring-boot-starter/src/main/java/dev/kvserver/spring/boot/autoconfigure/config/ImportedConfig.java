@@ -28,8 +28,9 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.spring.boot.autoconfigure.DefaultBootstrapServer;
 import dev.kvserver.spring.boot.autoconfigure.client.BootstrapClient;
+import dev.kvserver.spring.boot.autoconfigure.client.BootstrapServer;
+import dev.kvserver.spring.boot.autoconfigure.client.ClientFactory;
 import io.grpc.Status;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -69,7 +70,7 @@ final class ImportedConfig implements AutoCloseable {
 	private final ChangeValidator changes = new ChangeValidator(this::validate);
 
 	/** The typed values of the application; {@code null} while it starts. */
-	private volatile @Nullable KvConfigs holders;
+	private volatile @Nullable ConfigBindings holders;
 
 	/** The keys that the environment was read from. Guarded by this. */
 	private List<KvEntry> applied = List.of();
@@ -104,7 +105,7 @@ final class ImportedConfig implements AutoCloseable {
 	private final AtomicInteger outages = new AtomicInteger();
 
 	/** Created on first use. Guarded by this. */
-	private @Nullable BootstrapClient early;
+	private @Nullable BootstrapClient bootstrap;
 
 	ImportedConfig(Binder binder, ImportPolicy policy) {
 		this.binder = binder;
@@ -126,7 +127,7 @@ final class ImportedConfig implements AutoCloseable {
 	 */
 	synchronized void register(BootstrapContextClosedEvent event) {
 		ConfigurableListableBeanFactory beans = event.getApplicationContext().getBeanFactory();
-		DefaultBootstrapServer server = (this.early != null) ? this.early.server() : null;
+		BootstrapServer server = (this.bootstrap != null) ? this.bootstrap.server() : null;
 		beans.registerSingleton("kvImportedConfig", this);
 		event.getApplicationContext().addBeanFactoryPostProcessor(new ExpressionGuard(() -> this.untrusted));
 		if (server != null) {
@@ -154,7 +155,7 @@ final class ImportedConfig implements AutoCloseable {
 	 * nothing to wait for
 	 */
 	boolean awaitMajority() {
-		DefaultBootstrapServer server = (this.holders == null) ? early().server() : null;
+		BootstrapServer server = (this.holders == null) ? bootstrap().server() : null;
 		return server != null && server.awaitMajority();
 	}
 
@@ -185,7 +186,7 @@ final class ImportedConfig implements AutoCloseable {
 
 	/** Not synchronized, since listeners may block. */
 	private void updateHolders() {
-		KvConfigs current = this.holders;
+		ConfigBindings current = this.holders;
 		if (current != null) {
 			current.update();
 		}
@@ -409,8 +410,11 @@ final class ImportedConfig implements AutoCloseable {
 	}
 
 	private TxnResponse read(TxnRequest request) {
-		BootstrapClient source = early();
+		BootstrapClient source = bootstrap();
 		KvClient client = source.client();
+		if (client == null && BootstrapServer.Provider.find() == null) {
+			throw new MissingConfigException(ClientFactory.NO_ENDPOINTS, ClientFactory.NO_ENDPOINTS_ACTION, null);
+		}
 		if (client == null) {
 			throw new MissingConfigException(
 					"The embedded KV server keeps its data in memory, so there is nothing to import when it starts.",
@@ -435,7 +439,7 @@ final class ImportedConfig implements AutoCloseable {
 		this.outages.incrementAndGet();
 		// The other lines are a stack trace of gRPC.
 		String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-		DefaultBootstrapServer server = source.server();
+		BootstrapServer server = source.server();
 		if (server != null) {
 			server.requireMember();
 			reason = server.reason().isEmpty() ? reason : server.reason();
@@ -451,11 +455,11 @@ final class ImportedConfig implements AutoCloseable {
 				"Check 'kv.client.endpoints'" + UNLESS_OPTIONAL, cause);
 	}
 
-	private synchronized BootstrapClient early() {
-		BootstrapClient current = this.early;
+	private synchronized BootstrapClient bootstrap() {
+		BootstrapClient current = this.bootstrap;
 		if (current == null) {
 			current = new BootstrapClient(this.binder);
-			this.early = current;
+			this.bootstrap = current;
 		}
 		return current;
 	}
@@ -467,13 +471,13 @@ final class ImportedConfig implements AutoCloseable {
 	 * an external server
 	 * @param bundles the SSL bundles, {@code null} if there are none
 	 */
-	synchronized void attach(KvConfigs typed, Supplier<@Nullable KvStore> embedded, @Nullable SslBundles bundles) {
+	synchronized void attach(ConfigBindings typed, Supplier<@Nullable KvStore> embedded, @Nullable SslBundles bundles) {
 		this.holders = typed;
-		BootstrapClient source = early();
+		BootstrapClient source = bootstrap();
 		KvStore store = source.endpoints().isEmpty() ? embedded.get() : null;
 		if (store != null) {
 			source.use(store);
-			DefaultBootstrapServer server = source.server();
+			BootstrapServer server = source.server();
 			if (server != null && server.restoresIntoMemory() && !server.store().equals(store)) {
 				this.revision = 0;
 			}
@@ -489,7 +493,7 @@ final class ImportedConfig implements AutoCloseable {
 	 * @return the watches, none without a server
 	 */
 	synchronized List<KvWatch> watch(KvWatchListener listener) {
-		KvClient client = early().client();
+		KvClient client = bootstrap().client();
 		List<KvWatch> watches = new ArrayList<>();
 		if (client != null) {
 			for (KvPropertySource properties : all()) {
@@ -508,10 +512,10 @@ final class ImportedConfig implements AutoCloseable {
 	 */
 	@Override
 	public synchronized void close() {
-		BootstrapClient current = this.early;
+		BootstrapClient current = this.bootstrap;
 		if (current != null) {
 			current.close();
-			DefaultBootstrapServer server = current.server();
+			BootstrapServer server = current.server();
 			if (server != null) {
 				server.close();
 			}

@@ -36,7 +36,18 @@ public interface KvConfig<T> {
 	 * @return the holder
 	 */
 	static <T> KvConfig<T> of(T value) {
-		return new ConfigHolder<>(value);
+		return new KvConfig<>() {
+			@Override
+			public T get() {
+				return value;
+			}
+
+			@Override
+			public Runnable onChange(Consumer<? super T> listener) {
+				return () -> {
+				};
+			}
+		};
 	}
 
 }

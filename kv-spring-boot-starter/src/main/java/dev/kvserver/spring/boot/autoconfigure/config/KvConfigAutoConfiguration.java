@@ -1,8 +1,7 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.client.EmbeddedServer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
@@ -28,7 +27,7 @@ import org.springframework.core.ResolvableType;
  * each {@link KvConfig} when configuration that was imported with
  * {@code spring.config.import=kv:} changes.
  */
-@AutoConfiguration(after = { KvServerAutoConfiguration.class, SslAutoConfiguration.class })
+@AutoConfiguration(after = SslAutoConfiguration.class)
 @EnableConfigurationProperties(KvConfigProperties.class)
 @RegisterReflection(classes = KvConfigAutoConfiguration.Injection.class,
 		memberCategories = MemberCategory.INVOKE_DECLARED_CONSTRUCTORS)
@@ -37,8 +36,8 @@ public final class KvConfigAutoConfiguration {
 	/** Does not depend on the server, so that beans that the server needs can use it. */
 	@Bean
 	@ConditionalOnMissingBean
-	KvConfigs kvConfigs(ConfigurableApplicationContext context) {
-		return new KvConfigs(context);
+	ConfigBindings kvConfigs(ConfigurableApplicationContext context) {
+		return new ConfigBindings(context);
 	}
 
 	/**
@@ -49,7 +48,7 @@ public final class KvConfigAutoConfiguration {
 	@ConditionalOnMissingBean(name = "kvConfigHolder")
 	@Scope(BeanDefinition.SCOPE_PROTOTYPE)
 	@SuppressWarnings("unchecked")
-	<T> @Nullable KvConfig<T> kvConfigHolder(KvConfigs configs, ConfigurableApplicationContext context) {
+	<T> @Nullable KvConfig<T> kvConfigHolder(ConfigBindings configs, ConfigurableApplicationContext context) {
 		ResolvableType requested = Injection.currentType(context.getAutowireCapableBeanFactory());
 		if (requested.toClass() != KvConfig.class) {
 			return null;
@@ -65,15 +64,15 @@ public final class KvConfigAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean
 	KvConfigWatch kvConfigWatch(KvConfigProperties properties, ObjectProvider<ImportedConfig> imports,
-			ObjectProvider<KvConfigRefresher> refreshers, ObjectProvider<KvServer> servers,
-			ObjectProvider<KvStore> stores, KvConfigs configs, ObjectProvider<SslBundles> bundles,
+			ObjectProvider<KvConfigRefresher> refreshers, ObjectProvider<EmbeddedServer> servers,
+			ObjectProvider<KvStore> stores, ConfigBindings configs, ObjectProvider<SslBundles> bundles,
 			ApplicationEventPublisher publisher) {
 		ImportedConfig config = imports.getIfAvailable();
 		if (config == null) {
 			return new KvConfigWatch(null, () -> {
 			}, properties);
 		}
-		KvServer server = servers.getIfAvailable();
+		EmbeddedServer server = servers.getIfAvailable();
 		// A test can replace the embedded server by a cluster.
 		config.attach(configs, () -> (server != null) ? server.store() : stores.getIfUnique(),
 				bundles.getIfAvailable());

@@ -1,30 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.config;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * The {@link KvConfig} of each type, for code that cannot have it injected. Thread-safe.
  */
-public final class KvConfigs {
-
-	private static final Log logger = LogFactory.getLog(KvConfig.class);
-
-	private final ConfigurableApplicationContext context;
-
-	/** Guarded by this. */
-	private final Map<Class<?>, Binding<?>> bindings = new LinkedHashMap<>();
-
-	KvConfigs(ConfigurableApplicationContext context) {
-		this.context = context;
-	}
+public interface KvConfigs {
 
 	/**
 	 * Returns the holder of a type. The first call binds its value, and throws an
@@ -33,75 +14,6 @@ public final class KvConfigs {
 	 * @param type a class with {@link ConfigurationProperties @ConfigurationProperties}
 	 * @return the holder, the same for all callers
 	 */
-	@SuppressWarnings("unchecked")
-	public synchronized <T> KvConfig<T> get(Class<T> type) {
-		Binding<?> binding = this.bindings.get(type);
-		if (binding == null) {
-			binding = new Binding<>(new ConfigBinder<>(type, this.context));
-			this.bindings.put(type, binding);
-		}
-		return (KvConfig<T>) binding.holder;
-	}
-
-	/** Throws an exception unless the environment is valid for all types. */
-	synchronized void validate() {
-		List.copyOf(this.bindings.values()).forEach(Binding::validate);
-	}
-
-	/** Replaces all values that have changed, and then calls their listeners. */
-	void update() {
-		List<ConfigHolder<?>> changed = new ArrayList<>();
-		synchronized (this) {
-			for (Binding<?> binding : List.copyOf(this.bindings.values())) {
-				if (binding.update()) {
-					changed.add(binding.holder);
-				}
-			}
-		}
-		changed.forEach(ConfigHolder::notifyListeners);
-	}
-
-	/** A holder, and the properties of its value. */
-	private static final class Binding<T> {
-
-		private final ConfigBinder<T> binder;
-
-		private final ConfigHolder<T> holder;
-
-		private List<?> inputs;
-
-		/** Reads the inputs first, so that a change during the binding is not missed. */
-		Binding(ConfigBinder<T> binder) {
-			this.binder = binder;
-			this.inputs = binder.inputs();
-			this.holder = new ConfigHolder<>(binder.bind());
-		}
-
-		void validate() {
-			if (!this.binder.inputs().equals(this.inputs)) {
-				this.binder.bind();
-			}
-		}
-
-		/** Rebinds the value. Can only fail if a non-imported property has changed. */
-		boolean update() {
-			T before = this.holder.get();
-			try {
-				List<?> current = this.binder.inputs();
-				if (current.equals(this.inputs)) {
-					return false;
-				}
-				this.inputs = current;
-				T next = this.binder.bind();
-				this.holder.set(next);
-				return !next.equals(before);
-			}
-			catch (RuntimeException ex) {
-				logger.error("KvConfig<" + before.getClass().getSimpleName() + "> keeps its previous value", ex);
-				return false;
-			}
-		}
-
-	}
+	<T> KvConfig<T> get(Class<T> type);
 
 }

@@ -1,36 +1,60 @@
 package dev.kvserver.spring.boot.autoconfigure.coordination;
 
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+
+import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.autoconfigure.KvServerProperties;
+import dev.kvserver.spring.boot.autoconfigure.MajorityWait;
+import dev.kvserver.spring.boot.autoconfigure.client.EmbeddedServer;
+import dev.kvserver.spring.boot.autoconfigure.client.InProcessRedirect;
+import io.grpc.ClientInterceptor;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.core.env.Environment;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
 
-/**
- * Warns if each instance of the application may elect its own leader, since each has its
- * own server.
- */
-final class DefaultEmbeddedServer {
+/** Connects the beans of the client to the embedded server. */
+public final class DefaultEmbeddedServer implements EmbeddedServer {
 
 	private static final Log logger = LogFactory.getLog(DefaultEmbeddedServer.class);
 
-	private final ObjectProvider<KvServer> servers;
+	private final KvServer server;
 
-	private final KvConnectionDetails details;
+	private final ApplicationContext context;
 
-	private final Environment environment;
-
-	DefaultEmbeddedServer(ObjectProvider<KvServer> servers, KvConnectionDetails details, Environment environment) {
-		this.servers = servers;
-		this.details = details;
-		this.environment = environment;
+	/** Other beans are requested when they are needed, since they may need a client. */
+	public DefaultEmbeddedServer(KvServer server, ApplicationContext context) {
+		this.server = server;
+		this.context = context;
 	}
 
-	void warn() {
-		KvServer server = this.servers.getIfUnique();
-		if (server != null && this.details.getEndpoints().isEmpty()
-				&& !this.environment.containsProperty("kv.server.mode") && isAlone(server)) {
+	@Override
+	public KvStore store() {
+		return this.server.store();
+	}
+
+	@Override
+	public CompletionStage<Boolean> majority() {
+		return this.context.getBean(MajorityWait.class).end();
+	}
+
+	@Override
+	public ClientInterceptor redirect() {
+		return this.context.getBean(InProcessRedirect.class);
+	}
+
+	@Override
+	public @Nullable InetSocketAddress serviceAddress() {
+		boolean served = !this.context.getBean(KvServerProperties.class).getGrpc().getServices().isEmpty()
+				&& this.context.getEnvironment().containsProperty("local.kv.server.port");
+		return served ? this.server.addresses().get(0) : null;
+	}
+
+	@Override
+	public void warnIfNotShared() {
+		if (!this.context.getEnvironment().containsProperty("kv.server.mode") && isAlone(this.server)) {
 			logger.warn("Leaders are elected in the embedded server of this application. Other instances with an "
 					+ "embedded server elect other leaders. Set 'kv.client.endpoints' or 'kv.server.mode=auto' to use "
 					+ "the same server. If this is the only instance, set 'kv.server.mode=standalone' to disable this "

@@ -5,17 +5,6 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 
-import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCounters;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvQueues;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
-import dev.kvserver.spring.boot.leader.KvLeaderOnlyBeanPostProcessor;
-import dev.kvserver.spring.boot.leader.KvLeadership;
-
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,6 +20,17 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCounters;
+import dev.kvserver.client.KvLockListener;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvQueues;
+import dev.kvserver.spring.boot.autoconfigure.client.EmbeddedServer;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.leader.KvLeaderOnlyBeanPostProcessor;
+import dev.kvserver.spring.boot.leader.LeadershipLifecycle;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
@@ -91,15 +91,19 @@ public final class KvCoordinationAutoConfiguration {
 	@Bean
 	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 	@ConditionalOnMissingBean
-	KvLeadership kvLeadership(ApplicationContext context, ObjectProvider<KvClient> clients,
-			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods, ObjectProvider<KvServer> servers,
-			KvConnectionDetails details) {
+	LeadershipLifecycle kvLeadership(ApplicationContext context, ObjectProvider<KvClient> clients,
+			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods,
+			ObjectProvider<EmbeddedServer> servers, KvConnectionDetails details) {
 		checkPositive("kv.leader.time-to-live", properties.getTimeToLive());
 		String identity = properties.getIdentity();
-		KvLeadership.Settings settings = new KvLeadership.Settings(properties.getPrefix(), properties.getTimeToLive(),
-				(identity != null) ? identity : identity(context.getEnvironment()), properties.getHandOverTimeout());
-		return new KvLeadership(context, clients::getObject, settings, methods,
-				new DefaultEmbeddedServer(servers, details, context.getEnvironment())::warn);
+		LeadershipLifecycle.Settings settings = new LeadershipLifecycle.Settings(properties.getPrefix(),
+				properties.getTimeToLive(), (identity != null) ? identity : identity(context.getEnvironment()),
+				properties.getHandOverTimeout());
+		return new LeadershipLifecycle(context, clients::getObject, settings, methods, () -> {
+			if (details.getEndpoints().isEmpty()) {
+				servers.ifUnique(EmbeddedServer::warnIfNotShared);
+			}
+		});
 	}
 
 	/** Calls all listeners of the application. */

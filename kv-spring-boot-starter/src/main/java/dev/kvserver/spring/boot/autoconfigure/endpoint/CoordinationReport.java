@@ -8,6 +8,7 @@ import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration;
 import dev.kvserver.spring.boot.autoconfigure.service.ApplicationRegistration.Service;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 
 /**
  * Locks, roles and services of this instance of the application.
@@ -19,8 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record CoordinationReport(String identity, List<Role> roles, List<Lock> locks, List<Service> services) {
 
-	static CoordinationReport of(KvLeadership leadership, KvLocks locks,
-			@Nullable ApplicationRegistration registration) {
+	static @Nullable CoordinationReport of(BeanFactory beans) {
+		KvLeadership leadership = beans.getBeanProvider(KvLeadership.class).getIfAvailable();
+		KvLocks locks = beans.getBeanProvider(KvLocks.class).getIfUnique();
+		if (leadership == null || locks == null) {
+			return null;
+		}
+		ApplicationRegistration registration = beans.getBeanProvider(ApplicationRegistration.class).getIfAvailable();
 		return new CoordinationReport(leadership.identity(),
 				leadership.roles().stream().sorted().map((role) -> Role.of(leadership, role)).toList(),
 				locks.held().stream().map((hold) -> new Lock(hold.name(), hold.token())).toList(),

@@ -1,13 +1,15 @@
 package dev.kvserver.spring.boot.autoconfigure.endpoint;
 
 import java.util.List;
-import java.util.function.Supplier;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
-
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
+import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
 
 /**
  * The endpoint {@code kv} of an application without an embedded server.
@@ -15,13 +17,11 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 @Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
 public final class KvClientEndpoint {
 
-	private final Supplier<CoordinationReport> coordination;
+	private final BeanFactory beans;
 
-	private final Supplier<List<KvConfigRefusal>> refusals;
-
-	KvClientEndpoint(Supplier<CoordinationReport> coordination, Supplier<List<KvConfigRefusal>> refusals) {
-		this.refusals = refusals;
-		this.coordination = coordination;
+	/** Creates the endpoint, which requests the beans for each report. */
+	public KvClientEndpoint(BeanFactory beans) {
+		this.beans = beans;
 	}
 
 	/**
@@ -30,7 +30,8 @@ public final class KvClientEndpoint {
 	 */
 	@ReadOperation
 	public ClientReport kv() {
-		return new ClientReport(this.coordination.get(), this.refusals.get());
+		KvConfigWatch watch = this.beans.getBeanProvider(KvConfigWatch.class).getIfAvailable();
+		return new ClientReport(CoordinationReport.of(this.beans), (watch != null) ? watch.refusals() : List.of());
 	}
 
 	/**
@@ -40,7 +41,7 @@ public final class KvClientEndpoint {
 	 * @param refusedConfiguration configuration in the store that this instance does not
 	 * use
 	 */
-	public record ClientReport(CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration) {
+	public record ClientReport(@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration) {
 
 	}
 

@@ -11,7 +11,6 @@ import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvServerHealth;
 import dev.kvserver.server.report.KvServerStatus;
 import dev.kvserver.server.report.SlowWatcher;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefusal;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvReport.Application;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -33,18 +32,14 @@ public final class KvServerEndpoint {
 
 	private final SpaceForecast forecast;
 
-	private final Supplier<@Nullable CoordinationReport> coordination;
-
-	private final Supplier<List<KvConfigRefusal>> refusals;
+	private final KvClientEndpoint client;
 
 	private final Supplier<List<String>> interceptors;
 
-	KvServerEndpoint(KvServer server, Supplier<@Nullable CoordinationReport> coordination,
-			Supplier<List<KvConfigRefusal>> refusals, Supplier<List<String>> interceptors) {
+	KvServerEndpoint(KvServer server, KvClientEndpoint client, Supplier<List<String>> interceptors) {
 		this.interceptors = interceptors;
 		this.server = server;
-		this.coordination = coordination;
-		this.refusals = refusals;
+		this.client = client;
 		this.forecast = new SpaceForecast(server.options().clock());
 	}
 
@@ -58,7 +53,8 @@ public final class KvServerEndpoint {
 		KvServerHealth health = this.server.health();
 		KvClusterStatus cluster = this.server.cluster();
 		KvServerStatus status = health.readable() ? status() : null;
-		Application application = new Application(this.coordination.get(), this.refusals.get(),
+		KvClientEndpoint.ClientReport own = this.client.kv();
+		Application application = new Application(own.coordination(), own.refusedConfiguration(),
 				this.interceptors.get());
 		return (status != null)
 				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),

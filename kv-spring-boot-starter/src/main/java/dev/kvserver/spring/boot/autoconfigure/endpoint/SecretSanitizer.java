@@ -3,11 +3,9 @@ package dev.kvserver.spring.boot.autoconfigure.endpoint;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import dev.kvserver.spring.boot.autoconfigure.AuthProperties;
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -37,13 +35,12 @@ final class SecretSanitizer implements SanitizingFunction {
 		Stream<String> named = Stream
 			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key")
 			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
-		Stream<String> ofUsers = binder
-			.bind("kv.server.auth.users", Bindable.mapOf(String.class, AuthProperties.User.class))
+		Stream<String> ofUsers = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
 			.orElseGet(Map::of)
-			.values()
+			.entrySet()
 			.stream()
-			.flatMap((user) -> Stream.of(Objects.toString(user.getPassword(), ""),
-					Objects.toString(user.getPasswordHash(), "")));
+			.filter((entry) -> letters(entry.getKey()).matches(".*password(hash)?"))
+			.map(Map.Entry::getValue);
 		Stream<String> ofBackups = binder.bind("kv.backup.encryption-keys", Bindable.listOf(String.class))
 			.orElseGet(List::of)
 			.stream()
@@ -56,11 +53,15 @@ final class SecretSanitizer implements SanitizingFunction {
 
 	@Override
 	public SanitizableData apply(SanitizableData data) {
-		String key = data.getKey().toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+		String key = letters(data.getKey());
 		Object value = data.getValue();
 		boolean secret = value != null
 				&& (KEYS.matcher(key).matches() || this.secrets.stream().anyMatch(value.toString()::contains));
 		return secret ? data.withSanitizedValue() : data;
+	}
+
+	private static String letters(String name) {
+		return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
 	}
 
 }

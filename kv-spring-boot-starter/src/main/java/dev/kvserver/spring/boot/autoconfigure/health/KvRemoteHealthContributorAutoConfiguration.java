@@ -1,9 +1,5 @@
 package dev.kvserver.spring.boot.autoconfigure.health;
 
-import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -15,6 +11,9 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
 
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the health contributor
  * {@code kv} of an application without an embedded server.
@@ -22,7 +21,6 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = KvClientAutoConfiguration.class)
 @ConditionalOnClass({ HealthContributor.class, ConditionalOnEnabledHealthIndicator.class })
 @ConditionalOnBean(GrpcKvStore.class)
-@ConditionalOnMissingBean(KvServer.class)
 @ConditionalOnEnabledHealthIndicator("kv")
 public final class KvRemoteHealthContributorAutoConfiguration
 		extends CompositeHealthContributorConfiguration<KvRemoteHealthIndicator, GrpcKvStore> {

@@ -1,5 +1,19 @@
 package dev.kvserver.spring.boot.autoconfigure.health;
 
+import dev.kvserver.client.KvClient;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthContributor;
+import org.springframework.context.annotation.Bean;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 
@@ -16,9 +30,10 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for the health contributor
- * {@code kv}.
+ * {@code kv}, and for {@code kvClient} if the client uses external servers.
  */
-@AutoConfiguration(after = KvServerAutoConfiguration.class)
+@AutoConfiguration(after = { KvServerAutoConfiguration.class, KvClientAutoConfiguration.class },
+		before = KvRemoteHealthContributorAutoConfiguration.class)
 @ConditionalOnClass({ HealthContributor.class, ConditionalOnEnabledHealthIndicator.class })
 @ConditionalOnBean(KvServer.class)
 @ConditionalOnEnabledHealthIndicator("kv")
@@ -33,6 +48,15 @@ public final class KvServerHealthContributorAutoConfiguration
 	@ConditionalOnMissingBean(name = { "kvHealthIndicator", "kvHealthContributor" })
 	HealthContributor kvHealthContributor(ConfigurableListableBeanFactory beanFactory) {
 		return createContributor(beanFactory, KvServer.class);
+	}
+
+	/** There is no contributor without endpoints: the client uses the embedded server. */
+	@Bean
+	@ConditionalOnBean(KvConnectionDetails.class)
+	@ConditionalOnSingleCandidate(KvClient.class)
+	@ConditionalOnMissingBean(name = { "kvClientHealthIndicator", "kvClientHealthContributor" })
+	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details) {
+		return details.getEndpoints().isEmpty() ? null : new KvRemoteHealthIndicator(client.background().store());
 	}
 
 }

@@ -6,41 +6,10 @@ import io.micrometer.observation.ObservationConvention;
 import io.micrometer.observation.docs.ObservationDocumentation;
 
 /**
- * The observations of the server and the client, with the keys of the default
- * conventions. None of them contains a key or a value of the store.
+ * The observations of the client, with the keys of the default conventions. None of them
+ * contains a key or a value of the store.
  */
-public enum ClientObservations implements ObservationDocumentation {
-
-	/** A call that the server has received. */
-	SERVER_CALL {
-
-		@Override
-		public Class<? extends ObservationConvention<? extends Observation.Context>> getDefaultConvention() {
-			return DefaultKvServerObservationConvention.class;
-		}
-
-		@Override
-		public KeyName[] getLowCardinalityKeyNames() {
-			return new KeyName[] { LowCardinalityKey.SYSTEM, LowCardinalityKey.SERVICE, LowCardinalityKey.METHOD,
-					LowCardinalityKey.STATUS };
-		}
-
-	},
-
-	/** The time that a write waits for the log. */
-	LOG_WAIT {
-
-		@Override
-		public String getName() {
-			return "kv.server.log.wait";
-		}
-
-		@Override
-		public KeyName[] getLowCardinalityKeyNames() {
-			return new KeyName[] { LowCardinalityKey.METHOD };
-		}
-
-	},
+enum ClientObservations implements ObservationDocumentation {
 
 	/** A request of the client. */
 	CLIENT_CALL {
@@ -52,12 +21,12 @@ public enum ClientObservations implements ObservationDocumentation {
 
 		@Override
 		public KeyName[] getLowCardinalityKeyNames() {
-			return new KeyName[] { LowCardinalityKey.SERVICE, LowCardinalityKey.METHOD, LowCardinalityKey.STATUS };
+			return new KeyName[] { ObservationKey.SERVICE, ObservationKey.METHOD, ObservationKey.STATUS };
 		}
 
 		@Override
 		public KeyName[] getHighCardinalityKeyNames() {
-			return new KeyName[] { HighCardinalityKey.REVISION };
+			return new KeyName[] { ObservationKey.REVISION };
 		}
 
 	},
@@ -72,7 +41,7 @@ public enum ClientObservations implements ObservationDocumentation {
 
 		@Override
 		public KeyName[] getLowCardinalityKeyNames() {
-			return new KeyName[] { LowCardinalityKey.LOCK_TYPE, LowCardinalityKey.LOCK_OUTCOME };
+			return new KeyName[] { ObservationKey.LOCK_TYPE, ObservationKey.LOCK_OUTCOME };
 		}
 
 	},
@@ -87,73 +56,14 @@ public enum ClientObservations implements ObservationDocumentation {
 
 		@Override
 		public KeyName[] getLowCardinalityKeyNames() {
-			return new KeyName[] { LowCardinalityKey.LISTENER };
+			return new KeyName[] { ObservationKey.LISTENER };
 		}
 
 		@Override
 		public KeyName[] getHighCardinalityKeyNames() {
-			return new KeyName[] { HighCardinalityKey.REVISION, HighCardinalityKey.EVENTS };
+			return new KeyName[] { ObservationKey.REVISION, ObservationKey.EVENTS };
 		}
 
 	};
-
-	/** The keys of meters and spans. */
-	public enum LowCardinalityKey implements KeyName {
-
-		/** Always {@code grpc}. */
-		SYSTEM("rpc.system"),
-
-		/** The service, such as {@code etcdserverpb.KV}. */
-		SERVICE("rpc.service"),
-
-		/** The method, such as {@code Put}. */
-		METHOD("rpc.method"),
-
-		/** The name of the status code; {@code none} until the call has ended. */
-		STATUS("rpc.grpc.status_code"),
-
-		/** Either {@code lock} or {@code leadership}. */
-		LOCK_TYPE("kv.lock.type"),
-
-		/** A {@link KvLockObservationContext.Outcome} in lower case. */
-		LOCK_OUTCOME("kv.lock.outcome"),
-
-		/** The bean and method of the listener, or its class. */
-		LISTENER("kv.listener");
-
-		private final String key;
-
-		LowCardinalityKey(String key) {
-			this.key = key;
-		}
-
-		@Override
-		public String asString() {
-			return this.key;
-		}
-
-	}
-
-	/** The keys that only spans have. */
-	public enum HighCardinalityKey implements KeyName {
-
-		/** The revision of a response, or of the last event of a listener. */
-		REVISION("kv.revision"),
-
-		/** The number of events. */
-		EVENTS("kv.events");
-
-		private final String key;
-
-		HighCardinalityKey(String key) {
-			this.key = key;
-		}
-
-		@Override
-		public String asString() {
-			return this.key;
-		}
-
-	}
 
 }

@@ -3,13 +3,10 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 import java.util.List;
 
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.HighCardinalityKey;
-import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
 /**
- * Default convention: observations are named {@code kv.listener.calls}, and have the keys
- * of {@link ClientObservations#LISTENER}.
+ * Default convention: observations are named {@code kv.listener.calls}.
  */
 public class DefaultKvListenerObservationConvention implements KvListenerObservationConvention {
 
@@ -25,14 +22,14 @@ public class DefaultKvListenerObservationConvention implements KvListenerObserva
 
 	@Override
 	public KeyValues getLowCardinalityKeyValues(KvListenerObservationContext context) {
-		return KeyValues.of(LowCardinalityKey.LISTENER.withValue(context.getListenerName()));
+		return KeyValues.of(ObservationKey.LISTENER.withValue(context.getListenerName()));
 	}
 
 	@Override
 	public KeyValues getHighCardinalityKeyValues(KvListenerObservationContext context) {
 		List<KvEvent> events = context.getEvents();
-		return KeyValues.of(HighCardinalityKey.EVENTS.withValue(Integer.toString(events.size())),
-				HighCardinalityKey.REVISION.withValue(Long.toString(events.get(events.size() - 1).revision())));
+		return KeyValues.of(ObservationKey.EVENTS.withValue(Integer.toString(events.size())),
+				ObservationKey.REVISION.withValue(Long.toString(events.get(events.size() - 1).revision())));
 	}
 
 }

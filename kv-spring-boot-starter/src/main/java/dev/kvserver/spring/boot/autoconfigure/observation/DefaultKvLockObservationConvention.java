@@ -2,12 +2,10 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import java.util.Locale;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
 /**
- * Default convention: observations are named {@code kv.lock.acquire}, and have the keys
- * of {@link ClientObservations#LOCK}.
+ * Default convention: observations are named {@code kv.lock.acquire}.
  */
 public class DefaultKvLockObservationConvention implements KvLockObservationConvention {
 
@@ -23,8 +21,8 @@ public class DefaultKvLockObservationConvention implements KvLockObservationConv
 
 	@Override
 	public KeyValues getLowCardinalityKeyValues(KvLockObservationContext context) {
-		return KeyValues.of(LowCardinalityKey.LOCK_TYPE.withValue(type(context)),
-				LowCardinalityKey.LOCK_OUTCOME.withValue(context.getOutcome().name().toLowerCase(Locale.ROOT)));
+		return KeyValues.of(ObservationKey.LOCK_TYPE.withValue(type(context)),
+				ObservationKey.LOCK_OUTCOME.withValue(context.getOutcome().name().toLowerCase(Locale.ROOT)));
 	}
 
 	private static String type(KvLockObservationContext context) {

@@ -1,13 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure.observation;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.micrometer.common.KeyValues;
 
 /**
- * Default convention: observations are named {@code kv.server.calls}, and have the keys
- * of {@link ClientObservations#SERVER_CALL}.
+ * Default convention: observations are named {@code kv.server.calls}.
  */
 public class DefaultKvServerObservationConvention implements KvServerObservationConvention {
 
@@ -25,10 +23,10 @@ public class DefaultKvServerObservationConvention implements KvServerObservation
 	public KeyValues getLowCardinalityKeyValues(KvServerObservationContext context) {
 		MethodDescriptor<?, ?> method = context.getCall().getMethodDescriptor();
 		Status status = context.getStatus();
-		return KeyValues.of(LowCardinalityKey.SYSTEM.withValue("grpc"),
-				LowCardinalityKey.SERVICE.withValue(String.valueOf(method.getServiceName())),
-				LowCardinalityKey.METHOD.withValue(String.valueOf(method.getBareMethodName())),
-				LowCardinalityKey.STATUS.withValue((status != null) ? status.getCode().name() : "none"));
+		return KeyValues.of(ObservationKey.SYSTEM.withValue("grpc"),
+				ObservationKey.SERVICE.withValue(String.valueOf(method.getServiceName())),
+				ObservationKey.METHOD.withValue(String.valueOf(method.getBareMethodName())),
+				ObservationKey.STATUS.withValue((status != null) ? status.getCode().name() : "none"));
 	}
 
 }

@@ -68,7 +68,7 @@ final class KvObservationInterceptor implements KvServerInterceptor, SmartInitia
 			return next.startCall(call, headers);
 		}
 		KvServerObservationContext context = new KvServerObservationContext(call, headers);
-		Observation observation = ClientObservations.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
+		Observation observation = ServerObservations.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
 				this.registry);
 		boolean logged = LOGGED.contains(call.getMethodDescriptor().getFullMethodName());
 		ObservedCall<Q, A> observed = new ObservedCall<>(call, observation, context,

@@ -2,7 +2,6 @@ package dev.kvserver.spring.boot.autoconfigure.observation;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.kvserver.spring.boot.autoconfigure.observation.ClientObservations.LowCardinalityKey;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -84,10 +83,10 @@ final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 		}
 		synchronized (this.lock) {
 			if (!this.responded) {
-				this.wait = ClientObservations.LOG_WAIT.observation(this.waits)
+				this.wait = ServerObservations.LOG_WAIT.observation(this.waits)
 					.parentObservation(this.observation)
-					.lowCardinalityKeyValue(LowCardinalityKey.METHOD
-						.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))
+					.lowCardinalityKeyValue(
+							ObservationKey.METHOD.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))
 					.start();
 			}
 		}

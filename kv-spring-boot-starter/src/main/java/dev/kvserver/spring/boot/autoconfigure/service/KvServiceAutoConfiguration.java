@@ -4,8 +4,7 @@ import java.net.InetSocketAddress;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvServices;
-import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerProperties;
+import dev.kvserver.spring.boot.autoconfigure.client.EmbeddedServer;
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -20,6 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
+import org.springframework.util.ClassUtils;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for service discovery, and for the
@@ -41,10 +41,8 @@ public final class KvServiceAutoConfiguration {
 	@ConditionalOnMissingBean
 	@Conditional(RegistrationCondition.class)
 	ApplicationRegistration kvApplicationRegistration(ApplicationContext context, KvServices services,
-			ObjectProvider<KvRegistrar> registrars, KvRegistrationProperties properties,
-			ObjectProvider<GrpcServerLifecycle> grpcServers) {
-		LocalInstances instances = new LocalInstances(context.getEnvironment(), properties,
-				() -> grpcAddress(context, grpcServers));
+			ObjectProvider<KvRegistrar> registrars, KvRegistrationProperties properties) {
+		LocalInstances instances = new LocalInstances(context.getEnvironment(), properties, () -> grpcAddress(context));
 		return new ApplicationRegistration(context, registrars.getIfAvailable(() -> services::register), instances,
 				properties.getDrainDelay());
 	}
@@ -53,22 +51,31 @@ public final class KvServiceAutoConfiguration {
 	 * The address of the application's gRPC server, or else of the client port if that
 	 * serves the application's services. In-process servers have no port.
 	 */
-	private static @Nullable InetSocketAddress grpcAddress(ApplicationContext context,
-			ObjectProvider<GrpcServerLifecycle> servers) {
+	private static @Nullable InetSocketAddress grpcAddress(ApplicationContext context) {
 		Environment environment = context.getEnvironment();
-		int port = servers.stream()
-			.mapToInt(GrpcServerLifecycle::getPort)
-			.filter((each) -> each > 0)
-			.findFirst()
-			.orElse(0);
+		int port = ClassUtils.isPresent(GrpcServers.LIFECYCLE, context.getClassLoader()) ? GrpcServers.port(context)
+				: 0;
 		if (port > 0) {
 			return InetSocketAddress.createUnresolved(environment.getProperty("spring.grpc.server.address", ""), port);
 		}
-		KvServer server = context.getBeanProvider(KvServer.class).getIfUnique();
-		KvServerProperties properties = context.getBeanProvider(KvServerProperties.class).getIfUnique();
-		boolean served = properties != null && !properties.getGrpc().getServices().isEmpty()
-				&& environment.containsProperty("local.kv.server.port");
-		return (server != null && served) ? server.addresses().get(0) : null;
+		EmbeddedServer server = context.getBeanProvider(EmbeddedServer.class).getIfUnique();
+		return (server != null) ? server.serviceAddress() : null;
+	}
+
+	/** Only loaded if Spring gRPC is on the class path. */
+	private static final class GrpcServers {
+
+		static final String LIFECYCLE = "org.springframework.grpc.server.lifecycle.GrpcServerLifecycle";
+
+		static int port(ApplicationContext context) {
+			return context.getBeanProvider(GrpcServerLifecycle.class)
+				.stream()
+				.mapToInt(GrpcServerLifecycle::getPort)
+				.filter((each) -> each > 0)
+				.findFirst()
+				.orElse(0);
+		}
+
 	}
 
 }

@@ -14,7 +14,7 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvIntegrationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvShedLockAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.health.KvClientHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.service.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvLeadership;
 import org.junit.jupiter.api.AfterEach;
@@ -118,7 +118,7 @@ class KvClientAutoConfigurationTests {
 		this.remoteRunner
 			.withConfiguration(AutoConfigurations.of(KvCoordinationAutoConfiguration.class,
 					KvShedLockAutoConfiguration.class, KvIntegrationAutoConfiguration.class,
-					KvServiceAutoConfiguration.class, KvClientHealthContributorAutoConfiguration.class))
+					KvServiceAutoConfiguration.class, KvServerHealthContributorAutoConfiguration.class))
 			.withUserConfiguration(OwnClient.class, OtherClient.class)
 			.run((context) -> assertThat(context).hasNotFailed()
 				.hasSingleBean(KvLeadership.class)

@@ -18,6 +18,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.spring.boot.autoconfigure.client.RemoteServer;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvClientEndpoint;
+import dev.kvserver.spring.boot.autoconfigure.endpoint.KvClientEndpointAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -304,7 +305,8 @@ class KvConfigRefusalTests {
 	}
 
 	/** Spring evaluates the text after it has resolved the placeholders. */
-	@ImportAutoConfiguration({ KvCoordinationAutoConfiguration.class, KvServerEndpointAutoConfiguration.class })
+	@ImportAutoConfiguration({ KvCoordinationAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
+			KvClientEndpointAutoConfiguration.class })
 	static class Texts {
 
 		private final String text;

@@ -40,7 +40,7 @@ class KvAdminWebEndpointTests {
 	@Test
 	void exposingAllEndpointsDoesNotOpenIt() {
 		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(KvOperationsAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(KvServerEndpointAutoConfiguration.class))
 			.withBean(KvServer.class, () -> KvServer.open(KvServerOptions.builder().build()))
 			.withPropertyValues("management.endpoints.web.exposure.include=*",
 					"management.endpoint.kv.access=UNRESTRICTED");

@@ -42,7 +42,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 class KvServerEndpointAutoConfigurationTests {
 
 	private static final AutoConfigurations CONFIGURATIONS = AutoConfigurations.of(EndpointAutoConfiguration.class,
-			KvServerAutoConfiguration.class, KvServerEndpointAutoConfiguration.class);
+			KvServerAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
+			KvClientEndpointAutoConfiguration.class);
 
 	private static final AutoConfigurations COORDINATION = AutoConfigurations.of(KvClientAutoConfiguration.class,
 			KvCoordinationAutoConfiguration.class, KvServiceAutoConfiguration.class);
@@ -189,8 +190,8 @@ class KvServerEndpointAutoConfigurationTests {
 	@Test
 	void actuatorIsNotNeeded() {
 		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerEndpointAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
+					KvServerEndpointAutoConfiguration.class, KvClientEndpointAutoConfiguration.class))
 			.withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
 			.run((context) -> assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean("kvEndpoint"));
 	}

@@ -87,8 +87,7 @@ class KvRemoteHealthContributorAutoConfigurationTests {
 	@Test
 	void clientOfAnExternalServerHasItsOwnContributor() {
 		ApplicationContextRunner both = this.contextRunner
-			.withConfiguration(AutoConfigurations.of(KvClientHealthContributorAutoConfiguration.class,
-					HealthContributorRegistryAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(HealthContributorRegistryAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
 		both.run((remote) -> {
 			assertThat(remote).doesNotHaveBean(KvRemoteHealthIndicator.class);

@@ -28,8 +28,8 @@ import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration
 import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.coordination.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
-import dev.kvserver.spring.boot.leader.KvLeadership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
+import dev.kvserver.spring.boot.leader.LeadershipLifecycle;
 import io.grpc.Status;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -60,9 +60,9 @@ class KvServerMetricsAutoConfigurationTests {
 		.complementOf(EnumSet.of(KvMeter.FAILURES_TOLERATED, KvMeter.DECISION_NEEDED, KvMeter.BACKUP_UNARCHIVED,
 				KvMeter.BACKUP_VERIFIED, KvMeter.BACKUP_SNAPSHOT, KvMeter.BACKUP_PROBLEMS, KvMeter.BACKUP_FAILURES));
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerMetricsAutoConfiguration.class, MetricsAutoConfiguration.class));
+	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner().withConfiguration(
+			AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
+					KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class));
 
 	@Test
 	void everyMeterHasAMetricOfItsType() {
@@ -185,7 +185,7 @@ class KvServerMetricsAutoConfigurationTests {
 				assertThat(registry.get("kv.lock.wait").timer().count()).isOne();
 				context.getBean(Job.class).awaitLeadership();
 				assertThat(registry.get("kv.leadership").tag("role", "application").gauge().value()).isOne();
-				context.getBean(KvLeadership.class).stop();
+				context.getBean(LeadershipLifecycle.class).stop();
 				assertThat(registry.get("kv.leadership").gauge().value()).isZero();
 				assertThat(output).doesNotContain("already registered");
 			});
@@ -196,8 +196,9 @@ class KvServerMetricsAutoConfigurationTests {
 		this.contextRunner.withConfiguration(AutoConfigurations.of(KvServerTransportAutoConfiguration.class))
 			.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0")
 			.run((server) -> new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(KvClientAutoConfiguration.class,
-						KvServerMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
+				.withConfiguration(
+						AutoConfigurations.of(KvClientAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
+								KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class))
 				.withBean(SimpleMeterRegistry.class)
 				.withPropertyValues("kv.client.request-timeout=30s",
 						"kv.client.endpoints=127.0.0.1:" + server.getBean(KvServer.class).port())

@@ -44,9 +44,10 @@ class MetersPageTests {
 	private static final String METERS = "## Meters of the server\n";
 
 	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
-				KvServerMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
-				JvmMetricsAutoConfiguration.class, SystemMetricsAutoConfiguration.class))
+		.withConfiguration(
+				AutoConfigurations.of(KvServerAutoConfiguration.class, KvServerMetricsAutoConfiguration.class,
+						KvClientMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
+						JvmMetricsAutoConfiguration.class, SystemMetricsAutoConfiguration.class))
 		.withBean(SimpleMeterRegistry.class)
 		.withPropertyValues("kv.server.http.metrics=extensive");
 

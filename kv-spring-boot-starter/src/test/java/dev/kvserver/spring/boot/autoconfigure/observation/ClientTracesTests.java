@@ -28,6 +28,7 @@ import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.health.KvRemoteHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.metrics.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.metrics.KvServerMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.listener.KvListener;
 import io.grpc.ManagedChannel;
@@ -204,9 +205,9 @@ class ClientTracesTests {
 	void applicationWithOnlyMetricsUsesTheStoreDirectlyAndObservesNothing() {
 		Started started = new Started();
 		Traces.UNTRACED
-			.withConfiguration(
-					AutoConfigurations.of(MetricsAutoConfiguration.class, CompositeMeterRegistryAutoConfiguration.class,
-							SimpleMetricsExportAutoConfiguration.class, KvServerMetricsAutoConfiguration.class))
+			.withConfiguration(AutoConfigurations.of(MetricsAutoConfiguration.class,
+					CompositeMeterRegistryAutoConfiguration.class, SimpleMetricsExportAutoConfiguration.class,
+					KvServerMetricsAutoConfiguration.class, KvClientMetricsAutoConfiguration.class))
 			.withBean(Started.class, () -> started)
 			.withBean(Listener.class)
 			.run((context) -> {
