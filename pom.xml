@@ -45,6 +45,7 @@
 		<module>modules/kv-backup</module>
 		<module>modules/kv-backup-s3</module>
 		<module>modules/kv-etcd</module>
+		<module>modules/kv-spring-boot-starter-client</module>
 		<module>kv-spring-boot-starter</module>
 		<module>modules/kv-spring-boot-starter-test</module>
 		<module>modules/kv-spring-cache</module>

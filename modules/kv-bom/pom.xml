@@ -86,6 +86,11 @@
 			</dependency>
 			<dependency>
 				<groupId>dev.kvserver</groupId>
+				<artifactId>kv-spring-boot-starter-client</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>dev.kvserver</groupId>
 				<artifactId>kv-spring-boot-starter-test</artifactId>
 				<version>${project.version}</version>
 			</dependency>

@@ -14,7 +14,7 @@
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-spring-boot-starter</artifactId>
+			<artifactId>kv-spring-boot-starter-client</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>com.github.ben-manes.caffeine</groupId>

@@ -18,7 +18,7 @@
 	<dependencies>
 		<dependency>
 			<groupId>dev.kvserver</groupId>
-			<artifactId>kv-spring-boot-starter</artifactId>
+			<artifactId>kv-spring-boot-starter-client</artifactId>
 		</dependency>
 		<!-- Each version of Spring Cloud accepts one line of Spring Boot only, so the application brings its own. -->
 		<dependency>
@@ -62,6 +62,11 @@
 		<dependency>
 			<groupId>dev.kvserver</groupId>
 			<artifactId>kv-test-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>dev.kvserver</groupId>
+			<artifactId>kv-spring-boot-starter</artifactId>
 			<scope>test</scope>
 		</dependency>
 	</dependencies>

@@ -9,7 +9,7 @@ import dev.kvserver.client.KvOwnership;
 import dev.kvserver.client.KvTxn;
 import dev.kvserver.client.KvTypedEntry;
 import dev.kvserver.client.KvValues;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;

@@ -3,10 +3,10 @@ package dev.kvserver.sample;
 import java.nio.file.Path;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpoint;
-import dev.kvserver.spring.boot.autoconfigure.endpoint.KvServerEndpointAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.internal.actuator.KvServerEndpoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -11,16 +11,15 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.health.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerHealthContributorAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;

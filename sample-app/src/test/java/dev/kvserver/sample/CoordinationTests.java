@@ -3,8 +3,8 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
-import dev.kvserver.spring.boot.leader.KvClusterLeaderEvent;
+import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
+import dev.kvserver.spring.boot.server.KvClusterLeaderEvent;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.TestKv;
 import org.junit.jupiter.api.Tag;

@@ -19,14 +19,13 @@ import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.client.KvValues;
 import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.KvServerTransportAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.core.env.Environment;

@@ -3,7 +3,7 @@ package dev.kvserver.spring.cache;
 import java.util.List;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
+import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;

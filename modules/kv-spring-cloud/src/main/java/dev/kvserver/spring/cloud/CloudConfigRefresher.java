@@ -2,8 +2,6 @@ package dev.kvserver.spring.cloud;
 
 import java.util.concurrent.CountDownLatch;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefresher;
-
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -12,6 +10,8 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.endpoint.event.RefreshEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
+
+import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
 
 /**
  * Refreshes the application when imported configuration has changed, which also reloads

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import dev.kvserver.client.KvRegistration;
 import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrar;
+import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;

@@ -4,10 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvServices;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrationProperties;
-import dev.kvserver.spring.boot.autoconfigure.service.KvServiceAutoConfiguration;
-import reactor.core.publisher.Flux;
-
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -26,6 +24,7 @@ import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Flux;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud's discovery

@@ -1,7 +1,5 @@
 package dev.kvserver.spring.cloud;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigRefresher;
-
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -12,6 +10,8 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+
+import dev.kvserver.spring.boot.internal.config.KvConfigRefresher;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} that refreshes the application when

@@ -1,10 +1,5 @@
 package dev.kvserver.spring.cloud;
 
-import dev.kvserver.client.KvServices;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrar;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrationProperties;
-import dev.kvserver.spring.boot.autoconfigure.service.KvServiceAutoConfiguration;
-
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -18,6 +13,11 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfi
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+
+import dev.kvserver.client.KvServices;
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
+import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 
 /**
  * {@link EnableAutoConfiguration Auto-configuration} for Spring Cloud's registration of

@@ -4,13 +4,12 @@ import java.util.List;
 
 import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.autoconfigure.service.KvRegistrar;
-import dev.kvserver.spring.boot.autoconfigure.service.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;

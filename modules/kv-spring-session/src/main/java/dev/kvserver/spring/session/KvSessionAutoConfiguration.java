@@ -9,8 +9,8 @@ import java.util.Objects;
 
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientAutoConfiguration;
-import dev.kvserver.spring.boot.data.KvSerialization;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;

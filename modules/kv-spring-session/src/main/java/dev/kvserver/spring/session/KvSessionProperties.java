@@ -2,7 +2,7 @@ package dev.kvserver.spring.session;
 
 import java.util.List;
 
-import dev.kvserver.spring.boot.autoconfigure.KvPropertyGroup;
+import dev.kvserver.spring.boot.properties.KvPropertyGroup;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.session.FlushMode;

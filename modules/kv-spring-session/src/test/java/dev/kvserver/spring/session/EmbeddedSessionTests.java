@@ -19,7 +19,7 @@ import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.data.KvSerialization;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.HeldCall;
 import dev.kvserver.spring.boot.test.KvMethod;

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 import javax.naming.NamingException;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.spring.boot.data.KvSerialization;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import jakarta.servlet.http.Cookie;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.data.KvSerialization;
+import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;

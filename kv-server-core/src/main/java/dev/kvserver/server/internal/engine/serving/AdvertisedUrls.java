@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.engine.serving;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-import dev.kvserver.server.options.DefaultHost;
+import dev.kvserver.api.internal.DefaultHost;
 import io.netty.util.NetUtil;
 
 /** The default client URLs, derived from the addresses of the port. */

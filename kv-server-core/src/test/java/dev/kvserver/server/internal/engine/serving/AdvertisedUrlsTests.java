@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 
-import dev.kvserver.server.options.DefaultHost;
+import dev.kvserver.api.internal.DefaultHost;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

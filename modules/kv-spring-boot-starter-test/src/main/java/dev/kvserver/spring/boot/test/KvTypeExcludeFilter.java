@@ -4,18 +4,18 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import dev.kvserver.spring.boot.autoconfigure.KvServerOptionsCustomizer;
-import dev.kvserver.spring.boot.autoconfigure.client.KvChannelCustomizer;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
-import dev.kvserver.spring.boot.listener.KvListener;
-import dev.kvserver.spring.boot.listener.KvValueConverter;
-
 import org.springframework.boot.test.context.filter.annotation.StandardAnnotationCustomizableTypeExcludeFilter;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.convert.converter.GenericConverter;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.classreading.MetadataReader;
 import org.springframework.core.type.classreading.MetadataReaderFactory;
+
+import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
+import dev.kvserver.spring.boot.connection.KvClientCustomizer;
+import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.listener.KvValueConverter;
+import dev.kvserver.spring.boot.server.KvServerOptionsCustomizer;
 
 /** Excludes components that are not part of {@link KvTest @KvTest}. */
 final class KvTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcludeFilter<KvTest> {

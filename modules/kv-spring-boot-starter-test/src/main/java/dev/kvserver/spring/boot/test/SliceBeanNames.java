@@ -3,9 +3,9 @@ package dev.kvserver.spring.boot.test;
 import java.util.List;
 import java.util.function.Predicate;
 
-import dev.kvserver.spring.boot.autoconfigure.KvServerProperties;
-import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
-import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorProperties;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
 import io.grpc.BindableService;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.List;
 
-import dev.kvserver.spring.boot.autoconfigure.client.KvConnectionDetails;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import org.jspecify.annotations.Nullable;
 
 /** How the application connects to the servers of a test. */

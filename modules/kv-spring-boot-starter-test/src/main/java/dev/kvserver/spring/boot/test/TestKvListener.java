@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigWatch;
-import dev.kvserver.spring.boot.listener.KvListenerLifecycle;
+import dev.kvserver.spring.boot.internal.config.KvConfigWatch;
+import dev.kvserver.spring.boot.internal.listener.KvListenerLifecycle;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Replace;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Reset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;

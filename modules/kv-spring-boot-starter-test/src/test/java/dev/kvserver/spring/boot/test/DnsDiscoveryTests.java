@@ -8,11 +8,10 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 

@@ -6,9 +6,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigChangedEvent;
+import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
 import org.junit.jupiter.api.Test;
-
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -1,11 +1,10 @@
 package dev.kvserver.spring.boot.test;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfigChangedEvent;
+import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.spring.boot.autoconfigure.KvClusterProperties;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.stream.Stream;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.GeneratedFiles.Kind;

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.test.slice;
 
-import dev.kvserver.spring.boot.autoconfigure.interceptor.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv;
 import dev.kvserver.spring.boot.test.KvTest;
 import org.junit.jupiter.api.Test;

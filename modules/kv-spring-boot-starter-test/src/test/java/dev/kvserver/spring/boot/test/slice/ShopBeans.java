@@ -6,10 +6,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvEvent;
-import dev.kvserver.spring.boot.autoconfigure.client.KvClientCustomizer;
+import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
-
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.converter.Converter;

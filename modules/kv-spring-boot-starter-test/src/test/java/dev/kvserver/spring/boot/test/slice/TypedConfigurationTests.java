@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.test.slice;
 
-import dev.kvserver.spring.boot.autoconfigure.config.KvConfig;
+import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.test.KvData;
 import dev.kvserver.spring.boot.test.KvTest;
 import dev.kvserver.spring.boot.test.TestKv;

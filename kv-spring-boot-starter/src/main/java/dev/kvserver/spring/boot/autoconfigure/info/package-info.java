@@ -1,7 +1,0 @@
-/**
- * Auto-configuration of the info contributor.
- */
-@NullMarked
-package dev.kvserver.spring.boot.autoconfigure.info;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Auto-configuration of meters.
- */
-@NullMarked
-package dev.kvserver.spring.boot.autoconfigure.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Bean methods that receive changes of keys.
- */
-@NullMarked
-package dev.kvserver.spring.boot.listener;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,20 @@
+package dev.kvserver.spring.boot.server;
+
+import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
+
+/**
+ * Published when the cluster of the embedded server has another leader or none, and once
+ * when the application has started. This is the leader of the server's members, which all
+ * serve reads and writes. See {@link KvLeadershipGrantedEvent} for the leader of a role
+ * in the application.
+ * <p>
+ * Listeners are called one after the other on a thread of their own, and may use the
+ * server. Of several changes in a short time, only the last one may be published.
+ *
+ * @param leaderId the ID of the member, 0 if there is no leader
+ * @param leaderName the name of the member, empty if there is no leader
+ * @param local whether the server of this application is the leader
+ */
+public record KvClusterLeaderEvent(long leaderId, String leaderName, boolean local) {
+
+}

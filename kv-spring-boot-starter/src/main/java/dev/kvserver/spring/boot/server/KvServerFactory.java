@@ -1,0 +1,33 @@
+package dev.kvserver.spring.boot.server;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Opens and closes the server with its store. A bean of this type replaces the default,
+ * which opens the server when the context starts and closes it with the context. It can,
+ * for example, prepare the data directory, download a snapshot to restore, or share a
+ * server between contexts.
+ * <p>
+ * The storage engine cannot be replaced.
+ */
+@FunctionalInterface
+public interface KvServerFactory {
+
+	/**
+	 * Opens the server. Called once, while beans are created.
+	 * @param options the final options
+	 * @return the server, open and not listening
+	 */
+	KvServer open(KvServerOptions options);
+
+	/**
+	 * Closes a server that was opened by this factory. Called after the beans that use it
+	 * were destroyed.
+	 * @param server the server, no longer listening
+	 */
+	default void close(KvServer server) {
+		server.close();
+	}
+
+}

@@ -1,0 +1,18 @@
+package dev.kvserver.spring.boot.server;
+
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Customizes the options of the server after the properties were applied. Beans of this
+ * type are called in their {@link org.springframework.core.annotation.Order order}.
+ */
+@FunctionalInterface
+public interface KvServerOptionsCustomizer {
+
+	/**
+	 * Customizes the options. Called once, before the server is opened.
+	 * @param options the options, as set by the properties and earlier customizers
+	 */
+	void customize(KvServerOptions.Builder options);
+
+}

@@ -1,0 +1,32 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.devtools.restart.Restarter;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+
+import dev.kvserver.spring.boot.server.KvServerFactory;
+import dev.kvserver.spring.boot.server.internal.lifecycle.RestartServerFactory;
+import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} that keeps in-memory data when the
+ * developer tools restart the application, since external clients rely on its revisions.
+ */
+@AutoConfiguration(before = KvServerAutoConfiguration.class)
+@ConditionalOnClass(Restarter.class)
+@ConditionalOnBooleanProperty(name = "kv.server.devtools.keep-store", matchIfMissing = true)
+@Conditional(EmbeddedServerCondition.class)
+public final class KvDevtoolsAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(KvServerFactory.class)
+	RestartServerFactory kvRestartServerFactory() {
+		return new RestartServerFactory();
+	}
+
+}

@@ -1,0 +1,94 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.spring.boot.server.internal.automode.StandbyServer;
+import dev.kvserver.spring.boot.server.internal.grpc.ApplicationServices;
+import dev.kvserver.spring.boot.server.internal.grpc.InterceptorChain;
+import dev.kvserver.spring.boot.server.internal.lifecycle.ConsoleSetup;
+import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerDrainLifecycle;
+import dev.kvserver.spring.boot.server.internal.lifecycle.KvServerStartStopLifecycle;
+import dev.kvserver.spring.boot.server.internal.lifecycle.LocalServerPort;
+import dev.kvserver.spring.boot.server.internal.lifecycle.StartupReport;
+import dev.kvserver.spring.boot.server.internal.lifecycle.V2Setup;
+import dev.kvserver.spring.boot.server.internal.options.EmbeddedServerCondition;
+import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Role;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the client port. It is opened
+ * before the beans of the application are created, so that they can connect to it, and is
+ * drained and closed when the context stops. {@link KvHttpHandler} beans and the
+ * {@link ApplicationServices} are added when the beans start. The
+ * {@link InterceptorChain} is created together with the port, since it must see every
+ * call.
+ */
+@AutoConfiguration(after = KvServerAutoConfiguration.class)
+@ConditionalOnBean(KvServer.class)
+@Conditional({ EmbeddedServerCondition.class, OpenPortCondition.class })
+@EnableConfigurationProperties({ KvServerProperties.class, KvConsoleProperties.class })
+public final class KvServerTransportAutoConfiguration {
+
+	private static final String START_STOP = "kvServerStartStopLifecycle";
+
+	/**
+	 * Opens the port before other beans are created. Without this, beans of the
+	 * application would be created first.
+	 */
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvServerOpening")
+	static BeanFactoryInitializer<ListableBeanFactory> kvServerOpening() {
+		return (factory) -> factory.getBean(START_STOP);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	V2Setup kvServerV2Setup(KvServerProperties properties, KvServer server, ApplicationContext context) {
+		return V2Setup.of(properties.getV2(), server, context.getClassLoader());
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = START_STOP)
+	KvServerStartStopLifecycle kvServerStartStopLifecycle(KvServerProperties properties, KvServer server,
+			ApplicationContext context, ObjectProvider<KvHttpHandler> handlers, InterceptorChain chain,
+			KvConsoleProperties consoleProperties, V2Setup v2) {
+		ApplicationServices services = new ApplicationServices(StandbyServer.application(context),
+				properties.getGrpc().getServices(), properties.getInterceptors());
+		ConsoleSetup console = ConsoleSetup.of(consoleProperties, server, context.getClassLoader());
+		KvServerExtensions first = new KvServerExtensions(List.of(), List.of(), chain.interceptors(),
+				chain.authenticator(), true, (console != null) ? console.webUi() : null, v2.apis());
+		Supplier<KvServerExtensions> all = () -> new KvServerExtensions(handlers.orderedStream().toList(),
+				services.create(chain), first.interceptors(), first.authenticator(), false, first.webUi(),
+				first.httpApis());
+		KvServerStartStopLifecycle lifecycle = new KvServerStartStopLifecycle(server, all, new LocalServerPort(context),
+				new StartupReport(server.options(), chain.names(), console), properties.getLifecycle().getPhase());
+		lifecycle.open(first);
+		return lifecycle;
+	}
+
+	@Bean
+	@ConditionalOnMissingBean(name = "kvServerDrainLifecycle")
+	KvServerDrainLifecycle kvServerDrainLifecycle(KvServerProperties properties, KvServer server,
+			ApplicationContext context) {
+		return new KvServerDrainLifecycle(server, context, properties.getLifecycle().getDrainPhase());
+	}
+
+}

@@ -1,0 +1,124 @@
+package dev.kvserver.spring.boot.server.internal.actuator;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.server.KvOperations;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvMember;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+
+/**
+ * The endpoint {@code kvoperations}, which offers the {@link KvOperations}. A request
+ * that the cluster refuses gets status 400, and one that it cannot serve now 503, both
+ * with the text of the error.
+ */
+@WebEndpoint(id = "kvoperations", defaultAccess = Access.NONE)
+public final class KvAdminWebEndpoint {
+
+	private final KvServer server;
+
+	public KvAdminWebEndpoint(KvServer server) {
+		this.server = server;
+	}
+
+	/**
+	 * Lists the members. Blocks.
+	 * @return the members
+	 */
+	@ReadOperation
+	public WebEndpointResponse<Map<String, Object>> members() {
+		return respond(() -> Map.of("members",
+				this.server.operations().members().stream().map(KvAdminWebEndpoint::describe).toList()));
+	}
+
+	/**
+	 * Runs an operation. Blocks until it is done.
+	 * @param operation {@code remove}, {@code promote}, {@code move-leader},
+	 * {@code compact}, {@code defragment}, {@code disarm} or {@code backup}
+	 * @param member the name or id of a member, for operations that need one
+	 * @param revision the revision of a compaction, {@code null} for the current one
+	 * @return the result; status 404 for another operation
+	 */
+	@WriteOperation
+	public WebEndpointResponse<Map<String, Object>> run(@Selector String operation, @Nullable String member,
+			@Nullable Long revision) {
+		KvOperations operations = this.server.operations();
+		String named = Objects.requireNonNullElse(member, "");
+		return switch (operation) {
+			case "remove" -> respond(() -> removed(operations.remove(named)));
+			case "promote" -> respond(() -> Map.of("promoted", Long.toHexString(operations.promote(named))));
+			case "move-leader" -> respond(() -> Map.of("leader", Long.toHexString(operations.moveLeader(named))));
+			case "compact" -> respond(() -> Map.of("compacted", compact(operations, revision)));
+			case "defragment" -> respond(() -> Map.of("defragmented", Long.toHexString(operations.defragment(named))));
+			case "disarm" -> respond(
+					() -> Map.of("disarmed", operations.disarm().stream().map(KvAdminWebEndpoint::describe).toList()));
+			case "backup" -> respond(() -> Map.of("archivedRevision", operations.backUp()));
+			default -> error(WebEndpointResponse.STATUS_NOT_FOUND,
+					"The operations are remove, promote, move-leader, compact, defragment, disarm and backup");
+		};
+	}
+
+	private Map<String, Object> removed(long id) {
+		Map<String, Object> result = new LinkedHashMap<>(Map.of("removed", Long.toHexString(id)));
+		if (this.server.cluster() != null) {
+			result.put("note", "If this replica should vote, it sets its data aside and joins as a new member. "
+					+ "To have fewer members, lower 'kv.cluster.size'");
+		}
+		return result;
+	}
+
+	private static long compact(KvOperations operations, @Nullable Long revision) {
+		if (revision == null) {
+			return operations.compact();
+		}
+		operations.compact(revision);
+		return revision;
+	}
+
+	private static Map<String, Object> describe(KvMember member) {
+		Map<String, Object> fields = new LinkedHashMap<>();
+		fields.put("id", Long.toHexString(member.id()));
+		fields.put("name", member.name());
+		fields.put("leader", member.leader());
+		fields.put("learner", member.learner());
+		fields.put("peerUrls", member.peerUrls());
+		fields.put("clientUrls", member.clientUrls());
+		return fields;
+	}
+
+	private static Map<String, Object> describe(AlarmMember alarm) {
+		return Map.of("member", Long.toHexString(alarm.getMemberID()), "alarm", alarm.getAlarm().name());
+	}
+
+	private static WebEndpointResponse<Map<String, Object>> respond(Supplier<Map<String, Object>> operation) {
+		try {
+			return new WebEndpointResponse<>(operation.get());
+		}
+		catch (KvException ex) {
+			// etcd has no proper code for this refusal.
+			boolean refused = !ex.isOutcomeUnknown()
+					|| (ex instanceof EtcdException known && known.error() == EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+			return error(
+					refused ? WebEndpointResponse.STATUS_BAD_REQUEST : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
+					String.valueOf(ex.getMessage()));
+		}
+	}
+
+	private static WebEndpointResponse<Map<String, Object>> error(int status, String text) {
+		return new WebEndpointResponse<>(Map.of("error", text), status);
+	}
+
+}

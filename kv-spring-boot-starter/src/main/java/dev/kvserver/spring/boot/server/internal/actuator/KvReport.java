@@ -1,0 +1,260 @@
+package dev.kvserver.spring.boot.server.internal.actuator;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.proto.etcdserverpb.AlarmMember;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvMemoryStatus;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.spring.boot.internal.actuator.CoordinationReport;
+import dev.kvserver.spring.boot.internal.config.KvConfigRefusal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of the endpoint {@code kv}. IDs are hexadecimal, as in etcd's tools. It
+ * contains keys, but no values, passwords or tokens.
+ *
+ * @param status state of the member
+ * @param cluster state of the cluster, {@code null} without autopilot
+ * @param members the members of the cluster
+ * @param alarms the alarms that are active
+ * @param leases number of leases
+ * @param watches streams and watchers
+ * @param space used space, and a forecast
+ * @param memory the memory plan and its use
+ * @param backup state of the backups, {@code null} if this replica makes none
+ * @param coordination locks, roles and services of this instance, {@code null} without a
+ * client
+ * @param refusedConfiguration configuration in the store that this instance does not use
+ * @param interceptors names of the interceptors of the client port, in their order
+ */
+public record KvReport(Status status, @Nullable Cluster cluster, List<MemberRow> members, List<Alarm> alarms,
+		int leases, Watches watches, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
+		@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusedConfiguration,
+		List<String> interceptors) {
+
+	private static final int KEY_CHARACTERS_MAX = 100;
+
+	static KvReport of(KvServerStatus status, KvServerHealth health, @Nullable KvClusterStatus cluster,
+			List<SlowWatcher> slowest, Space space, KvMemoryStatus memory, @Nullable KvBackupStatus backup,
+			Application application) {
+		return new KvReport(Status.of(status, health), Cluster.of(cluster),
+				status.members().stream().map((member) -> MemberRow.of(member, status, cluster)).toList(),
+				status.alarms().stream().map(Alarm::of).toList(), status.leases(), Watches.of(status, slowest), space,
+				memory, backup, application.coordination(), application.refusals(), application.interceptors());
+	}
+
+	/** Returns the report of a replica that has no data, or cannot read it. */
+	static KvReport withoutData(KvServerOptions options, KvServerHealth health, @Nullable KvClusterStatus cluster,
+			KvMemoryStatus memory, Application application) {
+		long leaderId = (cluster != null) ? cluster.leaderId() : 0;
+		Status status = new Status(health.up() && leaderId != 0, health.reason().isEmpty() ? null : health.reason(),
+				options.name(), options.version(), hex((cluster != null) ? cluster.clusterId() : 0), null,
+				hex(leaderId), 0, 0, 0, 0, 0, 0);
+		List<MemberStatus> members = (cluster != null) ? cluster.members() : List.of();
+		return new KvReport(status, Cluster.of(cluster),
+				members.stream().map((member) -> MemberRow.of(member, leaderId)).toList(), List.of(), 0,
+				new Watches(0, 0, 0, 0, List.of()), new Space(0, 0, null, null, null, null), memory, null,
+				application.coordination(), application.refusals(), application.interceptors());
+	}
+
+	private static @Nullable String hex(long id) {
+		return (id != 0) ? Long.toHexString(id) : null;
+	}
+
+	/** The parts of a report that do not come from the server. */
+	record Application(@Nullable CoordinationReport coordination, List<KvConfigRefusal> refusals,
+			List<String> interceptors) {
+
+	}
+
+	/**
+	 * What the autopilot sees.
+	 *
+	 * @param role {@code voter}, {@code joining} or {@code client}
+	 * @param failuresTolerated how many more voting members can fail before the majority
+	 * is lost; -1 without a majority
+	 * @param complete whether all replicas that should vote do so and have caught up
+	 * @param warnings what needs attention, and what to do
+	 */
+	public record Cluster(String role, int failuresTolerated, boolean complete, List<String> warnings) {
+
+		static @Nullable Cluster of(@Nullable KvClusterStatus status) {
+			return (status != null) ? new Cluster(status.role().name().toLowerCase(Locale.ROOT),
+					status.failuresTolerated(), status.complete(), status.warnings()) : null;
+		}
+
+	}
+
+	/**
+	 * State of the member. While the server is reopened after a failure, and on a replica
+	 * that is not a member, there is no ID of a member, and all numbers are 0.
+	 *
+	 * @param up whether the server works, and its cluster has a leader
+	 * @param reason why it is not up, {@code null} if there is no reason
+	 * @param name name of the member
+	 * @param version etcd version that is reported to clients
+	 * @param clusterId id of the cluster
+	 * @param memberId id of the member
+	 * @param leaderId id of the leader, {@code null} while there is none
+	 * @param term term of the log
+	 * @param committedIndex index of the last durable log entry
+	 * @param appliedIndex index of the last applied log entry
+	 * @param revision current revision
+	 * @param compactRevision revision of the last compaction
+	 * @param keys number of keys
+	 */
+	public record Status(boolean up, @Nullable String reason, String name, String version, @Nullable String clusterId,
+			@Nullable String memberId, @Nullable String leaderId, long term, long committedIndex, long appliedIndex,
+			long revision, long compactRevision, long keys) {
+
+		static Status of(KvServerStatus status, KvServerHealth health) {
+			return new Status(health.up() && status.leaderId() != 0, health.reason().isEmpty() ? null : health.reason(),
+					status.name(), status.version(), Long.toHexString(status.clusterId()),
+					Long.toHexString(status.memberId()), hex(status.leaderId()), status.term(), status.committedIndex(),
+					status.appliedIndex(), status.revision(), status.compactRevision(), status.keys());
+		}
+
+	}
+
+	/**
+	 * One member of the cluster.
+	 *
+	 * @param id its id
+	 * @param name its name
+	 * @param peerUrls URLs for other members
+	 * @param clientUrls URLs for clients
+	 * @param learner whether it is a learner
+	 * @param leader whether it is the leader
+	 * @param lag how many committed entries of the log it is behind, {@code null} if this
+	 * is not known: the leader reports it for all members, others only for themselves
+	 * @param responding whether it responds to the leader, {@code null} unless this
+	 * member is the leader
+	 * @param healthy whether it responds to this replica, and has caught up with the
+	 * leader; {@code null} without autopilot
+	 * @param revision the revision of its data, {@code null} if this is not known:
+	 * without autopilot, a member only knows its own
+	 */
+	public record MemberRow(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner,
+			boolean leader, @Nullable Long lag, @Nullable Boolean responding, @Nullable Boolean healthy,
+			@Nullable Long revision) {
+
+		static MemberRow of(Member member, KvServerStatus status, @Nullable KvClusterStatus cluster) {
+			Boolean healthy = (cluster != null)
+					? cluster.members().stream().anyMatch((each) -> each.id() == member.getID() && each.healthy())
+					: null;
+			return new MemberRow(Long.toHexString(member.getID()), member.getName(),
+					List.copyOf(member.getPeerURLsList()), List.copyOf(member.getClientURLsList()),
+					member.getIsLearner(), member.getID() == status.leaderId(), status.lags().get(member.getID()),
+					status.responding().isEmpty() ? null : status.responding().contains(member.getID()), healthy,
+					revisionOf(member.getID(), status, cluster));
+		}
+
+		static MemberRow of(MemberStatus member, long leaderId) {
+			return new MemberRow(Long.toHexString(member.id()), member.name(), member.peerUrls(), member.clientUrls(),
+					member.learner(), member.id() == leaderId, null, null, member.healthy(), revisionOf(member));
+		}
+
+		private static @Nullable Long revisionOf(long id, KvServerStatus status, @Nullable KvClusterStatus cluster) {
+			if (id == status.memberId()) {
+				return status.revision();
+			}
+			List<MemberStatus> surveyed = (cluster != null) ? cluster.members() : List.of();
+			MemberStatus found = surveyed.stream().filter((each) -> each.id() == id).findFirst().orElse(null);
+			return (found != null) ? revisionOf(found) : null;
+		}
+
+		private static @Nullable Long revisionOf(MemberStatus member) {
+			return (member.revision() > 0) ? member.revision() : null;
+		}
+
+	}
+
+	/**
+	 * An alarm.
+	 *
+	 * @param memberId ID of the member
+	 * @param type type of the alarm
+	 */
+	public record Alarm(String memberId, String type) {
+
+		static Alarm of(AlarmMember alarm) {
+			return new Alarm(Long.toHexString(alarm.getMemberID()), alarm.getAlarm().name());
+		}
+
+	}
+
+	/**
+	 * Streams and watchers.
+	 *
+	 * @param streams number of open streams
+	 * @param watchers number of watchers
+	 * @param slowWatchers number of watchers that are behind and read history
+	 * @param pendingRevisions number of revisions that were not yet delivered
+	 * @param slowest up to ten watchers that are furthest behind
+	 */
+	public record Watches(int streams, int watchers, int slowWatchers, long pendingRevisions, List<Slow> slowest) {
+
+		static Watches of(KvServerStatus status, List<SlowWatcher> slowest) {
+			return new Watches(status.watches().streams(), status.watches().watchers(), status.watches().slowWatchers(),
+					status.pendingRevisions(), slowest.stream().map(Slow::of).toList());
+		}
+
+	}
+
+	/**
+	 * A watcher that is behind.
+	 *
+	 * @param stream number of its stream
+	 * @param id its id
+	 * @param key first watched key, escaped and truncated
+	 * @param rangeEnd end of the watched range, exclusive; empty for a single key
+	 * @param nextRevision next revision to deliver
+	 * @param revisionsBehind number of revisions from that one to the current one
+	 */
+	public record Slow(long stream, long id, String key, String rangeEnd, long nextRevision, long revisionsBehind) {
+
+		static Slow of(SlowWatcher slow) {
+			return new Slow(slow.stream(), slow.id(), printable(slow.key()), printable(slow.rangeEnd()),
+					slow.nextRevision(), slow.revisionsBehind());
+		}
+
+	}
+
+	/**
+	 * Used space in bytes, and a forecast.
+	 *
+	 * @param size allocated size, which the quota limits
+	 * @param inUse size of the live data
+	 * @param quota maximum size, {@code null} if unlimited
+	 * @param growthPerSecond recent growth, negative if the size has decreased;
+	 * {@code null} until the endpoint was called at least a minute ago
+	 * @param measuredOver period over which the growth was measured
+	 * @param reachedIn time until the quota is reached at this rate; {@code null} without
+	 * quota or growth
+	 */
+	public record Space(long size, long inUse, @Nullable Long quota, @Nullable Double growthPerSecond,
+			@Nullable Duration measuredOver, @Nullable Duration reachedIn) {
+
+	}
+
+	private static String printable(ByteString key) {
+		StringBuilder text = new StringBuilder();
+		for (int i = 0; i < key.size() && text.length() < KEY_CHARACTERS_MAX; i++) {
+			int value = key.byteAt(i) & 0xff;
+			boolean plain = value > ' ' && value < 0x7f && value != '\\';
+			text.append(plain ? String.valueOf((char) value) : String.format("\\x%02x", value));
+		}
+		return text.toString();
+	}
+
+}

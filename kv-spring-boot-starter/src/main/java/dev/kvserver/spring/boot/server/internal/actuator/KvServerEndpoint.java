@@ -1,0 +1,86 @@
+package dev.kvserver.spring.boot.server.internal.actuator;
+
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.report.SlowWatcher;
+import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
+import dev.kvserver.spring.boot.server.internal.actuator.KvReport.Application;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+
+/**
+ * The endpoint {@code kv}: state, members, alarms, leases, watchers and used space of the
+ * embedded server, and the locks, roles and services of this instance.
+ */
+@Endpoint(id = "kv", defaultAccess = Access.READ_ONLY)
+public final class KvServerEndpoint {
+
+	private static final int SLOWEST_MAX = 10;
+
+	private static final long TIMEOUT_SECONDS = 2;
+
+	private final KvServer server;
+
+	private final SpaceForecast forecast;
+
+	private final KvClientEndpoint client;
+
+	private final Supplier<List<String>> interceptors;
+
+	public KvServerEndpoint(KvServer server, KvClientEndpoint client, Supplier<List<String>> interceptors) {
+		this.interceptors = interceptors;
+		this.server = server;
+		this.client = client;
+		this.forecast = new SpaceForecast(server.options().clock());
+	}
+
+	/**
+	 * Returns the current state. Blocks for two seconds at most.
+	 * @return the report
+	 * @throws InterruptedException if interrupted
+	 */
+	@ReadOperation
+	public KvReport kv() throws InterruptedException {
+		KvServerHealth health = this.server.health();
+		KvClusterStatus cluster = this.server.cluster();
+		KvServerStatus status = health.readable() ? status() : null;
+		KvClientEndpoint.ClientReport own = this.client.kv();
+		Application application = new Application(own.coordination(), own.refusedConfiguration(),
+				this.interceptors.get());
+		return (status != null)
+				? KvReport.of(status, health, cluster, slowest(), this.forecast.next(status.space()),
+						this.server.memory(), this.server.backupStatus(), application)
+				: KvReport.withoutData(this.server.options(), health, cluster, this.server.memory(), application);
+	}
+
+	/** Returns {@code null} on a replica without a member. */
+	private @Nullable KvServerStatus status() {
+		try {
+			return this.server.status();
+		}
+		catch (IllegalStateException ex) {
+			return null;
+		}
+	}
+
+	/** Returns an empty list if the watch thread does not respond in time. */
+	private List<SlowWatcher> slowest() throws InterruptedException {
+		try {
+			return this.server.slowestWatchers(SLOWEST_MAX).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			return List.of();
+		}
+	}
+
+}

@@ -1,0 +1,86 @@
+package dev.kvserver.spring.boot.server.internal.actuator;
+
+import java.util.List;
+import java.util.Locale;
+
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvBackupStatus;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
+import dev.kvserver.server.report.KvServerHealth;
+import dev.kvserver.server.report.KvServerStatus;
+
+/**
+ * Health of the embedded server: down if the server has failed, if its cluster has no
+ * leader, if it should vote and does not yet, or if there is an alarm, for example for
+ * lack of space.
+ */
+public final class KvServerHealthIndicator extends AbstractHealthIndicator {
+
+	private final KvServer server;
+
+	public KvServerHealthIndicator(KvServer server) {
+		super("The health of the KV server could not be read");
+		this.server = server;
+	}
+
+	@Override
+	protected void doHealthCheck(Health.Builder builder) {
+		KvServerHealth health = this.server.health();
+		builder.status((health.up() && health.reason().isEmpty()) ? Status.UP : Status.DOWN);
+		if (!health.reason().isEmpty()) {
+			builder.withDetail("reason", health.reason());
+		}
+		KvClusterStatus cluster = this.server.cluster();
+		if (cluster != null && health.readable()) {
+			describe(builder, cluster, health);
+		}
+		KvBackupStatus backup = this.server.backupStatus();
+		if (backup != null && !backup.problems().isEmpty()) {
+			builder.withDetail("backupProblems", backup.problems());
+		}
+		try {
+			if (health.readable()) {
+				describe(builder, this.server.status());
+			}
+		}
+		catch (IllegalStateException ex) {
+			// This replica has no member.
+		}
+	}
+
+	private static void describe(Health.Builder builder, KvClusterStatus cluster, KvServerHealth health) {
+		builder.withDetail("role", cluster.role().name().toLowerCase(Locale.ROOT))
+			.withDetail("leader", leader(cluster.leaderId()))
+			.withDetail("failuresTolerated", cluster.failuresTolerated());
+		if (!cluster.warnings().isEmpty()) {
+			builder.withDetail("warnings", cluster.warnings());
+		}
+		if (cluster.role() == Role.JOINING && health.reason().isEmpty()) {
+			// A rolling update must not go on with the next member.
+			builder.down().withDetail("reason", "This member does not vote yet");
+		}
+	}
+
+	private static String leader(long id) {
+		return (id != 0) ? Long.toHexString(id) : "none";
+	}
+
+	private static void describe(Health.Builder builder, KvServerStatus status) {
+		builder.withDetail("leader", leader(status.leaderId()))
+			.withDetail("revision", status.revision())
+			.withDetail("dbSize", status.space().size());
+		if (status.leaderId() == 0) {
+			builder.down();
+		}
+		List<String> alarms = status.alarms().stream().map((alarm) -> alarm.getAlarm().name()).toList();
+		if (!alarms.isEmpty()) {
+			builder.down().withDetail("alarms", alarms);
+		}
+	}
+
+}

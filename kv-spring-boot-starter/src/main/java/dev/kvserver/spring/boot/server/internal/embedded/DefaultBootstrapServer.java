@@ -1,0 +1,288 @@
+package dev.kvserver.spring.boot.server.internal.embedded;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+import dev.kvserver.spring.boot.internal.support.UnknownPropertyCheck;
+import dev.kvserver.spring.boot.server.KvServerFactory;
+import dev.kvserver.spring.boot.server.internal.options.BackupOptionsMapper;
+import dev.kvserver.spring.boot.server.internal.options.PeerSecurity;
+import dev.kvserver.spring.boot.server.internal.options.ServerOptionsMapper;
+import dev.kvserver.spring.boot.server.properties.KvBackupProperties;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * The embedded server, opened before the application context exists, to import
+ * configuration from its data directory or its cluster. The context uses this server
+ * unless its final options differ, for example because of customizers or declared users.
+ * Thread-safe.
+ */
+public final class DefaultBootstrapServer implements BootstrapServer {
+
+	private static final Log logger = LogFactory.getLog(DefaultBootstrapServer.class);
+
+	private static final Duration REPORT_FIRST = Duration.ofSeconds(5);
+
+	private static final Duration REPORT_INTERVAL_MAX = Duration.ofSeconds(30);
+
+	private final KvServerOptions options;
+
+	/** The backups of the properties that were known at the import. */
+	private final @Nullable KvBackup backup;
+
+	private final KvStore store;
+
+	/** What the directories contained before a snapshot was restored. */
+	private final Set<File> foreign;
+
+	/** Whether the data directory had no data before. */
+	private final boolean fresh;
+
+	private final Duration startTimeout;
+
+	private final long beginNanos = System.nanoTime();
+
+	/**
+	 * Whether a snapshot was restored, which must not be tried again. Guarded by this.
+	 */
+	private boolean restored;
+
+	/** Null after it was taken over or closed. Guarded by this. */
+	private @Nullable KvServer server;
+
+	private DefaultBootstrapServer(KvServerOptions options, @Nullable KvBackup backup, boolean fresh,
+			Duration startTimeout) {
+		this.backup = backup;
+		this.options = options;
+		this.foreign = (options.store().restore() != null) ? files() : Set.of();
+		KvServer opened = KvServer.open(options);
+		this.server = opened;
+		this.store = opened.store();
+		this.fresh = fresh;
+		this.startTimeout = startTimeout;
+	}
+
+	/**
+	 * Opens the server, which does not listen yet.
+	 * @param binder binds the properties
+	 * @param bundles the SSL bundles
+	 * @return the server, or {@code null} without a data directory, a cluster and a
+	 * backup to restore, since there is no data then
+	 */
+	public static @Nullable DefaultBootstrapServer open(Binder binder, SslBundles bundles) {
+		// With a misspelled property, the data directory could be created for a single
+		// server instead of a member of a cluster.
+		UnknownPropertyCheck.check(binder);
+		KvServerProperties properties = binder.bindOrCreate("kv.server", KvServerProperties.class);
+		boolean users = Boolean.TRUE.equals(properties.getAuth().getEnabled());
+		// The files of profiles are read later, and can declare other users.
+		properties.getAuth().setEnabled(null);
+		properties.getAuth().setUsers(Map.of());
+		properties.getAuth().setRoles(Map.of());
+		KvClusterProperties cluster = binder.bindOrCreate("kv.cluster", KvClusterProperties.class);
+		String name = binder.bind("spring.application.name", String.class).orElse("");
+		KvServerOptions options = ServerOptionsMapper
+			.builder(properties, cluster, name.isEmpty() ? "default" : name, bundles, null)
+			.build();
+		PeerSecurity.requireProtection(options, users);
+		KvBackup backup = BackupOptionsMapper
+			.addTo(options, binder.bindOrCreate("kv.backup", KvBackupProperties.class), null)
+			.store()
+			.backup();
+		KvBackup deferred = (backup != null) ? new DeferredBackup(backup) : null;
+		boolean restores = options.store().restore() != null || (deferred != null && deferred.restoresIfEmpty());
+		Path data = options.store().dataDirectory();
+		boolean alone = options.cluster().peers() == null;
+		if (data == null && alone && !restores) {
+			return null;
+		}
+		KvDataDirectory directory = (data != null) ? new KvDataDirectory(data, options.store().walDirectory()) : null;
+		boolean fresh = directory == null || !(directory.isOfSingleServer() || directory.isOfCluster());
+		// There is nothing to import, and the final options may have a snapshot or a
+		// cluster for the directory. So it is left alone.
+		boolean empty = alone && fresh && !restores;
+		return new DefaultBootstrapServer(empty ? KvServerOptions.builder().memoryBytes(MemoryPlan.SMALL_BYTES).build()
+				: options.withBackup(deferred), backup, fresh, cluster.getStartTimeout());
+	}
+
+	@Override
+	public KvStore store() {
+		return this.store;
+	}
+
+	@Override
+	public boolean restoresIntoMemory() {
+		return this.options.store().backup() != null && this.options.store().dataDirectory() == null
+				&& this.options.cluster().peers() == null;
+	}
+
+	@Override
+	public synchronized void requireMember() {
+		if (this.server != null) {
+			this.server.requireMember();
+		}
+	}
+
+	@Override
+	public synchronized String reason() {
+		return (this.server != null) ? this.server.health().reason() : "";
+	}
+
+	@Override
+	public boolean awaitMajority() {
+		KvServer open;
+		synchronized (this) {
+			open = this.server;
+		}
+		if (open == null || open.options().cluster().peers() == null) {
+			return false;
+		}
+		try (MajorityWait wait = new MajorityWait(open, this.startTimeout.minus(waited()))) {
+			long millis = REPORT_FIRST.toMillis();
+			while (!wait.await(millis)) {
+				System.err.println("Waiting for the KV cluster to import the configuration (" + waited().toSeconds()
+						+ " of " + this.startTimeout.toSeconds() + " s, 'kv.cluster.start-timeout'). " + reason());
+				millis = Math.min(2 * millis, REPORT_INTERVAL_MAX.toMillis());
+			}
+			return wait.hasSucceeded();
+		}
+	}
+
+	private Duration waited() {
+		return Duration.ofNanos(System.nanoTime() - this.beginNanos);
+	}
+
+	/** Returns the server, or {@code null} if its options differ or it was closed. */
+	private synchronized @Nullable KvServer takeOver(KvServerOptions next) {
+		requireSameBackups(next);
+		KvServerOptions options = (this.options.store().backup() instanceof DeferredBackup deferred)
+				? next.withBackup(deferred) : next;
+		KvServer open = this.server;
+		if (open == null || !open.options().equals(options)) {
+			return null;
+		}
+		open.replaceOptions(options);
+		confirmBackups();
+		this.server = null;
+		if (!this.fresh && open.cluster() != null && options.store().restore() != null) {
+			logger.warn("The snapshot is not restored, since this member has data. Remove "
+					+ "'kv.server.store.restore-from' when the cluster has formed");
+		}
+		logLeader(open);
+		return open;
+	}
+
+	/** Closes the server, and returns the options for the next one with its data. */
+	public synchronized KvServerOptions closeFor(KvServerOptions next) {
+		requireSameBackups(next);
+		Path data = this.options.store().dataDirectory();
+		if (this.fresh && data != null && data.equals(next.store().dataDirectory())) {
+			// Only this server can record in the location which backup it has restored.
+			confirmBackups();
+		}
+		close();
+		if (this.restored && this.options.cluster().peers() == null && next.cluster().peers() != null
+				&& next.store().restore() != null) {
+			// Discard the restored files, or each replica would have its own history.
+			files().stream().filter((file) -> !this.foreign.contains(file)).forEach(FileSystemUtils::deleteRecursively);
+			this.restored = false;
+		}
+		return this.restored ? next.withoutRestore() : next;
+	}
+
+	/**
+	 * Rejects changed backup settings. Otherwise, a cluster that has lost its data could
+	 * be bootstrapped without its backup, or from the wrong one.
+	 */
+	private void requireSameBackups(KvServerOptions next) {
+		if (!Objects.equals(this.backup, next.store().backup())) {
+			throw new InvalidPropertiesException(
+					"The settings of the backups have changed after the KV server was opened to import configuration.",
+					"Set 'kv.backup.*' beside 'spring.config.import' or in environment variables. "
+							+ "The files of profiles and customizers come too late.");
+		}
+	}
+
+	private void confirmBackups() {
+		if (this.options.store().backup() instanceof DeferredBackup deferred) {
+			deferred.confirm();
+		}
+	}
+
+	private Set<File> files() {
+		return Stream.of(this.options.store().dataDirectory(), this.options.store().walDirectory())
+			.filter(Objects::nonNull)
+			.flatMap((directory) -> Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of))
+			.collect(Collectors.toSet());
+	}
+
+	/** Logs the leader again, since Spring Boot discards early log messages. */
+	private static void logLeader(KvServer server) {
+		try {
+			KvServerStatus status = server.status();
+			if (status.members().size() > 1 && status.leaderId() != 0) {
+				logger.info("The cluster has the leader " + Long.toHexString(status.leaderId())
+						+ ", and this is member " + Long.toHexString(status.memberId()));
+			}
+		}
+		catch (IllegalStateException ex) {
+			// The server is not a member, or is being reopened and will log its leader.
+		}
+	}
+
+	@Override
+	public synchronized void close() {
+		KvServer open = this.server;
+		this.server = null;
+		if (open != null) {
+			// An autopilot restores only what is missing, and needs the snapshot until
+			// the cluster has formed.
+			this.restored = open.options().store().restore() != null
+					&& (open.cluster() == null || (this.fresh && open.hasJoined()));
+			open.close();
+		}
+	}
+
+	/** Uses the server that is already open if possible. */
+	public static final class Factory implements KvServerFactory {
+
+		private final @Nullable DefaultBootstrapServer bootstrap;
+
+		public Factory(@Nullable DefaultBootstrapServer bootstrap) {
+			this.bootstrap = bootstrap;
+		}
+
+		@Override
+		public KvServer open(KvServerOptions options) {
+			if (this.bootstrap == null) {
+				return KvServer.open(options);
+			}
+			KvServer taken = this.bootstrap.takeOver(options);
+			return (taken != null) ? taken : KvServer.open(this.bootstrap.closeFor(options));
+		}
+
+	}
+
+}

@@ -1,0 +1,127 @@
+package dev.kvserver.spring.boot.server.internal.embedded;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.aot.AbstractAotProcessor;
+
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.report.KvBackupStatus;
+
+/**
+ * The backups of an {@link DefaultBootstrapServer}, which write nothing until the
+ * application context has confirmed them. The file of a profile can still name another
+ * location or keys, and ahead-of-time processing imports configuration during a build.
+ * Opening the server without backups would discard the changes that it has kept for them.
+ * <p>
+ * Thread-safe. Belongs to one server, so it compares by identity.
+ */
+final class DeferredBackup implements KvBackup, KvBackup.Running {
+
+	private static final Log logger = LogFactory.getLog(DeferredBackup.class);
+
+	private static final KvBackupStatus WAITING = new KvBackupStatus("", false, "", 0, Duration.ZERO, null, null, 0,
+			List.of());
+
+	private final KvBackup backup;
+
+	/** Guarded by this. */
+	private boolean confirmed;
+
+	/** The member that was opened before the confirmation. Guarded by this. */
+	private @Nullable BackupSource waiting;
+
+	private volatile @Nullable Running running;
+
+	private volatile String restored = "";
+
+	DeferredBackup(KvBackup backup) {
+		this.backup = backup;
+	}
+
+	@Override
+	public boolean restoresIfEmpty() {
+		return this.backup.restoresIfEmpty() && !isBuilding();
+	}
+
+	private static boolean isBuilding() {
+		return Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING);
+	}
+
+	@Override
+	public boolean readOnly() {
+		return this.backup.readOnly();
+	}
+
+	@Override
+	public List<TimelineHead> heads() {
+		return isBuilding() ? List.of() : this.backup.heads();
+	}
+
+	@Override
+	public void probe(BackupOwner asking) {
+		this.backup.probe(asking);
+	}
+
+	@Override
+	public @Nullable Fetched fetch(BackupOwner owner) {
+		Fetched fetched = this.backup.fetch(owner);
+		this.restored = (fetched != null) ? fetched.state() : "";
+		return fetched;
+	}
+
+	@Override
+	public synchronized Running start(BackupSource source) {
+		if (this.confirmed) {
+			return this.backup.start(source);
+		}
+		this.waiting = source;
+		return this;
+	}
+
+	/** Lets the backups begin. */
+	synchronized void confirm() {
+		this.confirmed = true;
+		if (this.waiting != null) {
+			if (this.waiting.restoredFrom() != null) {
+				// Spring Boot has discarded what the restore has logged.
+				logger.error("There was no data, so the timeline " + this.waiting.restoredFrom()
+						+ " was restored from the backups, up to " + this.restored + ". Later writes are lost");
+			}
+			this.running = this.backup.start(this.waiting);
+			this.waiting = null;
+		}
+	}
+
+	@Override
+	public KvBackupStatus status() {
+		Running started = this.running;
+		return (started != null) ? started.status() : WAITING;
+	}
+
+	@Override
+	public CompletableFuture<KvBackupStatus> backUp() {
+		Running started = this.running;
+		return (started != null) ? started.backUp()
+				: CompletableFuture.failedFuture(new IllegalStateException("The application is still starting"));
+	}
+
+	@Override
+	public synchronized void close() {
+		Running started = this.running;
+		this.waiting = null;
+		this.running = null;
+		if (started != null) {
+			started.close();
+		}
+	}
+
+}

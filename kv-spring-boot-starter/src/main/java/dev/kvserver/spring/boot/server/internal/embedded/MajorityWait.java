@@ -1,0 +1,156 @@
+package dev.kvserver.spring.boot.server.internal.embedded;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvServerHealth;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * The time in which a starting application waits for a majority of its cluster, since
+ * other replicas can be much later than the timeout of a request. It ends with the
+ * majority, after {@code kv.cluster.start-timeout}, when the member has to leave its
+ * cluster, or when the JVM shuts down. A single server never waits. Thread-safe.
+ */
+public final class MajorityWait implements AutoCloseable {
+
+	private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+
+	private final KvServer server;
+
+	private final long timeoutNanos;
+
+	private final long beginNanos = System.nanoTime();
+
+	/** Whether there is a majority. */
+	private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+	/** Ends the wait on shutdown, since Spring Boot's hook waits for the startup. */
+	private final Thread hook = new Thread(() -> this.end.complete(false), "kv-end-waiting");
+
+	public MajorityWait(KvServer server, Duration timeout) {
+		this.server = server;
+		this.timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+		if (server.options().cluster().peers() == null) {
+			this.end.complete(true);
+			return;
+		}
+		try {
+			Runtime.getRuntime().addShutdownHook(this.hook);
+			LATER.execute(this::look);
+		}
+		catch (IllegalStateException shuttingDown) {
+			this.end.complete(false);
+		}
+	}
+
+	private void look() {
+		if (this.end.isDone() || System.nanoTime() - this.beginNanos >= this.timeoutNanos || hasLeft()) {
+			finish(false);
+		}
+		else if (hasMajority()) {
+			finish(true);
+		}
+		else {
+			LATER.execute(this::look);
+		}
+	}
+
+	private boolean hasLeft() {
+		try {
+			this.server.requireMember();
+			return false;
+		}
+		catch (MembershipException ex) {
+			return true;
+		}
+	}
+
+	/** A replica that is joining already passes its calls to the members. */
+	private boolean hasMajority() {
+		KvServerHealth health = this.server.health();
+		KvClusterStatus cluster = this.server.cluster();
+		return (health.up() && health.reason().isEmpty()) || (cluster != null && cluster.leaderId() != 0);
+	}
+
+	private void finish(boolean majority) {
+		this.end.complete(majority);
+		try {
+			Runtime.getRuntime().removeShutdownHook(this.hook);
+		}
+		catch (IllegalStateException shuttingDown) {
+			// The hook has nothing left to do.
+		}
+	}
+
+	/** Ends the wait when an application has started, including its runners. */
+	public void endWithStartOf(ConfigurableApplicationContext context) {
+		if (this.end.isDone()) {
+			return;
+		}
+		boolean runners = context.getBeanNamesForType(ApplicationArguments.class, false, false).length > 0;
+		context.addApplicationListener(new ApplicationListener<ApplicationEvent>() {
+
+			@Override
+			public void onApplicationEvent(ApplicationEvent event) {
+				boolean started = runners ? event instanceof AvailabilityChangeEvent<?> change
+						&& change.getState() instanceof ReadinessState : event instanceof ContextRefreshedEvent;
+				if (started && event.getSource() == context) {
+					context.removeApplicationListener(this);
+					close();
+				}
+			}
+
+		});
+	}
+
+	/**
+	 * Returns the end of the wait.
+	 * @return completes with whether there is a majority
+	 */
+	public CompletionStage<Boolean> end() {
+		return this.end.minimalCompletionStage();
+	}
+
+	/** Blocks, and returns whether the wait has ended. An interrupt ends it. */
+	boolean await(long millis) {
+		try {
+			this.end.get(millis, TimeUnit.MILLISECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			close();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			return false;
+		}
+		return true;
+	}
+
+	boolean hasSucceeded() {
+		return this.end.getNow(false);
+	}
+
+	/**
+	 * Ends the wait. Closing again does nothing.
+	 */
+	@Override
+	public void close() {
+		finish(false);
+	}
+
+}

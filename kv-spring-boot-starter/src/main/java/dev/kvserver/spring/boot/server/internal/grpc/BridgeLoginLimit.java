@@ -1,0 +1,70 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.Ordered;
+
+import dev.kvserver.server.KvGrpcServices;
+import dev.kvserver.server.extension.KvLoginLimit;
+
+/**
+ * Limits guesses of passwords at etcd's services on the application's gRPC server. That
+ * server applies its global interceptors before the {@link InterceptorChain}, so this is
+ * the first of them. It does nothing without a rate limit, and for other services.
+ */
+public final class BridgeLoginLimit implements ServerInterceptor, Ordered {
+
+	private final @Nullable ServerInterceptor before;
+
+	private final Set<String> services;
+
+	/**
+	 * Creates the interceptor.
+	 * @param chain has the limit
+	 * @param services etcd's services, with {@link #following} as their interceptors
+	 */
+	public BridgeLoginLimit(InterceptorChain chain, KvGrpcServices services) {
+		KvLoginLimit logins = chain.logins();
+		this.before = (logins != null) ? logins.before() : null;
+		this.services = services.definitions()
+			.stream()
+			.map((service) -> service.getServiceDescriptor().getName())
+			.collect(Collectors.toSet());
+	}
+
+	/**
+	 * Returns the interceptors that follow the global ones.
+	 * @param chain the chain
+	 * @return the interceptors in their order
+	 */
+	public static List<ServerInterceptor> following(InterceptorChain chain) {
+		List<ServerInterceptor> interceptors = new ArrayList<>(chain.withoutGlobalOnes());
+		KvLoginLimit logins = chain.logins();
+		if (logins != null) {
+			interceptors.add(0, logins.after());
+		}
+		return interceptors;
+	}
+
+	@Override
+	public int getOrder() {
+		return HIGHEST_PRECEDENCE;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return (this.before != null && this.services.contains(call.getMethodDescriptor().getServiceName()))
+				? this.before.interceptCall(call, headers, next) : next.startCall(call, headers);
+	}
+
+}

@@ -1,0 +1,91 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.List;
+
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvGuard;
+import dev.kvserver.server.extension.KvLoginLimit;
+import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+
+import static java.util.Objects.requireNonNull;
+
+/** Creates the built-in interceptors that the properties enable. */
+final class BuiltInInterceptors {
+
+	static final String OBSERVATION = "observation";
+
+	static final String GUARD = "guard";
+
+	/** Interceptors that run before the beans, to see calls that the beans reject. */
+	static final List<String> FIRST = List.of(OBSERVATION, "audit");
+
+	/** Interceptors that run after the beans, which may authenticate the caller. */
+	static final List<String> LAST = List.of("deny", "read-only", "rate-limit", GUARD);
+
+	private static final String RATE_LIMIT = InterceptorProperties.PREFIX + "rate-limit.";
+
+	private BuiltInInterceptors() {
+	}
+
+	/** Returns the interceptor with a name, or {@code null} if it is not enabled. */
+	static @Nullable ServerInterceptor create(String name, InterceptorProperties properties,
+			ApplicationContext context) {
+		List<String> denied = properties.getDeny().getMethods();
+		return switch (name) {
+			case OBSERVATION -> context.containsLocalBean(InterceptorChain.OBSERVATION_BEAN)
+					? context.getBean(InterceptorChain.OBSERVATION_BEAN, ServerInterceptor.class) : null;
+			case "audit" -> properties.isAudit() ? KvInterceptors.audit() : null;
+			case "deny" -> denied.isEmpty() ? null : KvInterceptors.deny(denied);
+			case "read-only" -> properties.isReadOnly() ? KvInterceptors.readOnly() : null;
+			case "rate-limit" -> rateLimit(properties.getRateLimit());
+			case GUARD -> guard(context);
+			default -> throw new IllegalArgumentException(name);
+		};
+	}
+
+	private static @Nullable ServerInterceptor guard(ApplicationContext context) {
+		List<KvGuard> guards = context.getBeanProvider(KvGuard.class).orderedStream().toList();
+		if (guards.isEmpty()) {
+			return null;
+		}
+		KvGuard all = (effect) -> guards.stream().allMatch((guard) -> guard.allows(effect));
+		return KvInterceptors.guard(InterceptorChain.hasSpringSecurity(context) ? SecurityGuards.withCaller(all) : all);
+	}
+
+	/** Uses the system clock, since a test's virtual clock does not advance itself. */
+	private static @Nullable ServerInterceptor rateLimit(InterceptorProperties.RateLimit properties) {
+		Double rate = properties.getCallsPerSecond();
+		Integer burst = properties.getBurst();
+		if (rate == null && burst == null) {
+			return null;
+		}
+		if (rate == null || !(rate >= 1e-6)) {
+			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "calls-per-second", rate,
+					"A rate limit needs a number above 0. For no limit, remove its properties, or add 'rate-limit' to '"
+							+ InterceptorProperties.PREFIX + "exclude'.");
+		}
+		if (burst != null && burst < 1) {
+			throw new InvalidConfigurationPropertyValueException(RATE_LIMIT + "burst", burst, "It must be at least 1.");
+		}
+		return KvInterceptors.rateLimit(rate, burst(properties), properties.getPer() == InterceptorProperties.Per.USER,
+				Clock.system());
+	}
+
+	/** Creates the limit of guesses that belongs to a valid rate limit. */
+	static KvLoginLimit loginLimit(InterceptorProperties.RateLimit properties) {
+		return KvInterceptors.loginLimit(requireNonNull(properties.getCallsPerSecond()), burst(properties),
+				Clock.system());
+	}
+
+	private static int burst(InterceptorProperties.RateLimit properties) {
+		Integer burst = properties.getBurst();
+		return (burst != null) ? burst : (int) Math.ceil(requireNonNull(properties.getCallsPerSecond()));
+	}
+
+}

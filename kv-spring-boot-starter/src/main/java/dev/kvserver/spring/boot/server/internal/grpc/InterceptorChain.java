@@ -1,0 +1,261 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.extension.KvAuthenticator;
+import dev.kvserver.server.extension.KvLoginLimit;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.server.properties.InterceptorProperties;
+import dev.kvserver.spring.boot.server.properties.PrincipalMapping;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * The interceptors that guard etcd's services on every transport: the built-in ones, the
+ * application's {@code @GlobalServerInterceptor} and {@link KvServerInterceptor} beans,
+ * and further beans that {@code kv.server.interceptors.order} names. Immutable.
+ */
+public final class InterceptorChain {
+
+	/** The name of the bean that is the built-in interceptor {@code observation}. */
+	public static final String OBSERVATION_BEAN = "kvObservationInterceptor";
+
+	/** The names of the built-in interceptors. */
+	public static final List<String> BUILT_IN_NAMES = Stream.of(BuiltInInterceptors.FIRST, BuiltInInterceptors.LAST)
+		.flatMap(List::stream)
+		.toList();
+
+	private final List<Link> links;
+
+	/** Apply Spring Security's rules for the KV service to other APIs for keys. */
+	private final List<ServerInterceptor> methodRules;
+
+	private final Supplier<List<ServerInterceptor>> excludedRules;
+
+	private final boolean springObserves;
+
+	private final Supplier<ServerInterceptor> exceptions;
+
+	private final @Nullable KvAuthenticator authenticator;
+
+	/** Limits password guessing; {@code null} without a rate limit. */
+	private final @Nullable KvLoginLimit logins;
+
+	/** Whether the application has an authenticator, which may check passwords. */
+	private final boolean ownAuthenticator;
+
+	/**
+	 * Creates the chain and its beans.
+	 * @param properties the order and the built-in interceptors
+	 * @param principals the mapping of principals to users, empty for none
+	 * @param context contains the beans
+	 * @throws InvalidConfigurationPropertyValueException if a name is unknown, or a value
+	 * is invalid
+	 */
+	public InterceptorChain(InterceptorProperties properties, List<PrincipalMapping> principals,
+			ApplicationContext context) {
+		InterceptorBeans beans = new InterceptorBeans(context);
+		checkNames(properties, beans);
+		List<Link> all = new ArrayList<>(builtIn(BuiltInInterceptors.FIRST, properties, context));
+		beans.names()
+			.stream()
+			.filter((name) -> beans.isIncluded(name) || properties.getOrder().contains(name))
+			.filter((name) -> !properties.getExclude().contains(name))
+			.sorted(Comparator.comparingInt(beans::order))
+			.forEach(
+					(name) -> all.add(new Link(name, beans.get(name), beans.isGlobal(name) ? Kind.GLOBAL : Kind.BEAN)));
+		all.addAll(builtIn(BuiltInInterceptors.LAST, properties, context));
+		all.sort(Comparator.comparingInt((link) -> position(link, properties.getOrder())));
+		this.links = List.copyOf(all);
+		this.methodRules = methodRules(all.stream().map(Link::interceptor), context);
+		// The application's server also applies the global ones that are excluded here.
+		this.excludedRules = SingletonSupplier.of(() -> methodRules(beans.names()
+			.stream()
+			.filter((name) -> beans.isGlobal(name) && properties.getExclude().contains(name))
+			.map(beans::get), context));
+		this.springObserves = beans.springObserves();
+		this.exceptions = SingletonSupplier.of(() -> new ExceptionHandling(context));
+		this.authenticator = authenticator(principals, context);
+		this.logins = all.stream().anyMatch(Link::isRateLimit)
+				? BuiltInInterceptors.loginLimit(properties.getRateLimit()) : null;
+		this.ownAuthenticator = context.getBeanProvider(KvAuthenticator.class).getIfAvailable() != null;
+	}
+
+	private static List<ServerInterceptor> methodRules(Stream<ServerInterceptor> interceptors,
+			ApplicationContext context) {
+		return hasSpringSecurity(context)
+				? interceptors.flatMap((each) -> SecurityGuards.methodRules(each).stream()).toList() : List.of();
+	}
+
+	private static void checkNames(InterceptorProperties properties, InterceptorBeans beans) {
+		List<String> known = Stream.concat(BUILT_IN_NAMES.stream(), beans.names().stream()).toList();
+		NameListValidator.check(InterceptorProperties.PREFIX + "order", properties.getOrder(), "interceptor", known);
+		NameListValidator.check(InterceptorProperties.PREFIX + "exclude", properties.getExclude(), "interceptor",
+				known);
+
+	}
+
+	private static List<Link> builtIn(List<String> names, InterceptorProperties properties,
+			ApplicationContext context) {
+		List<Link> links = new ArrayList<>();
+		for (String name : names) {
+			ServerInterceptor interceptor = properties.getExclude().contains(name) ? null
+					: BuiltInInterceptors.create(name, properties, context);
+			if (interceptor != null) {
+				links.add(new Link(name, interceptor, Kind.BUILT_IN));
+			}
+		}
+		return links;
+	}
+
+	private static int position(Link link, List<String> order) {
+		int position = link.isGuard() ? -1 : order.indexOf(link.name());
+		return (position >= 0) ? position : order.size();
+	}
+
+	private static @Nullable KvAuthenticator authenticator(List<PrincipalMapping> principals,
+			ApplicationContext context) {
+		KvAuthenticator own = context.getBeanProvider(KvAuthenticator.class).getIfAvailable();
+		if (principals.isEmpty()) {
+			return own;
+		}
+		if (!hasSpringSecurity(context)) {
+			throw new InvalidConfigurationPropertyValueException(PrincipalAuthenticator.PROPERTY + "[0].user",
+					principals.get(0).getUser(),
+					"Principals come from Spring Security. Add the dependency 'spring-boot-starter-security'.");
+		}
+		return new PrincipalAuthenticator(principals, own);
+	}
+
+	static boolean hasSpringSecurity(ApplicationContext context) {
+		return ClassUtils.isPresent("org.springframework.security.config.ObjectPostProcessor",
+				context.getClassLoader());
+	}
+
+	/**
+	 * Returns the names of the interceptors.
+	 * @return the names in the order in which a call passes them, empty for none
+	 */
+	public List<String> names() {
+		return this.links.stream().map(Link::name).toList();
+	}
+
+	/**
+	 * Returns what is known to keep clients from data. Other beans may only observe.
+	 * @return descriptions for a message, empty for none
+	 */
+	public List<String> restrictions() {
+		Stream<String> refusing = this.links.stream()
+			.filter(Link::restricts)
+			.map((link) -> "the interceptor '" + link.name() + "'");
+		return Stream.concat(refusing, Stream.ofNullable((this.authenticator != null) ? "the authenticator" : null))
+			.toList();
+	}
+
+	/**
+	 * Returns what determines the user of a call.
+	 * @return {@code null} if there are only etcd's tokens and certificates
+	 */
+	public @Nullable KvAuthenticator authenticator() {
+		return this.authenticator;
+	}
+
+	/**
+	 * Returns the interceptors for etcd's services on a server of this starter.
+	 * @return the interceptors in their order
+	 */
+	public List<ServerInterceptor> interceptors() {
+		return withExceptionHandling(this.links);
+	}
+
+	/**
+	 * Returns the interceptors for a service to which Spring gRPC applies the global ones
+	 * itself: one of the application, or one of etcd's on the application's server.
+	 * @return the interceptors in their order. One of them handles exceptions, and may
+	 * block, as the global ones may
+	 */
+	public List<ServerInterceptor> withoutGlobalOnes() {
+		List<ServerInterceptor> interceptors = withExceptionHandling(this.links.stream()
+			.filter((link) -> link.kind() != Kind.GLOBAL && !(this.springObserves && link.isObservation()))
+			.toList());
+		interceptors.add(this.exceptions.get());
+		interceptors.addAll(this.excludedRules.get());
+		return interceptors;
+	}
+
+	/**
+	 * Exceptions are handled right before the beans, so that the built-in interceptors
+	 * see the status that the client gets, in any order.
+	 */
+	private List<ServerInterceptor> withExceptionHandling(List<Link> chosen) {
+		List<ServerInterceptor> interceptors = new ArrayList<>();
+		boolean handled = false;
+		for (Link link : chosen) {
+			if (link.kind() == Kind.BUILT_IN && !link.isGuard()) {
+				handled = false;
+			}
+			else if (!handled && KvServerInterceptor.mayBlock(link.interceptor())) {
+				interceptors.add(this.exceptions.get());
+				handled = true;
+			}
+			interceptors.addAll(withLoginLimit(link));
+		}
+		if (!handled && !this.methodRules.isEmpty()) {
+			interceptors.add(this.exceptions.get());
+		}
+		interceptors.addAll(this.methodRules);
+		return interceptors;
+	}
+
+	/** Applies the login limit to each bean, since any of them may check passwords. */
+	private List<ServerInterceptor> withLoginLimit(Link link) {
+		if (this.logins != null && link.kind() != Kind.BUILT_IN) {
+			return List.of(this.logins.before(), link.interceptor(), this.logins.after());
+		}
+		if (this.logins != null && link.isRateLimit() && this.ownAuthenticator) {
+			return List.of(this.logins.before(), this.logins.afterAuthenticator(), link.interceptor());
+		}
+		return List.of(link.interceptor());
+	}
+
+	@Nullable KvLoginLimit logins() {
+		return this.logins;
+	}
+
+	private enum Kind {
+
+		BUILT_IN, GLOBAL, BEAN
+
+	}
+
+	private record Link(String name, ServerInterceptor interceptor, Kind kind) {
+
+		boolean isObservation() {
+			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.OBSERVATION);
+		}
+
+		boolean isGuard() {
+			return this.kind == Kind.BUILT_IN && this.name.equals(BuiltInInterceptors.GUARD);
+		}
+
+		boolean isRateLimit() {
+			return this.kind == Kind.BUILT_IN && this.name.equals("rate-limit");
+		}
+
+		boolean restricts() {
+			return (this.kind == Kind.BUILT_IN) ? !BuiltInInterceptors.FIRST.contains(this.name) && !isRateLimit()
+					: this.interceptor instanceof AuthenticationProcessInterceptor;
+		}
+
+	}
+
+}

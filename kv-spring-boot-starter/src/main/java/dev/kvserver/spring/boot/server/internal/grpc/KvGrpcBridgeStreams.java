@@ -1,0 +1,67 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import dev.kvserver.server.KvGrpcServices;
+
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListener;
+import org.springframework.grpc.server.lifecycle.GrpcServerShutdownEvent;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+
+/**
+ * Ends open streams when Spring Boot's gRPC server stops. Otherwise, it would wait for
+ * them for its whole grace period, since watches do not end by themselves. A network
+ * server publishes an event before it stops. A servlet container does not, but it waits
+ * for active requests in the phase of this lifecycle.
+ */
+public final class KvGrpcBridgeStreams implements SmartLifecycle {
+
+	/** The phase of the graceful shutdown of web servers. */
+	static final int PHASE = DEFAULT_PHASE - 1024;
+
+	private final KvGrpcServices services;
+
+	private volatile boolean running;
+
+	public KvGrpcBridgeStreams(KvGrpcServices services) {
+		this.services = services;
+	}
+
+	@EventListener
+	void started(GrpcServerStartedEvent event) {
+		this.services.resume();
+	}
+
+	@EventListener
+	void stopping(GrpcServerShutdownEvent event) {
+		this.services.drain();
+	}
+
+	@Override
+	public void start() {
+		this.running = true;
+		this.services.resume();
+	}
+
+	@Override
+	public void stop() {
+		this.running = false;
+		this.services.drain();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getPhase() {
+		return PHASE;
+	}
+
+	/** Not paused between tests, just like Spring Boot's web servers. */
+	@Override
+	public boolean isPauseable() {
+		return false;
+	}
+
+}

@@ -1,0 +1,107 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.List;
+import java.util.Objects;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.springframework.grpc.server.security.AuthenticationProcessInterceptor;
+import org.springframework.grpc.server.security.GrpcSecurity;
+import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.SecurityContext;
+import org.springframework.security.core.context.SecurityContextHolder;
+
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.server.KvInterceptors;
+import dev.kvserver.server.extension.KvGuard;
+
+/** Connects guards with Spring Security, which has to be on the class path. */
+final class SecurityGuards {
+
+	private SecurityGuards() {
+	}
+
+	/**
+	 * Runs a guard with the caller in the {@link SecurityContextHolder}, on whichever
+	 * thread. An {@link AccessDeniedException} of method security is a refusal.
+	 */
+	static KvGuard withCaller(KvGuard guard) {
+		return (effect) -> {
+			SecurityContext before = SecurityContextHolder.getContext();
+			SecurityContext caller = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
+			SecurityContextHolder.setContext((caller != null) ? caller : before);
+			try {
+				return guard.allows(effect);
+			}
+			catch (AccessDeniedException ex) {
+				return false;
+			}
+			finally {
+				SecurityContextHolder.setContext(before);
+			}
+		};
+	}
+
+	/**
+	 * For Spring Security's interceptor, returns interceptors that extend its rules and
+	 * pass the principal to the audit log. Returns an empty list for other interceptors.
+	 */
+	static List<ServerInterceptor> methodRules(ServerInterceptor interceptor) {
+		return (interceptor instanceof AuthenticationProcessInterceptor)
+				? List.of(SecurityGuards::notePrincipal, new KvMethodRules(interceptor)) : List.of();
+	}
+
+	private static <Q, A> ServerCall.Listener<Q> notePrincipal(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		SecurityContext context = GrpcSecurity.SECURITY_CONTEXT_KEY.get();
+		Authentication principal = (context != null) ? context.getAuthentication() : null;
+		if (principal != null) {
+			// A JSON Web Token need not have a subject.
+			KvInterceptors.auditPrincipal(Objects.toString(principal.getName(), ""));
+		}
+		return next.startCall(call, headers);
+	}
+
+	/**
+	 * Locks, elections and the console reach any key, but a rule for
+	 * {@code etcdserverpb.*} does not match their methods. So their callers also need the
+	 * permission for the method of the KV service that they use.
+	 */
+	private record KvMethodRules(ServerInterceptor security) implements ServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			if (call.getMethodDescriptor().getFullMethodName().startsWith("etcdserverpb.")) {
+				return next.startCall(call, headers);
+			}
+			return KvInterceptors.guard(withCaller((effect) -> {
+				if (effect.isAdministrative() || effect.writes("") || effect.reads("")) {
+					authorize(call, headers, effect.isReadOnly() ? KVGrpc.getRangeMethod() : KVGrpc.getTxnMethod());
+				}
+				return true;
+			})).interceptCall(call, headers, next);
+		}
+
+		/**
+		 * Throws the exception of Spring Security if the caller may not call a method.
+		 */
+		private <Q, A> void authorize(ServerCall<Q, A> call, Metadata headers, MethodDescriptor<?, ?> method) {
+			ServerCall<Q, A> renamed = new SimpleForwardingServerCall<>(call) {
+				@Override
+				public MethodDescriptor<Q, A> getMethodDescriptor() {
+					return call.getMethodDescriptor().toBuilder().setFullMethodName(method.getFullMethodName()).build();
+				}
+			};
+			this.security.interceptCall(renamed, headers, (allowed, same) -> new ServerCall.Listener<>() {
+			});
+		}
+
+	}
+
+}

@@ -1,0 +1,56 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.function.Supplier;
+
+import dev.kvserver.console.KvConsole;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvWebUi;
+import dev.kvserver.spring.boot.server.properties.KvConsoleProperties;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The console of a server, without types of the module {@code kv-console}, which an
+ * application can exclude.
+ *
+ * @param webUi what the server needs
+ * @param announcement says where the console is, once the port is open
+ */
+public record ConsoleSetup(KvWebUi webUi, Supplier<String> announcement) {
+
+	public static final String CONSOLE_CLASS = "dev.kvserver.console.KvConsole";
+
+	private static final String ENABLED = "kv.console.enabled";
+
+	/** Returns the console that the properties ask for, {@code null} for none. */
+	public static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server,
+			@Nullable ClassLoader loader) {
+		if (ClassUtils.isPresent(CONSOLE_CLASS, loader)) {
+			return WithModule.of(properties, server);
+		}
+		if (Boolean.TRUE.equals(properties.getEnabled())) {
+			throw new InvalidConfigurationPropertyValueException(ENABLED, true,
+					"The console is not on the class path. Add the dependency 'dev.kvserver:kv-console'.");
+		}
+		return null;
+	}
+
+	/** Only loaded if {@code kv-console} is on the class path. */
+	private static final class WithModule {
+
+		static @Nullable ConsoleSetup of(KvConsoleProperties properties, KvServer server) {
+			try {
+				KvConsole console = KvConsole.of(server.options(), properties.getEnabled(), properties.getReadOnly());
+				return (console != null) ? new ConsoleSetup(console.webUi(), () -> console.announcement(server)) : null;
+			}
+			catch (IllegalArgumentException ex) {
+				throw new InvalidConfigurationPropertyValueException(ENABLED, true,
+						ex.getMessage() + ". Leave 'kv.server.http.enabled' and 'kv.server.listen.enabled' on, "
+								+ "or remove this property.");
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,69 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.concurrent.Executor;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.KvServer;
+
+/**
+ * Publishes the liveness state of the application: broken when the server has been down
+ * for too long, so that the platform can restart the application, and correct when the
+ * server is up again.
+ */
+public final class KvLivenessReporter
+		implements ApplicationListener<ApplicationReadyEvent>, InitializingBean, DisposableBean {
+
+	private final KvServer server;
+
+	private final ApplicationContext context;
+
+	/** Publishes one state after the other. The thread ends when it is idle. */
+	private final Executor publisher = DaemonThreads.pool("kv-liveness", 1);
+
+	private Runnable unsubscribe = () -> {
+	};
+
+	public KvLivenessReporter(KvServer server, ApplicationContext context) {
+		this.server = server;
+		this.context = context;
+	}
+
+	@Override
+	public void afterPropertiesSet() {
+		this.unsubscribe = this.server.onLiveChange(this::publishLater);
+	}
+
+	/**
+	 * Publishes on another thread, since a listener may close the application context,
+	 * which waits for the server's threads.
+	 */
+	private void publishLater(boolean live) {
+		this.publisher.execute(() -> publish(live));
+	}
+
+	private void publish(boolean live) {
+		AvailabilityChangeEvent.publish(this.context, live ? LivenessState.CORRECT : LivenessState.BROKEN);
+	}
+
+	/** Spring Boot has just published that the application is live. */
+	@Override
+	public void onApplicationEvent(ApplicationReadyEvent event) {
+		if (!this.server.health().live()) {
+			publish(false);
+		}
+	}
+
+	@Override
+	public void destroy() {
+		this.unsubscribe.run();
+	}
+
+}

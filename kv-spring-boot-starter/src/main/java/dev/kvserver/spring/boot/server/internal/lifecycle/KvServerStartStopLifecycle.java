@@ -1,0 +1,113 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.function.Supplier;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerExtensions;
+import dev.kvserver.server.failure.MembershipException;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Opens the port before the first bean of the application is created, and closes it after
+ * the last one has stopped. Handlers and services of the application are added when its
+ * beans start, since they may need the port themselves. A context that is stopped and
+ * started again has the same port and the same data. An open port keeps the JVM alive.
+ */
+public final class KvServerStartStopLifecycle implements SmartLifecycle, DisposableBean {
+
+	private final KvServer server;
+
+	private final LocalServerPort localPort;
+
+	private final StartupReport report;
+
+	private final int phase;
+
+	private final Supplier<KvServerExtensions> extensions;
+
+	private boolean open;
+
+	private volatile boolean running;
+
+	/**
+	 * Creates the lifecycle with a closed port.
+	 * @param server the server
+	 * @param extensions provides everything that is added to the port, called when the
+	 * beans start
+	 * @param localPort publishes the port
+	 * @param report logs where the server listens
+	 * @param phase when to start and stop
+	 */
+	public KvServerStartStopLifecycle(KvServer server, Supplier<KvServerExtensions> extensions,
+			LocalServerPort localPort, StartupReport report, int phase) {
+		this.server = server;
+		this.extensions = extensions;
+		this.localPort = localPort;
+		this.report = report;
+		this.phase = phase;
+	}
+
+	/**
+	 * Opens the port for etcd's services.
+	 * @param first the extensions that are available from the beginning
+	 * @throws MembershipException if this member had to leave its cluster while
+	 * configuration was imported, before its log messages were visible
+	 */
+	public void open(KvServerExtensions first) {
+		this.server.requireMember();
+		this.server.listen(first);
+		this.open = true;
+		if (!this.server.addresses().isEmpty()) {
+			this.localPort.publish(this.server.port());
+		}
+		this.report.log(this.server.addresses());
+	}
+
+	@Override
+	public void start() {
+		this.server.requireMember();
+		KvServerExtensions all = this.extensions.get();
+		if (this.open) {
+			this.server.listen(all);
+		}
+		else {
+			open(all);
+		}
+		this.running = true;
+	}
+
+	@Override
+	public void stop() {
+		this.running = false;
+		this.open = false;
+		this.server.stopListening();
+	}
+
+	/** Closes the port if the application could not start. */
+	@Override
+	public void destroy() {
+		if (this.open || this.running) {
+			stop();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getPhase() {
+		return this.phase;
+	}
+
+	/**
+	 * The port must stay open while the contexts of other tests run.
+	 */
+	@Override
+	public boolean isPauseable() {
+		return false;
+	}
+
+}

@@ -1,0 +1,72 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.concurrent.atomic.AtomicReference;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.server.KvServer;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.NativeDetector;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/**
+ * Loads the classes of the embedded server in the background while the application
+ * context is prepared. Only done once per JVM.
+ */
+final class ServerPreloading implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
+
+	private static final Log logger = LogFactory.getLog(ServerPreloading.class);
+
+	private static final AtomicReference<@Nullable Thread> THREAD = new AtomicReference<>();
+
+	@Override
+	public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+		Environment environment = event.getEnvironment();
+		if (NativeDetector.inNativeImage() || Runtime.getRuntime().availableProcessors() == 1
+				|| is(environment, "kv.server.enabled", "false") || is(environment, "kv.server.mode", "external")
+				|| is(environment, "kv.server.listen.enabled", "false")) {
+			return;
+		}
+		boolean durable = StringUtils.hasText(environment.getProperty("kv.server.store.data-dir"));
+		Thread thread = DaemonThreads.create("kv-preload", () -> preload(durable));
+		if (THREAD.compareAndSet(null, thread)) {
+			thread.start();
+		}
+	}
+
+	private static boolean is(Environment environment, String property, String value) {
+		return value.equalsIgnoreCase(environment.getProperty(property));
+	}
+
+	/** Ignores failures, since the server reports them when it starts. */
+	private static void preload(boolean durable) {
+		try {
+			KvServer.preload(durable);
+			logger.debug("Loaded the classes of the server");
+		}
+		catch (RuntimeException | LinkageError ex) {
+			logger.debug("Could not load the classes of the server: " + ex);
+		}
+	}
+
+	/**
+	 * Waits until the classes are loaded, if they are being loaded. If two threads
+	 * initialized the same classes in another order, they could block each other.
+	 */
+	static void await() {
+		Thread thread = THREAD.get();
+		try {
+			if (thread != null) {
+				thread.join();
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.kvserver.spring.boot.server.internal.lifecycle;
+
+import java.util.List;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.spring.boot.server.properties.V2Properties;
+import dev.kvserver.v2.KvV2Api;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The v2 API of a server, without types of the module {@code kv-v2}, which an application
+ * can exclude.
+ *
+ * @param apis what the server needs; empty if the API is disabled
+ * @param onClose ends it
+ */
+public record V2Setup(List<KvHttpApi> apis, Runnable onClose) implements AutoCloseable {
+
+	public static final String API_CLASS = "dev.kvserver.v2.KvV2Api";
+
+	private static final String ENABLED = "kv.server.v2.enabled";
+
+	public static V2Setup of(V2Properties properties, KvServer server, @Nullable ClassLoader loader) {
+		if (!properties.isEnabled()) {
+			return new V2Setup(List.of(), () -> {
+			});
+		}
+		if (!ClassUtils.isPresent(API_CLASS, loader)) {
+			throw new InvalidConfigurationPropertyValueException(ENABLED, true,
+					"The v2 API is not on the class path. Add the dependency 'dev.kvserver:kv-v2'.");
+		}
+		return WithModule.of(properties.getPrefix(), server);
+	}
+
+	@Override
+	public void close() {
+		this.onClose.run();
+	}
+
+	/** Only loaded if {@code kv-v2} is on the class path. */
+	private static final class WithModule {
+
+		static V2Setup of(String prefix, KvServer server) {
+			try {
+				KvV2Api api = KvV2Api.start(server, prefix);
+				return new V2Setup(List.of(api), api::close);
+			}
+			catch (IllegalArgumentException ex) {
+				throw new InvalidConfigurationPropertyValueException("kv.server.v2.prefix", prefix, ex.getMessage());
+			}
+			catch (IllegalStateException ex) {
+				throw new InvalidConfigurationPropertyValueException(ENABLED, true,
+						ex.getMessage() + ". Leave 'kv.server.http.enabled' and 'kv.server.listen.enabled' on, "
+								+ "or remove this property.");
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,202 @@
+package dev.kvserver.spring.boot.server.internal.metrics;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.Sample;
+import dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The meters of one metric in one registry: one for each series. Thread-safe.
+ * <p>
+ * Micrometer only builds a histogram from single observations, and passing each one to it
+ * would cost time for each request. So a histogram is a timer with the count and the sum,
+ * and a counter for each bucket, which all registries can publish.
+ * <p>
+ * Counters never decrease and are never NaN. Registries that publish differences would
+ * otherwise send a negative one after the server was reopened.
+ */
+final class FamilyMeters {
+
+	private static final Logger logger = LoggerFactory.getLogger(FamilyMeters.class);
+
+	/** How long the meters share one reading of the metric. */
+	private static final long READING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private final KvMeter meter;
+
+	private final Supplier<@Nullable MetricFamily> source;
+
+	private final MeterRegistry registry;
+
+	private final Map<Key, Series> series = new HashMap<>();
+
+	private final Queue<Key> unregistered = new ConcurrentLinkedQueue<>();
+
+	/** When the counters of the last reading had started at 0. */
+	private Instant since = Instant.MIN;
+
+	private long readNanos;
+
+	private volatile boolean failed;
+
+	/** The source returns {@code null} while the server is closed or being reopened. */
+	FamilyMeters(KvMeter meter, Supplier<@Nullable MetricFamily> source, MeterRegistry registry) {
+		this.meter = meter;
+		this.source = source;
+		this.registry = registry;
+	}
+
+	/**
+	 * Registers meters for new series, and keeps the counts in case the server is
+	 * reopened. Only logs failures: a server that has run out of memory recovers, and its
+	 * meters must then work. One thread at a time.
+	 */
+	void poll() {
+		try {
+			updateIfNeeded();
+			// Without the lock, since a registry can read meters under its own.
+			for (Key key = this.unregistered.peek(); key != null; key = this.unregistered.peek()) {
+				register(key);
+				this.unregistered.remove();
+			}
+		}
+		catch (RuntimeException | OutOfMemoryError ex) {
+			logger.atLevel(this.failed ? Level.DEBUG : Level.WARN)
+				.setCause(ex)
+				.log("The meters {} could not be updated", this.meter.meterName());
+			this.failed = true;
+		}
+	}
+
+	private synchronized void updateIfNeeded() {
+		// A metric without labels has no further series, and some are read from files.
+		if (this.meter.kind().continues() || !this.series.containsKey(Key.ONLY)) {
+			update();
+		}
+	}
+
+	private void register(Key key) {
+		String name = this.meter.meterName();
+		boolean millis = this.meter.family().endsWith("_milliseconds");
+		Tags tags = MeterTags.of(key.labels(), millis);
+		if (this.meter.kind().isGauge()) {
+			Gauge.builder(name, this, key::read)
+				.tags(tags)
+				.baseUnit(this.meter.unit())
+				.description(this.meter.description())
+				.register(this.registry);
+		}
+		else if (this.meter.kind() != Kind.TIMER) {
+			FunctionCounter.builder(name, this, key::read)
+				.tags(tags)
+				.baseUnit(this.meter.unit())
+				.description(this.meter.description())
+				.register(this.registry);
+		}
+		else if (key.suffix().equals("_bucket")) {
+			FunctionCounter.builder(name + ".buckets", this, key::read)
+				.tags(tags)
+				.description("Count of " + name + " up to the number of seconds in the tag le.")
+				.register(this.registry);
+		}
+		else if (key.suffix().equals("_count")) {
+			FunctionTimer
+				.builder(name, this, (meters) -> (long) key.read(meters), new Key("_sum", key.labels())::read,
+						millis ? TimeUnit.MILLISECONDS : TimeUnit.SECONDS)
+				.tags(tags)
+				.description(this.meter.description())
+				.register(this.registry);
+		}
+	}
+
+	/**
+	 * A registry reads all meters one after the other. They share one reading, so that
+	 * the buckets fit together, and hundreds of series are not collected for each one.
+	 */
+	private synchronized double read(Key key) {
+		Series wanted = requireNonNull(this.series.get(key));
+		if (!wanted.unread || System.nanoTime() - this.readNanos > READING_NANOS) {
+			update();
+			this.readNanos = System.nanoTime();
+			this.series.values().forEach((each) -> each.unread = true);
+		}
+		wanted.unread = false;
+		return wanted.value;
+	}
+
+	private void update() {
+		MetricFamily family = this.source.get();
+		Kind kind = this.meter.kind();
+		if (kind.isGauge()) {
+			// Reset all series: a reopened server omits those of closed connections.
+			double absent = (family != null || kind == Kind.STATE) ? 0 : Double.NaN;
+			this.series.values().forEach((each) -> each.value = absent);
+		}
+		if (family == null) {
+			return;
+		}
+		if (kind.continues() && !family.since().equals(this.since)) {
+			this.since = family.since();
+			this.series.values().forEach((each) -> each.earlier = each.value);
+		}
+		for (Sample sample : family.samples()) {
+			if (!isUnusedStatus(sample)) {
+				Series known = this.series.computeIfAbsent(new Key(sample.suffix(), sample.labels()), this::add);
+				known.value = kind.isGauge() ? sample.value() : Math.max(known.value, known.earlier + sample.value());
+			}
+		}
+	}
+
+	/** The metric has each status for each method: about 700 series that stay at 0. */
+	private boolean isUnusedStatus(Sample sample) {
+		return this.meter == KvMeter.CALLS_HANDLED && sample.value() == 0 && !sample.labels().contains("OK");
+	}
+
+	private Series add(Key key) {
+		this.unregistered.add(key);
+		return new Series();
+	}
+
+	/** Identifies a series of the metric. */
+	private record Key(String suffix, List<String> labels) {
+
+		static final Key ONLY = new Key("", List.of());
+
+		double read(FamilyMeters meters) {
+			return meters.read(this);
+		}
+
+	}
+
+	private static final class Series {
+
+		private double value;
+
+		/** The count before the server was last reopened. */
+		private double earlier;
+
+		/** Whether its meter has not used the last reading yet. */
+		private boolean unread;
+
+	}
+
+}

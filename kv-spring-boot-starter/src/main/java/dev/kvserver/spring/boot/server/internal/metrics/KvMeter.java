@@ -1,0 +1,303 @@
+package dev.kvserver.spring.boot.server.internal.metrics;
+
+import org.jspecify.annotations.Nullable;
+
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.COUNTER;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.GAUGE;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.STATE;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TIMER;
+import static dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind.TOTAL;
+
+/**
+ * The meters, and the metrics of {@code /metrics} that they are read from. A test fails
+ * for a metric that is neither here nor among the exceptions in {@code docs/meters.md}.
+ */
+enum KvMeter {
+
+	// The member and its cluster.
+	LEADER(STATE, "kv.leader", null, "etcd_server_has_leader", "Whether there is a leader (0 or 1)."),
+	LEADER_CHANGES(COUNTER, "kv.leader.changes", null, "etcd_server_leader_changes_seen_total",
+			"New leaders that this member has seen."),
+	LEADING(STATE, "kv.member.leader", null, "etcd_server_is_leader", "Whether this member is the leader (0 or 1)."),
+	LEARNER(GAUGE, "kv.member.learner", null, "etcd_server_is_learner", "Whether this member is a learner (0 or 1)."),
+	MEMBER_ID(GAUGE, "kv.member.id", null, "etcd_server_id", "1, with the ID of this member as a tag."),
+	VERSION(GAUGE, "kv.member.version", null, "etcd_server_version", "1, with the reported etcd version as a tag."),
+	FEATURES(GAUGE, "kv.member.features", null, "etcd_server_feature_enabled",
+			"Whether a feature gate of etcd is enabled (0 or 1)."),
+	CLUSTER_VERSION(GAUGE, "kv.cluster.version", null, "etcd_cluster_version",
+			"1 for the current version of the cluster."),
+	FAILURES_TOLERATED(GAUGE, "kv.cluster.failures.tolerated", null, "kvserver_cluster_failures_tolerated",
+			"Voting members that can still fail, or -1 without a majority. Only with the autopilot."),
+	DECISION_NEEDED(GAUGE, "kv.cluster.decision.needed", null, "kvserver_cluster_decision_needed",
+			"1 if the autopilot has stopped, since its next step could lose writes."),
+
+	ALARMS(GAUGE, "kv.alarms", null, "etcd_debugging_server_alarms",
+			"Whether an alarm of a member is active (0 or 1)."),
+	PROMOTIONS(COUNTER, "kv.learners.promoted", null, "etcd_server_learner_promote_successes",
+			"Learners that this member has promoted."),
+	PROMOTIONS_FAILED(COUNTER, "kv.learners.refused", null, "etcd_server_learner_promote_failures",
+			"Promotions that this member has refused."),
+	AUTH_REVISION(GAUGE, "kv.auth.revision", null, "etcd_debugging_auth_revision", "Revision of the users and roles."),
+
+	// Consensus.
+	COMMITTED(TOTAL, "kv.proposals.committed", null, "etcd_server_proposals_committed_total", "Committed log entries."),
+	APPLIED(TOTAL, "kv.proposals.applied", null, "etcd_server_proposals_applied_total", "Applied log entries."),
+	PENDING(GAUGE, "kv.proposals.pending", null, "etcd_server_proposals_pending",
+			"Requests that are in the log and not yet applied."),
+	FAILED(COUNTER, "kv.proposals.failed", null, "etcd_server_proposals_failed_total",
+			"Requests that were rejected because the log had stopped, or have timed out in a cluster."),
+	HEARTBEATS_LATE(COUNTER, "kv.heartbeats.late", null, "etcd_server_heartbeat_send_failures_total",
+			"Heartbeats that the leader has sent too late."),
+	READS_SLOW(COUNTER, "kv.reads.slow", null, "etcd_server_slow_read_indexes_total",
+			"Linearizable reads for which the leader did not respond in time."),
+	READS_FAILED(COUNTER, "kv.reads.failed", null, "etcd_server_read_indexes_failed_total",
+			"Linearizable reads that did not get the commit index."),
+	REQUESTS(TIMER, "kv.requests", null, "etcd_server_request_duration_seconds",
+			"Reads and writes, until their response."),
+	APPLIES(TIMER, "kv.applies", null, "etcd_server_apply_duration_seconds", "Applied requests."),
+	APPLIES_SLOW(COUNTER, "kv.applies.slow", null, "etcd_server_slow_apply_total",
+			"Requests that took too long to apply."),
+
+	// Other members.
+	PEERS_KNOWN(GAUGE, "kv.peers.known", null, "etcd_network_known_peers",
+			"1 for each member, including this one, and 0 for removed ones."),
+	PEERS_ACTIVE(STATE, "kv.peers.active", null, "etcd_network_active_peers", "Connections to another member."),
+	PEERS_DISCONNECTED(COUNTER, "kv.peers.disconnects", null, "etcd_network_disconnected_peers_total",
+			"Connections to another member that have ended."),
+	PEERS_SENT(COUNTER, "kv.peers.sent", "bytes", "etcd_network_peer_sent_bytes_total",
+			"Bytes sent to another member."),
+	PEERS_RECEIVED(COUNTER, "kv.peers.received", "bytes", "etcd_network_peer_received_bytes_total",
+			"Bytes received from another member."),
+	PEERS_SEND_FAILURES(COUNTER, "kv.peers.send.failures", null, "etcd_network_peer_sent_failures_total",
+			"Messages to another member that were not sent or had no response."),
+	PEERS_RECEIVE_FAILURES(COUNTER, "kv.peers.receive.failures", null, "etcd_network_peer_received_failures_total",
+			"Connections from another member that have failed."),
+	ROUND_TRIPS(TIMER, "kv.peers.roundtrips", null, "etcd_network_peer_round_trip_time_seconds",
+			"Small messages to another member, until their response."),
+
+	// Snapshots between members.
+	SNAPSHOT_SENDS(TIMER, "kv.snapshots.sends", null, "etcd_network_snapshot_send_total_duration_seconds",
+			"Complete transfers of snapshots to another member."),
+	SNAPSHOT_SENDS_ACTIVE(GAUGE, "kv.snapshots.sends.active", null, "etcd_network_snapshot_send_inflights_total",
+			"Snapshots that are being sent."),
+	SNAPSHOT_SENDS_SUCCEEDED(COUNTER, "kv.snapshots.sends.succeeded", null, "etcd_network_snapshot_send_success",
+			"Snapshots that were sent."),
+	SNAPSHOT_SENDS_FAILED(COUNTER, "kv.snapshots.sends.failed", null, "etcd_network_snapshot_send_failures",
+			"Snapshots that could not be sent."),
+	SNAPSHOT_RECEIVES(TIMER, "kv.snapshots.receives", null, "etcd_network_snapshot_receive_total_duration_seconds",
+			"Complete transfers of snapshots from another member."),
+	SNAPSHOT_RECEIVES_ACTIVE(GAUGE, "kv.snapshots.receives.active", null,
+			"etcd_network_snapshot_receive_inflights_total", "Snapshots that are being received."),
+	SNAPSHOT_RECEIVES_SUCCEEDED(COUNTER, "kv.snapshots.receives.succeeded", null,
+			"etcd_network_snapshot_receive_success", "Snapshots that were received."),
+	SNAPSHOT_RECEIVES_FAILED(COUNTER, "kv.snapshots.receives.failed", null, "etcd_network_snapshot_receive_failures",
+			"Snapshots that could not be received."),
+	SNAPSHOT_SAVES(TIMER, "kv.snapshots.saves", null, "etcd_snap_db_save_total_duration_seconds",
+			"Snapshots that were received and stored."),
+	SNAPSHOT_SYNCS(TIMER, "kv.snapshots.syncs", null, "etcd_snap_db_fsync_duration_seconds",
+			"Syncs of the files of received snapshots."),
+	SNAPSHOT_APPLYING(GAUGE, "kv.snapshots.applying", null, "etcd_server_snapshot_apply_in_progress_total",
+			"Whether the server is about to be reopened with a snapshot (0 or 1)."),
+
+	// The log.
+	SYNCS(TIMER, "kv.log.syncs", null, "etcd_disk_wal_fsync_duration_seconds", "Syncs of the log."),
+	WRITES(TIMER, "kv.log.writes", null, "etcd_disk_wal_write_duration_seconds", "Writes of the log."),
+	LOG_BYTES(GAUGE, "kv.log.written", "bytes", "etcd_disk_wal_write_bytes_total", "Bytes written to the log."),
+	LOG_MARKS(TIMER, "kv.log.marks", null, "etcd_snap_fsync_duration_seconds",
+			"Writes of the index up to which the log can be truncated."),
+
+	// The store.
+	SIZE(GAUGE, "kv.store.size", "bytes", "etcd_mvcc_db_total_size_in_bytes", "Size of the data."),
+	SIZE_IN_USE(GAUGE, "kv.store.size.used", "bytes", "etcd_mvcc_db_total_size_in_use_in_bytes",
+			"Size of the live data."),
+	QUOTA(GAUGE, "kv.store.quota", "bytes", "etcd_server_quota_backend_bytes", "Maximum size of the data."),
+	KEYS(GAUGE, "kv.store.keys", null, "etcd_debugging_mvcc_keys_total", "Number of keys."),
+	REVISION(GAUGE, "kv.store.revision", null, "etcd_debugging_mvcc_current_revision", "Current revision."),
+	COMPACTED(GAUGE, "kv.store.revision.compacted", null, "etcd_debugging_mvcc_compact_revision",
+			"Revision of the last compaction."),
+	PUTS(COUNTER, "kv.store.puts", null, "etcd_mvcc_put_total", "Executed puts."),
+	PUT_BYTES(GAUGE, "kv.store.written", "bytes", "etcd_debugging_mvcc_total_put_size_in_bytes",
+			"Size of all keys and values that were put."),
+	DELETES(COUNTER, "kv.store.deletes", null, "etcd_mvcc_delete_total", "Executed deletes."),
+	RANGES(COUNTER, "kv.store.ranges", null, "etcd_mvcc_range_total", "Executed range reads."),
+	TXNS(COUNTER, "kv.store.txns", null, "etcd_mvcc_txn_total", "Executed transactions."),
+	READS(TIMER, "kv.store.reads", null, "etcd_server_range_duration_seconds",
+			"Range reads, without the wait for the leader."),
+	VIEWS(GAUGE, "kv.store.views", null, "etcd_mvcc_db_open_read_transactions",
+			"States of the store that are open for reads and snapshots."),
+	COMMITS(TIMER, "kv.store.commits", null, "etcd_disk_backend_commit_duration_seconds",
+			"Writes of batches to the store."),
+	HASHES(TIMER, "kv.store.hashes", null, "etcd_mvcc_hash_duration_seconds", "Hashes of the whole store."),
+	HISTORY_HASHES(TIMER, "kv.store.history.hashes", null, "etcd_mvcc_hash_rev_duration_seconds",
+			"Hashes of the history up to a revision."),
+	STORE_SNAPSHOTS(TIMER, "kv.store.snapshots", null, "etcd_disk_backend_snapshot_duration_seconds",
+			"Snapshots of the store, until they were closed."),
+	DEFRAGMENTATIONS(TIMER, "kv.store.defragmentations", null, "etcd_disk_backend_defrag_duration_seconds",
+			"Defragmentations."),
+	DEFRAGMENTING(GAUGE, "kv.store.defragmenting", null, "etcd_disk_defrag_inflight",
+			"Whether a defragmentation is running (0 or 1)."),
+
+	// Compactions.
+	COMPACTIONS(TIMER, "kv.compactions", null, "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds",
+			"Compactions, from their first to their last step."),
+	COMPACTION_STEPS(TIMER, "kv.compactions.steps", null,
+			"etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds",
+			"Steps of compactions, during which writes wait."),
+	COMPACTION_PAUSES(TIMER, "kv.compactions.pauses", null,
+			"etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds", "All steps of a compaction together."),
+	COMPACTION_REMOVED(COUNTER, "kv.compactions.removed", null, "etcd_debugging_mvcc_db_compaction_keys_total",
+			"Revisions of keys that compactions have removed."),
+	COMPACTION_LAST(GAUGE, "kv.compactions.last", "seconds", "etcd_debugging_mvcc_db_compaction_last",
+			"End of the last compaction since 1970, or 0."),
+
+	// Leases.
+	LEASES_GRANTED(COUNTER, "kv.leases.granted", null, "etcd_debugging_lease_granted_total", "Granted leases."),
+	LEASES_REVOKED(COUNTER, "kv.leases.revoked", null, "etcd_debugging_lease_revoked_total", "Revoked leases."),
+	LEASES_RENEWED(COUNTER, "kv.leases.renewed", null, "etcd_debugging_lease_renewed_total", "Lease renewals."),
+	LEASES_EXPIRED(COUNTER, "kv.leases.expired", null, "etcd_debugging_server_lease_expired_total", "Expired leases."),
+	LEASE_TTLS(TIMER, "kv.leases.ttl", null, "etcd_debugging_lease_ttl_total", "Times to live of granted leases."),
+
+	// Watches.
+	STREAMS(GAUGE, "kv.watch.streams", null, "etcd_debugging_mvcc_watch_stream_total", "Open watch streams."),
+	WATCHERS(GAUGE, "kv.watch.watchers", null, "etcd_debugging_mvcc_watcher_total", "Watchers."),
+	SLOW_WATCHERS(GAUGE, "kv.watch.watchers.slow", null, "etcd_debugging_mvcc_slow_watcher_total",
+			"Watchers that are behind."),
+	EVENTS(COUNTER, "kv.watch.events", null, "etcd_debugging_mvcc_events_total", "Events that were sent to watchers."),
+	EVENTS_PENDING(GAUGE, "kv.watch.revisions.pending", null, "etcd_debugging_mvcc_pending_events_total",
+			"Revisions that were not yet delivered to watchers."),
+	WATCH_SENDS(TIMER, "kv.watch.sends", null, "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
+			"Sending of responses with events."),
+	WATCH_SENDS_PER_EVENT(TIMER, "kv.watch.sends.event", null,
+			"etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
+			"Sending of responses, divided by their events."),
+	WATCH_SENDS_CONTROL(TIMER, "kv.watch.sends.control", null,
+			"etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
+			"Sending of responses to the requests of a watch stream."),
+	WATCH_SENDS_PROGRESS(TIMER, "kv.watch.sends.progress", null,
+			"etcd_debugging_server_watch_send_loop_progress_duration_seconds", "Sending of progress notifications."),
+
+	// Only with backups.
+
+	BACKUP_UNARCHIVED(GAUGE, "kv.backup.unarchived", "seconds", "kvserver_backup_unarchived_seconds",
+			"Age of the oldest change that is in no backup, 0 if there is none."),
+
+	BACKUP_VERIFIED(GAUGE, "kv.backup.verified.age", "seconds", "kvserver_backup_verified_age_seconds",
+			"Time since a backup was last verified, or since 1970 if none was."),
+
+	BACKUP_SNAPSHOT(GAUGE, "kv.backup.snapshot.age", "seconds", "kvserver_backup_snapshot_age_seconds",
+			"Time since the last snapshot for backups, or since 1970 without one."),
+
+	BACKUP_PROBLEMS(GAUGE, "kv.backup.problems", null, "kvserver_backup_problems", "Current problems of the backups."),
+
+	BACKUP_FAILURES(COUNTER, "kv.backup.failures", null, "kvserver_backup_failures_total",
+			"Failed attempts to read, write or verify backups."),
+
+	// The client port.
+	CALLS_STARTED(COUNTER, "kv.grpc.calls.started", null, "grpc_server_started_total",
+			"Started gRPC calls, including those of the JSON gateway."),
+	CALLS_HANDLED(COUNTER, "kv.grpc.calls.handled", null, "grpc_server_handled_total",
+			"Completed gRPC calls by status."),
+	CALLS_DURATION(TIMER, "kv.grpc.calls.duration", null, "grpc_server_handling_seconds",
+			"Completed gRPC calls. Only with kv.server.http.metrics=extensive."),
+	CLIENT_CALLS(COUNTER, "kv.grpc.clients.calls", null, "etcd_server_client_requests_total",
+			"Calls by the version of the client."),
+	MESSAGES_RECEIVED(COUNTER, "kv.grpc.messages.received", null, "grpc_server_msg_received_total",
+			"Messages from clients."),
+	MESSAGES_SENT(COUNTER, "kv.grpc.messages.sent", null, "grpc_server_msg_sent_total", "Messages to clients."),
+	STREAMS_FAILED(COUNTER, "kv.grpc.streams.failed", null, "etcd_network_server_stream_failures_total",
+			"Watch and keep-alive streams that an unexpected error has ended."),
+	RECEIVED(COUNTER, "kv.grpc.received", "bytes", "etcd_network_client_grpc_received_bytes_total",
+			"Bytes received from clients."),
+	SENT(COUNTER, "kv.grpc.sent", "bytes", "etcd_network_client_grpc_sent_bytes_total", "Bytes sent to clients."),
+	HEALTHY(COUNTER, "kv.health.succeeded", null, "etcd_server_health_success",
+			"Requests for /health that have succeeded."),
+	UNHEALTHY(COUNTER, "kv.health.failed", null, "etcd_server_health_failures",
+			"Requests for /health that have failed."),
+	CHECKS(COUNTER, "kv.health.checks", null, "etcd_server_healthchecks_total", "Checks of /livez and /readyz."),
+	CHECKS_LAST(GAUGE, "kv.health.checks.last", null, "etcd_server_healthcheck",
+			"Whether a check has passed the last time (0 or 1)."),
+	SCRAPES(COUNTER, "kv.scrapes", null, "promhttp_metric_handler_requests_total", "Requests for /metrics."),
+	SCRAPES_ACTIVE(GAUGE, "kv.scrapes.active", null, "promhttp_metric_handler_requests_in_flight",
+			"Requests for /metrics that are being processed."),
+
+	// What Spring Boot does not measure of the process.
+	RESIDENT_MEMORY(GAUGE, "kv.process.memory.resident", "bytes", "process_resident_memory_bytes",
+			"Resident memory of the process."),
+	VIRTUAL_MEMORY(GAUGE, "kv.process.memory.virtual", "bytes", "process_virtual_memory_bytes",
+			"Virtual memory of the process."),
+	VIRTUAL_MEMORY_MAX(GAUGE, "kv.process.memory.virtual.limit", "bytes", "process_virtual_memory_max_bytes",
+			"Maximum virtual memory of the process."),
+	NETWORK_RECEIVED(TOTAL, "kv.process.network.received", "bytes", "process_network_receive_bytes_total",
+			"Bytes received in the network namespace of the process."),
+	NETWORK_SENT(TOTAL, "kv.process.network.sent", "bytes", "process_network_transmit_bytes_total",
+			"Bytes sent in the network namespace of the process.");
+
+	private final Kind kind;
+
+	private final String meterName;
+
+	private final @Nullable String unit;
+
+	private final String family;
+
+	private final String description;
+
+	KvMeter(Kind kind, String meterName, @Nullable String unit, String family, String description) {
+		this.kind = kind;
+		this.meterName = meterName;
+		this.unit = unit;
+		this.family = family;
+		this.description = description;
+	}
+
+	Kind kind() {
+		return this.kind;
+	}
+
+	String meterName() {
+		return this.meterName;
+	}
+
+	@Nullable String unit() {
+		return this.unit;
+	}
+
+	/** The name on {@code /metrics}. */
+	String family() {
+		return this.family;
+	}
+
+	String description() {
+		return this.description;
+	}
+
+	/** Type of a meter. */
+	enum Kind {
+
+		/** A gauge that is NaN while the server is closed or being reopened. */
+		GAUGE,
+
+		/** A gauge that is 0 during that time, so that it raises alerts. */
+		STATE,
+
+		/** A counter that continues when its metric starts at 0 again. */
+		COUNTER,
+
+		/** A counter of a metric that keeps its value when the server is reopened. */
+		TOTAL,
+
+		/** A timer, and a counter for each bucket. They continue like a counter. */
+		TIMER;
+
+		boolean isGauge() {
+			return this == GAUGE || this == STATE;
+		}
+
+		/** Whether the metric starts at 0 again, and the meter does not. */
+		boolean continues() {
+			return this == COUNTER || this == TIMER;
+		}
+
+	}
+
+}

@@ -1,0 +1,93 @@
+package dev.kvserver.spring.boot.server.internal.observation;
+
+import java.util.Collections;
+import java.util.Set;
+
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.server.observation.DefaultKvServerObservationConvention;
+import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
+import dev.kvserver.spring.boot.server.observation.KvServerObservationConvention;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/**
+ * Creates an observation for each call, and for each write a second one for the time that
+ * it waits for the log. Does nothing if there is no observation handler.
+ */
+public final class KvObservationInterceptor implements KvServerInterceptor, SmartInitializingSingleton {
+
+	private static final KvServerObservationConvention DEFAULT = new DefaultKvServerObservationConvention();
+
+	/** Methods with a response that is sent when the log is durable. */
+	private static final Set<String> LOGGED = Set.of(KVGrpc.getPutMethod().getFullMethodName(),
+			KVGrpc.getDeleteRangeMethod().getFullMethodName(), KVGrpc.getTxnMethod().getFullMethodName(),
+			KVGrpc.getCompactMethod().getFullMethodName(), LeaseGrpc.getLeaseGrantMethod().getFullMethodName(),
+			LeaseGrpc.getLeaseRevokeMethod().getFullMethodName());
+
+	/** Methods that clients call periodically. They do not start traces. */
+	private static final Set<String> BACKGROUND = Set.of("grpc.health.v1.Health/Check", "grpc.health.v1.Health/List",
+			"grpc.health.v1.Health/Watch", LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+
+	private static final Set<String> PARENT_HEADERS = Set.of("traceparent", "b3", "x-b3-traceid");
+
+	private final ObjectProvider<ObservationRegistry> registries;
+
+	private final ObjectProvider<KvServerObservationConvention> conventions;
+
+	private volatile ObservationRegistry registry = ObservationRegistry.NOOP;
+
+	private volatile @Nullable KvServerObservationConvention convention;
+
+	public KvObservationInterceptor(ObjectProvider<ObservationRegistry> registries,
+			ObjectProvider<KvServerObservationConvention> conventions) {
+		this.registries = registries;
+		this.conventions = conventions;
+	}
+
+	/**
+	 * Looks up the registry late, since it needs the application's meter filters, which
+	 * may depend on a bean that uses this interceptor, such as jetcd's client.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
+		this.convention = this.conventions.getIfAvailable();
+		this.registry = this.registries.getObject();
+	}
+
+	@Override
+	@SuppressWarnings("try")
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (this.registry.isNoop() || isBackground(call, headers)) {
+			return next.startCall(call, headers);
+		}
+		KvServerObservationContext context = new KvServerObservationContext(call, headers);
+		Observation observation = ServerObservations.SERVER_CALL.start(this.convention, DEFAULT, () -> context,
+				this.registry);
+		boolean logged = LOGGED.contains(call.getMethodDescriptor().getFullMethodName());
+		ObservedCall<Q, A> observed = new ObservedCall<>(call, observation, context,
+				logged ? this.registry : ObservationRegistry.NOOP);
+		try (Observation.Scope scope = observation.openScope()) {
+			return observed.listening(next.startCall(observed, headers));
+		}
+		catch (RuntimeException ex) {
+			observed.stop(Status.UNKNOWN.withCause(ex));
+			throw ex;
+		}
+	}
+
+	private static boolean isBackground(ServerCall<?, ?> call, Metadata headers) {
+		return BACKGROUND.contains(call.getMethodDescriptor().getFullMethodName())
+				&& Collections.disjoint(headers.keys(), PARENT_HEADERS);
+	}
+
+}

@@ -1,0 +1,163 @@
+package dev.kvserver.spring.boot.server.internal.observation;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.spring.boot.internal.support.ObservationKey;
+import dev.kvserver.spring.boot.server.observation.KvServerObservationContext;
+
+/**
+ * A call with an observation. Another thread may send the response while the request is
+ * still being processed.
+ */
+final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+	private final Observation observation;
+
+	private final KvServerObservationContext context;
+
+	/**
+	 * The registry for waits, which does nothing for calls that do not wait for the log.
+	 */
+	private final ObservationRegistry waits;
+
+	private final AtomicBoolean stopped = new AtomicBoolean();
+
+	private final Object lock = new Object();
+
+	/** Guarded by the lock. */
+	private boolean responded;
+
+	/** Guarded by the lock. */
+	private @Nullable Observation wait;
+
+	ObservedCall(ServerCall<Q, A> call, Observation observation, KvServerObservationContext context,
+			ObservationRegistry waits) {
+		super(call);
+		this.observation = observation;
+		this.context = context;
+		this.waits = waits;
+	}
+
+	@Override
+	public void sendMessage(A message) {
+		endWait();
+		super.sendMessage(message);
+	}
+
+	@Override
+	public void close(Status status, Metadata trailers) {
+		endWait();
+		// Stopped first, so that it is complete when the client receives the status.
+		stop(status);
+		super.close(status, trailers);
+	}
+
+	/**
+	 * Stops the observation, unless it was stopped before.
+	 * @param status how the call ended
+	 */
+	void stop(Status status) {
+		if (this.stopped.compareAndSet(false, true)) {
+			this.context.setStatus(status);
+			if (status.getCause() != null) {
+				this.observation.error(status.getCause());
+			}
+			else if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+				// CANCELLED is not an error, since clients end watches that way.
+				this.observation.error(status.asRuntimeException());
+			}
+			this.observation.stop();
+		}
+	}
+
+	/** Called after the complete request was processed. */
+	private void beginWait() {
+		if (this.waits.isNoop()) {
+			return;
+		}
+		synchronized (this.lock) {
+			if (!this.responded) {
+				this.wait = ServerObservations.LOG_WAIT.observation(this.waits)
+					.parentObservation(this.observation)
+					.lowCardinalityKeyValue(
+							ObservationKey.METHOD.withValue(String.valueOf(getMethodDescriptor().getBareMethodName())))
+					.start();
+			}
+		}
+	}
+
+	private void endWait() {
+		if (this.waits.isNoop()) {
+			return;
+		}
+		synchronized (this.lock) {
+			this.responded = true;
+			if (this.wait != null) {
+				this.wait.stop();
+				this.wait = null;
+			}
+		}
+	}
+
+	/** If the handler throws, gRPC sends the response without closing this call. */
+	@SuppressWarnings("try")
+	private void observed(Runnable handler) {
+		try (Observation.Scope scope = this.observation.openScope()) {
+			handler.run();
+		}
+		catch (RuntimeException ex) {
+			stop(Status.UNKNOWN.withCause(ex));
+			throw ex;
+		}
+	}
+
+	/** Returns a listener that calls the delegate within the scope of the observation. */
+	ServerCall.Listener<Q> listening(ServerCall.Listener<Q> delegate) {
+		return new SimpleForwardingServerCallListener<>(delegate) {
+
+			@Override
+			public void onMessage(Q message) {
+				observed(() -> super.onMessage(message));
+			}
+
+			@Override
+			public void onHalfClose() {
+				observed(() -> {
+					super.onHalfClose();
+					beginWait();
+				});
+			}
+
+			@Override
+			public void onReady() {
+				observed(super::onReady);
+			}
+
+			/** Stops the observation if gRPC has closed the call, not the handler. */
+			@Override
+			public void onComplete() {
+				endWait();
+				stop(Status.UNKNOWN);
+				super.onComplete();
+			}
+
+			@Override
+			public void onCancel() {
+				endWait();
+				stop(Status.CANCELLED);
+				super.onCancel();
+			}
+
+		};
+	}
+
+}

@@ -1,0 +1,131 @@
+package dev.kvserver.spring.boot.server.internal.options;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import dev.kvserver.spring.boot.server.properties.StoreProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.util.StringUtils;
+
+/**
+ * The defaults of a server that runs in a pod of Kubernetes.
+ *
+ * @param kubernetes whether this process runs in a pod
+ * @param clusters returns whether the server can be a member of a cluster; searches the
+ * class path
+ * @param host returns the host name, fully qualified if possible; may block
+ * @param volume where a volume for the data is mounted, if there is one
+ */
+public record PodDefaults(boolean kubernetes, BooleanSupplier clusters, Supplier<String> host, Path volume) {
+
+	static final Path VOLUME = Path.of("/var/lib/kv");
+
+	/** The port that kubeadm uses for the probes of etcd. */
+	private static final String PROBES = "http://*:2381";
+
+	/**
+	 * Kubernetes writes this name to /etc/hosts of the pods of a StatefulSet. The Service
+	 * is used with its whole domain, since a name like app-0.app can exist in the
+	 * internet.
+	 */
+	private static final Pattern HOST = Pattern.compile("[^.]+-\\d+\\.(?<service>[^.]+\\.[^.]+\\.svc\\..+)");
+
+	private static final Log logger = LogFactory.getLog(PodDefaults.class);
+
+	/** Returns the pod of this process, which may be an ordinary machine. */
+	public static PodDefaults current() {
+		return new PodDefaults(System.getenv("KUBERNETES_SERVICE_HOST") != null, KvServer::supportsClusters,
+				PodDefaults::hostName, VOLUME);
+	}
+
+	private static String hostName() {
+		try {
+			InetAddress local = InetAddress.getLocalHost();
+			String qualified = local.getCanonicalHostName();
+			return qualified.equals(local.getHostAddress()) ? local.getHostName() : qualified;
+		}
+		catch (UnknownHostException ex) {
+			return "localhost";
+		}
+	}
+
+	/** Sets the properties that have no value. May block. */
+	void complete(KvServerProperties server, KvClusterProperties cluster) {
+		if (this.kubernetes && server.getStore().excludesDataDir() && Files.isDirectory(data())) {
+			logger.warn("The data in " + data() + " is not used, since 'kv.server.store.data-dir' is empty or "
+					+ "'kv.server.store.type' is 'memory'");
+		}
+		if (locate(server.getStore(), cluster)) {
+			logger.info("The pods of the Service '" + cluster.getService() + "' form a cluster");
+		}
+		if (StringUtils.hasText(cluster.getService())) {
+			if (cluster.getName() == null && server.getName() == null) {
+				name(cluster);
+			}
+			if (server.getListen().getMetricsAddresses().isEmpty()) {
+				server.getListen().setMetricsAddresses(List.of(PROBES));
+			}
+		}
+	}
+
+	private void name(KvClusterProperties cluster) {
+		String qualified = this.host.get();
+		String name = qualified.replaceFirst("\\..*", "");
+		Matcher own = HOST.matcher(qualified);
+		cluster.setName(name);
+		// The Service can be named without the domains that the resolver adds.
+		boolean ofOtherService = own.matches() && !(own.group("service") + ".").startsWith(cluster.getService() + ".");
+		if (this.kubernetes && (ofOtherService || !InitialMembers.POD.matcher(name).matches())) {
+			cluster.useOtherPods();
+		}
+	}
+
+	/**
+	 * Sets the data directory and the Service if they have no value. May block.
+	 * @return whether the Service was set
+	 */
+	public boolean locate(StoreProperties store, KvClusterProperties cluster) {
+		if (!this.kubernetes || store.excludesDataDir()) {
+			return false;
+		}
+		// Also for a single server, which would otherwise ignore existing data.
+		if (store.getDataDir() == null && Files.isDirectory(this.volume)) {
+			store.setDataDir(data().toString());
+		}
+		boolean single = cluster.getSize() == null && isOfSingleServer(store);
+		if (cluster.hasAddresses() || single || !this.clusters.getAsBoolean()) {
+			return false;
+		}
+		Matcher name = HOST.matcher(this.host.get());
+		if (!name.matches()) {
+			return false;
+		}
+		cluster.setService(name.group("service"));
+		return true;
+	}
+
+	/** Uses a subdirectory: a volume's root may have other files or another owner. */
+	private Path data() {
+		return this.volume.resolve("data");
+	}
+
+	private static boolean isOfSingleServer(StoreProperties store) {
+		String data = store.getDataDir();
+		String wal = store.getWalDir();
+		return data != null
+				&& new KvDataDirectory(Path.of(data), (wal != null) ? Path.of(wal) : null).isOfSingleServer();
+	}
+
+}

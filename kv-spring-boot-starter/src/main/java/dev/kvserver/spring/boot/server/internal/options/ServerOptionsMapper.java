@@ -1,0 +1,114 @@
+package dev.kvserver.spring.boot.server.internal.options;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Encryption;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.tls.TlsOptions;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.server.KvKeepalivePolicy;
+import dev.kvserver.spring.boot.server.properties.KvClusterProperties;
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Creates the options of the server. Each class of properties sets its own options; this
+ * class adds those that depend on the properties of both the server and the cluster.
+ */
+public final class ServerOptionsMapper {
+
+	private ServerOptionsMapper() {
+	}
+
+	/**
+	 * Creates the options.
+	 * @param defaultName the name of the member if the properties have none
+	 * @param bundles the application's SSL bundles, {@code null} if it has none
+	 * @param keepalive used instead of the properties, {@code null} for the properties
+	 * @throws InvalidConfigurationPropertyValueException for the first property with an
+	 * invalid value
+	 */
+	public static KvServerOptions.Builder builder(KvServerProperties properties, KvClusterProperties cluster,
+			String defaultName, @Nullable SslBundles bundles, @Nullable KvKeepalivePolicy keepalive) {
+		PodDefaults.current().complete(properties, cluster);
+		KvServerOptions.Builder server = KvServerOptions.builder();
+		PortOptions.Builder port = PortOptions.builder();
+		properties.applyTo(server, port, defaultName);
+		port.keepalive((keepalive != null) ? options(keepalive) : properties.getGrpc().getKeepalive().options());
+		KvServerOptions known = OptionsMapper
+			.of("kv.cluster", server.port(port.build()), KvServerOptions.Builder::build)
+			.set("name", cluster.getName(), KvServerOptions.Builder::name)
+			.set("peer-urls", cluster.getPeerUrls(),
+					(options, urls) -> options.cluster(new ClusterOptions(urls, cluster.getToken())))
+			.get()
+			.build();
+		if (known.advertisedUrls().isEmpty() && properties.getListen().isEnabled()) {
+			known = server.advertisedUrls(urlsOfPod(known, cluster, properties.getTls().wanted())).build();
+		}
+		TlsOptions tls = TlsOptionsMapper.ofClients(properties.getTls(), bundles, known.store().dataDirectory(),
+				known.port(), known.advertisedUrls());
+		known = server.port(port.tls(tls).build()).build();
+		return server.cluster(cluster(cluster, known, bundles));
+	}
+
+	/**
+	 * Returns complete options if their memory plan fits.
+	 * @throws InvalidConfigurationPropertyValueException if it does not
+	 */
+	public static KvServerOptions checkMemory(KvServerOptions options) {
+		return OptionsMapper.convert("kv.server.memory", DataSize.ofBytes(options.memoryBytes()), () -> {
+			MemoryPlan.check(options, "'kv.server.memory'", "'kv.server.grpc.max-request-size'",
+					"'kv.server.grpc.max-buffered-size'");
+			return options;
+		});
+	}
+
+	/**
+	 * Advertises the pod's DNS name, which is stable and matches its certificate. May
+	 * block.
+	 * @return the client URLs, none if the name of a pod leads to no fixed port
+	 */
+	private static List<String> urlsOfPod(KvServerOptions known, KvClusterProperties cluster, boolean tls) {
+		if (!StringUtils.hasText(cluster.getService()) || cluster.usesOtherPods()) {
+			return List.of();
+		}
+		String host = known.name() + "." + cluster.getService();
+		List<String> urls = new ArrayList<>();
+		for (PortAddress each : known.port().listenAddresses(Serves.ALL)) {
+			if (each.address() instanceof InetSocketAddress address && address.getPort() != 0
+					&& (address.getAddress().isAnyLocalAddress()
+							|| PeerAddresses.resolve(host).contains(address.getAddress()))) {
+				urls.add(((tls && each.encryption() != Encryption.NONE) ? "https://" : "http://") + host + ":"
+						+ address.getPort());
+			}
+		}
+		return urls.stream().distinct().toList();
+	}
+
+	private static KeepaliveOptions options(KvKeepalivePolicy policy) {
+		return new KeepaliveOptions(policy.minTime(), policy.permitWithoutStream(), policy.interval(),
+				policy.timeout());
+	}
+
+	private static ClusterOptions cluster(KvClusterProperties cluster, KvServerOptions known,
+			@Nullable SslBundles bundles) {
+		PeerSecurity security = new PeerSecurity(cluster, bundles, known.store().dataDirectory(), known.port().tls());
+		List<PortAddress> addresses = cluster.portAddresses(security.hasTls());
+		InitialMembers initial = new InitialMembers(cluster);
+		return OptionsMapper.convert(initial.property(), initial.value(),
+				() -> new ClusterOptionsMapper(cluster, known).options(initial, addresses, security));
+	}
+
+}

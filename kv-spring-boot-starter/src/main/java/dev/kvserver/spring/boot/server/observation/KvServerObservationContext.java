@@ -1,0 +1,58 @@
+package dev.kvserver.spring.boot.server.observation;
+
+import java.util.Set;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Context of the observation of a call. The metadata is its carrier, so that a span of
+ * the client becomes the parent.
+ */
+public final class KvServerObservationContext extends ReceiverContext<Metadata> {
+
+	private static final Set<String> LISTS = Set.of("baggage", "tracestate");
+
+	private final ServerCall<?, ?> call;
+
+	private volatile @Nullable Status status;
+
+	public KvServerObservationContext(ServerCall<?, ?> call, Metadata headers) {
+		super(KvServerObservationContext::header, Kind.SERVER);
+		this.call = call;
+		setCarrier(headers);
+		setRemoteServiceName("etcd client");
+	}
+
+	/** Lists, such as {@code baggage}, can be spread over several headers. */
+	private static @Nullable String header(Metadata headers, String name) {
+		Metadata.Key<String> key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+		Iterable<String> values = LISTS.contains(key.name()) ? headers.getAll(key) : null;
+		return (values != null) ? String.join(",", values) : headers.get(key);
+	}
+
+	/**
+	 * The call, for its attributes and its method. Must not be used to send a response.
+	 * @return the call
+	 */
+	public ServerCall<?, ?> getCall() {
+		return this.call;
+	}
+
+	/**
+	 * The status of the call.
+	 * @return the status, {@code null} while the call is active
+	 */
+	public @Nullable Status getStatus() {
+		return this.status;
+	}
+
+	public void setStatus(Status status) {
+		this.status = status;
+	}
+
+}

@@ -1,0 +1,228 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.options.AuthDeclaration;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationUnit;
+
+/**
+ * Authentication properties of the embedded server.
+ */
+public class AuthProperties {
+
+	/**
+	 * Whether clients have to authenticate, as the declared users or as those that root
+	 * adds. 'false' disables the authentication that this property has enabled. If unset,
+	 * clients enable and disable it, as in etcd.
+	 */
+	private @Nullable Boolean enabled;
+
+	/**
+	 * Users by name, including 'root'. Each has 'roles', and a 'password', a bcrypt
+	 * 'password-hash', or neither if it is identified by a certificate. Requires
+	 * 'kv.server.auth.enabled'.
+	 */
+	private Map<String, User> users = new LinkedHashMap<>();
+
+	/**
+	 * Roles by name. Each has the prefixes of the keys that it can 'read', and of those
+	 * that it can 'write'.
+	 */
+	private Map<String, Role> roles = new LinkedHashMap<>();
+
+	/**
+	 * Type of the authentication tokens: 'simple', or 'jwt' followed by its
+	 * comma-separated options, for example
+	 * 'jwt,sign-method=RS256,priv-key=private.pem,ttl=5m' (etcd: --auth-token).
+	 */
+	private String token = "simple";
+
+	/**
+	 * Time after which an unused simple token expires (etcd: --auth-token-ttl).
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration tokenTtl = Duration.ofMinutes(5);
+
+	/**
+	 * Cost of the bcrypt algorithm that hashes passwords, from 4 to 31 (etcd:
+	 * --bcrypt-cost).
+	 */
+	private int bcryptCost = 10;
+
+	/**
+	 * Users of the server as whom callers act that Spring Security has authenticated.
+	 * Each entry has a 'user', and the 'name' or an 'authority' of the principal. The
+	 * first matching entry counts.
+	 */
+	private List<PrincipalMapping> principals = new ArrayList<>();
+
+	public List<PrincipalMapping> getPrincipals() {
+		return this.principals;
+	}
+
+	public void setPrincipals(List<PrincipalMapping> principals) {
+		this.principals = principals;
+	}
+
+	public @Nullable Boolean getEnabled() {
+		return this.enabled;
+	}
+
+	public void setEnabled(@Nullable Boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	public Map<String, User> getUsers() {
+		return this.users;
+	}
+
+	public void setUsers(Map<String, User> users) {
+		this.users = users;
+	}
+
+	public Map<String, Role> getRoles() {
+		return this.roles;
+	}
+
+	public void setRoles(Map<String, Role> roles) {
+		this.roles = roles;
+	}
+
+	public String getToken() {
+		return this.token;
+	}
+
+	public void setToken(String token) {
+		this.token = token;
+	}
+
+	public Duration getTokenTtl() {
+		return this.tokenTtl;
+	}
+
+	public void setTokenTtl(Duration tokenTtl) {
+		this.tokenTtl = tokenTtl;
+	}
+
+	public int getBcryptCost() {
+		return this.bcryptCost;
+	}
+
+	public void setBcryptCost(int bcryptCost) {
+		this.bcryptCost = bcryptCost;
+	}
+
+	/**
+	 * Returns what the properties declare.
+	 * @return the declaration, {@code null} if {@code enabled} is not set
+	 * @throws RuntimeException if a property is invalid; the message has its name
+	 */
+	public @Nullable AuthDeclaration declaration() {
+		return AuthDeclarationMapper.declaration(this);
+	}
+
+	AuthOptions options() {
+		return OptionsMapper.of("kv.server.auth", AuthOptions.DEFAULTS)
+			.set("token", this.token, (options, value) -> verified(options.withToken(value)))
+			.set("token-ttl", this.tokenTtl, AuthOptions::withTokenTtl)
+			.set("bcrypt-cost", this.bcryptCost, AuthOptions::withBcryptCost)
+			.get()
+			.withDeclaration(declaration());
+	}
+
+	/** Reads the key files, so that an error is reported with the property. */
+	private static AuthOptions verified(AuthOptions options) {
+		KvServer.verifyKeys(KvServerOptions.builder().auth(options).build());
+		return options;
+	}
+
+	/**
+	 * A declared user.
+	 */
+	public static class User {
+
+		/**
+		 * Password, at most 72 bytes.
+		 */
+		private @Nullable String password;
+
+		/**
+		 * Bcrypt hash of the password, in place of the password.
+		 */
+		private @Nullable String passwordHash;
+
+		/**
+		 * Names of declared roles, or 'root' for all permissions.
+		 */
+		private List<String> roles = new ArrayList<>();
+
+		public @Nullable String getPassword() {
+			return this.password;
+		}
+
+		public void setPassword(@Nullable String password) {
+			this.password = password;
+		}
+
+		public @Nullable String getPasswordHash() {
+			return this.passwordHash;
+		}
+
+		public void setPasswordHash(@Nullable String passwordHash) {
+			this.passwordHash = passwordHash;
+		}
+
+		public List<String> getRoles() {
+			return this.roles;
+		}
+
+		public void setRoles(List<String> roles) {
+			this.roles = roles;
+		}
+
+	}
+
+	/**
+	 * A declared role.
+	 */
+	public static class Role {
+
+		/**
+		 * Prefixes of the keys that the role can read and watch.
+		 */
+		private List<String> read = new ArrayList<>();
+
+		/**
+		 * Prefixes of the keys that the role can put and delete.
+		 */
+		private List<String> write = new ArrayList<>();
+
+		public List<String> getRead() {
+			return this.read;
+		}
+
+		public void setRead(List<String> read) {
+			this.read = read;
+		}
+
+		public List<String> getWrite() {
+			return this.write;
+		}
+
+		public void setWrite(List<String> write) {
+			this.write = write;
+		}
+
+	}
+
+}

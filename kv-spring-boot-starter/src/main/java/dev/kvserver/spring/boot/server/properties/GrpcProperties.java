@@ -1,0 +1,300 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.PortTransport;
+import dev.kvserver.server.options.SocketOptions;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * gRPC properties of the embedded server.
+ */
+public class GrpcProperties {
+
+	private static final String PREFIX = "kv.server.grpc";
+
+	/**
+	 * Maximum size of a request (etcd: --max-request-bytes). Messages on the wire may be
+	 * 512KB larger.
+	 */
+	private DataSize maxRequestSize = DataSize.ofKilobytes(1536);
+
+	/**
+	 * Maximum size of the metadata of a call.
+	 */
+	private DataSize maxMetadataSize = DataSize.ofKilobytes(64);
+
+	/**
+	 * Maximum number of concurrent calls per connection (etcd: --max-concurrent-streams).
+	 * Unlimited when 0.
+	 */
+	private int maxConcurrentStreams;
+
+	/**
+	 * Maximum number of operations in a transaction (etcd: --max-txn-ops).
+	 */
+	private int maxTxnOps = 128;
+
+	/**
+	 * Maximum number of calls that a client may reset on one connection within 30 seconds
+	 * before it has to use a new connection. Unlimited when 0.
+	 */
+	private int maxResets = 10000;
+
+	/**
+	 * Maximum memory for responses in transit, which also limits a single one. It is a
+	 * part of 'kv.server.memory', so a larger value leaves less for the data. When 0, a
+	 * fifth of that memory.
+	 */
+	private DataSize maxBufferedSize = DataSize.ofBytes(0);
+
+	private final Keepalive keepalive = new Keepalive();
+
+	/**
+	 * Time within which a new connection must complete the TLS handshake and send the
+	 * first bytes of its protocol.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration handshakeTimeout = Duration.ofSeconds(10);
+
+	/**
+	 * Native or Java network transport.
+	 */
+	private PortTransport transport = PortTransport.AUTO;
+
+	/**
+	 * Number of threads that serve connections. When 0, one thread per core.
+	 */
+	private int eventLoopThreads;
+
+	/**
+	 * Whether to enable gRPC server reflection. It does not require authentication.
+	 */
+	private boolean reflection;
+
+	/**
+	 * Whether to enable the gRPC service 'grpc.health.v1.Health'.
+	 */
+	private boolean health = true;
+
+	/**
+	 * Names of the application's gRPC service beans that the client port serves, or '*'
+	 * for all. They stay on the application's own server, unless that is disabled with
+	 * 'spring.grpc.server.factory.enabled=false'.
+	 */
+	private List<String> services = new ArrayList<>();
+
+	public List<String> getServices() {
+		return this.services;
+	}
+
+	public void setServices(List<String> services) {
+		this.services = services;
+	}
+
+	public DataSize getMaxRequestSize() {
+		return this.maxRequestSize;
+	}
+
+	public void setMaxRequestSize(DataSize maxRequestSize) {
+		this.maxRequestSize = maxRequestSize;
+	}
+
+	public DataSize getMaxMetadataSize() {
+		return this.maxMetadataSize;
+	}
+
+	public void setMaxMetadataSize(DataSize maxMetadataSize) {
+		this.maxMetadataSize = maxMetadataSize;
+	}
+
+	public int getMaxConcurrentStreams() {
+		return this.maxConcurrentStreams;
+	}
+
+	public void setMaxConcurrentStreams(int maxConcurrentStreams) {
+		this.maxConcurrentStreams = maxConcurrentStreams;
+	}
+
+	public int getMaxTxnOps() {
+		return this.maxTxnOps;
+	}
+
+	public void setMaxTxnOps(int maxTxnOps) {
+		this.maxTxnOps = maxTxnOps;
+	}
+
+	public int getMaxResets() {
+		return this.maxResets;
+	}
+
+	public void setMaxResets(int maxResets) {
+		this.maxResets = maxResets;
+	}
+
+	public DataSize getMaxBufferedSize() {
+		return this.maxBufferedSize;
+	}
+
+	public void setMaxBufferedSize(DataSize maxBufferedSize) {
+		this.maxBufferedSize = maxBufferedSize;
+	}
+
+	public Keepalive getKeepalive() {
+		return this.keepalive;
+	}
+
+	public Duration getHandshakeTimeout() {
+		return this.handshakeTimeout;
+	}
+
+	public void setHandshakeTimeout(Duration handshakeTimeout) {
+		this.handshakeTimeout = handshakeTimeout;
+	}
+
+	public PortTransport getTransport() {
+		return this.transport;
+	}
+
+	public void setTransport(PortTransport transport) {
+		this.transport = transport;
+	}
+
+	public int getEventLoopThreads() {
+		return this.eventLoopThreads;
+	}
+
+	public void setEventLoopThreads(int eventLoopThreads) {
+		this.eventLoopThreads = eventLoopThreads;
+	}
+
+	public boolean isReflection() {
+		return this.reflection;
+	}
+
+	public void setReflection(boolean reflection) {
+		this.reflection = reflection;
+	}
+
+	public boolean isHealth() {
+		return this.health;
+	}
+
+	public void setHealth(boolean health) {
+		this.health = health;
+	}
+
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port) {
+		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("max-txn-ops", this.maxTxnOps, KvServerOptions.Builder::maxTxnOps);
+		PortOptions before = OptionsMapper.of(PREFIX, port, PortOptions.Builder::build)
+			.set("handshake-timeout", this.handshakeTimeout, PortOptions.Builder::handshakeTimeout)
+			.set("reflection", this.reflection, PortOptions.Builder::reflection)
+			.get()
+			.build();
+		port.limits(OptionsMapper.of(PREFIX, before.limits())
+			.set("max-request-size", this.maxRequestSize, (limits, size) -> limits.withMaxRequestBytes(bytes(size)))
+			.set("max-metadata-size", this.maxMetadataSize, (limits, size) -> limits.withMaxMetadataBytes(bytes(size)))
+			.set("max-concurrent-streams", this.maxConcurrentStreams, PortLimits::withMaxConcurrentStreams)
+			.set("max-resets", this.maxResets, PortLimits::withMaxResets)
+			.set("max-buffered-size", this.maxBufferedSize,
+					(limits, size) -> limits.withMaxBufferedBytes(size.toBytes()))
+			.get());
+		port.sockets(OptionsMapper.of(PREFIX, before.sockets())
+			.set("transport", this.transport, SocketOptions::withTransport)
+			.set("event-loop-threads", this.eventLoopThreads, SocketOptions::withEventLoopThreads)
+			.get());
+	}
+
+	private static int bytes(DataSize size) {
+		if (size.toBytes() > Integer.MAX_VALUE) {
+			throw new IllegalArgumentException("It must not exceed " + Integer.MAX_VALUE + " bytes");
+		}
+		return (int) size.toBytes();
+	}
+
+	/**
+	 * Keepalive pings.
+	 */
+	public static class Keepalive {
+
+		/**
+		 * Minimum interval between pings of a client (etcd: --grpc-keepalive-min-time).
+		 * Connections with more frequent pings are closed.
+		 */
+		@DurationUnit(ChronoUnit.SECONDS)
+		private Duration minTime = Duration.ofSeconds(5);
+
+		/**
+		 * Whether clients may ping while they have no active calls. etcd does not permit
+		 * this.
+		 */
+		private boolean permitWithoutStream = true;
+
+		/**
+		 * Time without traffic after which the server pings a client (etcd:
+		 * --grpc-keepalive-interval). Disabled when 0.
+		 */
+		@DurationUnit(ChronoUnit.SECONDS)
+		private Duration interval = Duration.ofHours(2);
+
+		/**
+		 * Time to wait for the response to a ping before the connection is closed (etcd:
+		 * --grpc-keepalive-timeout).
+		 */
+		@DurationUnit(ChronoUnit.SECONDS)
+		private Duration timeout = Duration.ofSeconds(20);
+
+		public Duration getMinTime() {
+			return this.minTime;
+		}
+
+		public void setMinTime(Duration minTime) {
+			this.minTime = minTime;
+		}
+
+		public boolean isPermitWithoutStream() {
+			return this.permitWithoutStream;
+		}
+
+		public void setPermitWithoutStream(boolean permitWithoutStream) {
+			this.permitWithoutStream = permitWithoutStream;
+		}
+
+		public Duration getInterval() {
+			return this.interval;
+		}
+
+		public void setInterval(Duration interval) {
+			this.interval = interval;
+		}
+
+		public Duration getTimeout() {
+			return this.timeout;
+		}
+
+		public void setTimeout(Duration timeout) {
+			this.timeout = timeout;
+		}
+
+		public KeepaliveOptions options() {
+			return OptionsMapper.of(PREFIX + ".keepalive", KeepaliveOptions.DEFAULTS)
+				.set("min-time", this.minTime, KeepaliveOptions::withMinTime)
+				.set("permit-without-stream", this.permitWithoutStream, KeepaliveOptions::withPermitWithoutStream)
+				.set("interval", this.interval, KeepaliveOptions::withInterval)
+				.set("timeout", this.timeout, KeepaliveOptions::withTimeout)
+				.get();
+		}
+
+	}
+
+}

@@ -1,0 +1,182 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Properties of the interceptors that calls of etcd's services pass.
+ */
+public class InterceptorProperties {
+
+	public static final String PREFIX = "kv.server.interceptors.";
+
+	/**
+	 * Interceptors that a call passes first, in this order: names of built-in ones, and
+	 * of ServerInterceptor beans. The others follow in the default order: observation,
+	 * audit, the global interceptors by their own order, deny, read-only, rate-limit,
+	 * guard.
+	 */
+	private List<String> order = new ArrayList<>();
+
+	/**
+	 * Names of built-in interceptors and of beans that are left out.
+	 */
+	private List<String> exclude = new ArrayList<>();
+
+	/**
+	 * Whether to log every write, login and snapshot with its user and client address, in
+	 * the category 'dev.kvserver.audit'. Values and passwords are not logged.
+	 */
+	private boolean audit;
+
+	/**
+	 * Whether to create observations for calls. When not set, they are created if tracing
+	 * is available.
+	 */
+	private @Nullable Boolean observation;
+
+	/**
+	 * Whether to refuse all calls that would change something. The application's own
+	 * KvClient and KvStore can still write.
+	 */
+	private boolean readOnly;
+
+	private final Deny deny = new Deny();
+
+	private final RateLimit rateLimit = new RateLimit();
+
+	public List<String> getOrder() {
+		return this.order;
+	}
+
+	public void setOrder(List<String> order) {
+		this.order = order;
+	}
+
+	public List<String> getExclude() {
+		return this.exclude;
+	}
+
+	public void setExclude(List<String> exclude) {
+		this.exclude = exclude;
+	}
+
+	public boolean isAudit() {
+		return this.audit;
+	}
+
+	public void setAudit(boolean audit) {
+		this.audit = audit;
+	}
+
+	public @Nullable Boolean getObservation() {
+		return this.observation;
+	}
+
+	public void setObservation(@Nullable Boolean observation) {
+		this.observation = observation;
+	}
+
+	public boolean isReadOnly() {
+		return this.readOnly;
+	}
+
+	public void setReadOnly(boolean readOnly) {
+		this.readOnly = readOnly;
+	}
+
+	public Deny getDeny() {
+		return this.deny;
+	}
+
+	public RateLimit getRateLimit() {
+		return this.rateLimit;
+	}
+
+	/**
+	 * Methods that nobody may call.
+	 */
+	public static class Deny {
+
+		/**
+		 * Methods that are refused with PERMISSION_DENIED, such as
+		 * 'etcdserverpb.KV/Compact', or 'etcdserverpb.Cluster/*' for a whole service.
+		 * Range, Put, DeleteRange and LeaseGrant also stand for all other requests with
+		 * their effect.
+		 */
+		private List<String> methods = new ArrayList<>();
+
+		public List<String> getMethods() {
+			return this.methods;
+		}
+
+		public void setMethods(List<String> methods) {
+			this.methods = methods;
+		}
+
+	}
+
+	/**
+	 * The limit for the calls of each caller.
+	 */
+	public static class RateLimit {
+
+		/**
+		 * Number of calls that each caller can start in a second, on each member. Further
+		 * ones are refused with RESOURCE_EXHAUSTED. Renewals of leases and health checks
+		 * are never limited. When not set, there is no limit.
+		 */
+		private @Nullable Double callsPerSecond;
+
+		/**
+		 * Number of calls that a caller can start at once after a pause. Defaults to the
+		 * calls of one second.
+		 */
+		private @Nullable Integer burst;
+
+		/**
+		 * What counts as one caller. With 'user', calls without a user count for their
+		 * address.
+		 */
+		private Per per = Per.USER;
+
+		public @Nullable Double getCallsPerSecond() {
+			return this.callsPerSecond;
+		}
+
+		public void setCallsPerSecond(@Nullable Double callsPerSecond) {
+			this.callsPerSecond = callsPerSecond;
+		}
+
+		public @Nullable Integer getBurst() {
+			return this.burst;
+		}
+
+		public void setBurst(@Nullable Integer burst) {
+			this.burst = burst;
+		}
+
+		public Per getPer() {
+			return this.per;
+		}
+
+		public void setPer(Per per) {
+			this.per = per;
+		}
+
+	}
+
+	/** What counts as one caller. */
+	public enum Per {
+
+		/** A user of the server, from any address. */
+		USER,
+
+		/** An IP address. */
+		ADDRESS
+
+	}
+
+}

@@ -1,0 +1,455 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.properties.KvPropertyGroup;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+
+/**
+ * Configuration properties of the cluster of the embedded server. Descriptions contain
+ * the corresponding flags of etcd.
+ */
+@ConfigurationProperties("kv.cluster")
+public class KvClusterProperties implements KvPropertyGroup {
+
+	/**
+	 * Name of this member in the cluster (etcd: --name). Defaults to 'kv.server.name', or
+	 * to the name of the pod if that is not set and the members are those of
+	 * 'kv.cluster.service'.
+	 */
+	private @Nullable String name;
+
+	/**
+	 * Members of a new cluster, including this one, each as 'name=URL' (etcd:
+	 * --initial-cluster). The name is the 'kv.cluster.name' of the member. Several
+	 * members require the dependency 'kv-server-raft' and a data directory. When empty,
+	 * the server is not part of a cluster.
+	 */
+	private List<String> members = new ArrayList<>();
+
+	/**
+	 * Domain with DNS SRV records of the members (etcd: --discovery-srv), used instead of
+	 * 'kv.cluster.members' at the first start. The records are those of
+	 * '_etcd-server-ssl._tcp' and '_etcd-server._tcp'. The record of this member is
+	 * recognized by the host and port in 'kv.cluster.peer-urls'.
+	 */
+	private @Nullable String discoverySrv;
+
+	/**
+	 * Suffix of the service name in these records, after 'etcd-server-' (etcd:
+	 * --discovery-srv-name).
+	 */
+	private @Nullable String discoverySrvName;
+
+	/**
+	 * DNS name of the headless Service of a Kubernetes StatefulSet, used instead of
+	 * 'kv.cluster.members'. The pods are the members and use port 2380, with https if
+	 * 'kv.cluster.tls.bundle' or 'kv.cluster.tls.auto' is set, and port 2381 for health
+	 * probes. In a pod of a StatefulSet with the dependency 'kv-server-raft', it defaults
+	 * to the Service of the pod, unless other addresses of members are set or the data
+	 * belongs to a single server. An empty value turns that off. Other pods, such as
+	 * those of a Deployment, become clients of that cluster.
+	 */
+	private @Nullable String service;
+
+	/**
+	 * Number of voting members, from 1 to 9: the first pods of 'kv.cluster.service', or
+	 * the first of 'kv.cluster.members'. Further replicas are their clients, with the
+	 * same rights, and need no data directory. Defaults to 3 pods, or to all that are
+	 * listed. The autopilot follows a change when all replicas have it.
+	 */
+	private @Nullable Integer size;
+
+	/**
+	 * Whether the cluster changes its members by itself: it replaces those that have lost
+	 * their data, and follows 'kv.cluster.size'. Otherwise only clients change them, as
+	 * in etcd, and all replicas must be members.
+	 */
+	private boolean autopilot = true;
+
+	/**
+	 * Whether the cluster is new, or an existing one to which this member was added
+	 * (etcd: --initial-cluster-state). Only used at the first start.
+	 */
+	private ClusterState state = ClusterState.NEW;
+
+	/**
+	 * Time without a heartbeat from the leader after which a new leader is elected (etcd:
+	 * --election-timeout). Must be at least five heartbeat intervals, and the same for
+	 * all members.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration electionTimeout = Duration.ofSeconds(1);
+
+	/**
+	 * Interval at which the leader sends heartbeats to the other members (etcd:
+	 * --heartbeat-interval).
+	 */
+	private Duration heartbeatInterval = Duration.ofMillis(100);
+
+	/**
+	 * Whether a majority of the initial members is enough to form a new cluster, as in
+	 * etcd. By default, all of them must run, since a missing one may have data. Requires
+	 * 'autopilot=false'.
+	 */
+	private boolean startWithMajority;
+
+	/**
+	 * Time for which a starting application waits for a majority of the members, if it
+	 * imports required configuration or its beans send requests. Each of the two has this
+	 * limit.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration startTimeout = Duration.ofMinutes(10);
+
+	/**
+	 * Whether to reject membership changes that would cause a loss of quorum (etcd:
+	 * --strict-reconfig-check).
+	 */
+	private boolean strictReconfigCheck = true;
+
+	/**
+	 * Maximum number of learners in the cluster (etcd: --max-learners).
+	 */
+	private int maxLearners = 1;
+
+	/**
+	 * Number of log entries to keep for a member that is behind (etcd:
+	 * --snapshot-catchup-entries). A member that needs older entries receives all data.
+	 */
+	private int catchUpEntries = 500_000;
+
+	/**
+	 * Interval at which the data of this member is compared with that of the leader, 0
+	 * for never (etcd: --corrupt-check-time). If it differs, the CORRUPT alarm is raised
+	 * and the cluster rejects writes.
+	 */
+	private Duration corruptCheckInterval = Duration.ZERO;
+
+	/**
+	 * Whether the data is also compared after the start (etcd: --feature-gates
+	 * InitialCorruptCheck).
+	 */
+	private boolean initialCorruptCheck;
+
+	/**
+	 * Name of the member that continues with its data and without the other members,
+	 * after a majority was lost permanently (etcd: --force-new-cluster). Takes effect
+	 * once, and not on an empty data directory. Remove it when the cluster works again.
+	 */
+	private @Nullable String forceNewCluster;
+
+	/**
+	 * Peer URLs of the member (etcd: --initial-advertise-peer-urls). They determine the
+	 * member ID and appear in the member list. An existing data directory keeps the URLs
+	 * of its first start, unless these were the default. Not used when
+	 * 'kv.cluster.members' is set.
+	 */
+	private List<String> peerUrls = List.of("http://localhost:2380");
+
+	/**
+	 * Addresses to listen on for other members (etcd: --listen-peer-urls), in the format
+	 * of 'kv.server.listen.addresses'. When empty, members of a cluster listen on the
+	 * host and port of their peer URL. When set, a single server becomes a member of a
+	 * cluster as soon as an added member starts, if it has a data directory and the
+	 * dependency 'kv-server-raft'.
+	 */
+	private List<String> listenAddresses = new ArrayList<>();
+
+	/**
+	 * Token that makes the IDs of the cluster unique among clusters with the same URLs
+	 * (etcd: --initial-cluster-token).
+	 */
+	private String token = "etcd-cluster";
+
+	/**
+	 * Secret that all members share, at least 32 random characters, for example from
+	 * 'openssl rand -base64 32'. Members then use mutual TLS without certificate files,
+	 * also with http URLs. Cannot be combined with 'kv.cluster.tls'.
+	 */
+	private @Nullable String secret;
+
+	/**
+	 * Secret that is being replaced by 'kv.cluster.secret'. Members that only have this
+	 * one are accepted, too. Remove it when all members have the new one.
+	 */
+	private @Nullable String previousSecret;
+
+	/**
+	 * Whether to start although anyone can connect to the port for members, and thus read
+	 * and change all data: from another machine, or from this one if users or
+	 * interceptors restrict the clients. With 'kv.cluster.secret', members without a
+	 * secret are accepted, too.
+	 */
+	private boolean insecure;
+
+	@NestedConfigurationProperty
+	private final PeerTlsProperties tls = new PeerTlsProperties();
+
+	/** Whether this pod uses the Service of a StatefulSet to which it does not belong. */
+	private boolean outsider;
+
+	public boolean usesOtherPods() {
+		return this.outsider;
+	}
+
+	public void useOtherPods() {
+		this.outsider = true;
+	}
+
+	/** Whether a property says where the members are, or that there are no others. */
+	public boolean hasAddresses() {
+		return this.service != null || !this.members.isEmpty() || StringUtils.hasText(this.discoverySrv)
+				|| !this.peerUrls.equals(new KvClusterProperties().peerUrls);
+	}
+
+	/** Resolves the listen addresses, for a port with or without TLS. */
+	public List<PortAddress> portAddresses(boolean encrypted) {
+		return ListenUrl.ofPeers(getListenAddresses(), encrypted);
+	}
+
+	public @Nullable String getName() {
+		return this.name;
+	}
+
+	public void setName(@Nullable String name) {
+		this.name = StringUtils.hasText(name) ? name : null;
+	}
+
+	public List<String> getMembers() {
+		return this.members;
+	}
+
+	public void setMembers(List<String> members) {
+		this.members = members;
+	}
+
+	public @Nullable String getDiscoverySrv() {
+		return this.discoverySrv;
+	}
+
+	public void setDiscoverySrv(@Nullable String discoverySrv) {
+		this.discoverySrv = discoverySrv;
+	}
+
+	public @Nullable String getDiscoverySrvName() {
+		return this.discoverySrvName;
+	}
+
+	public void setDiscoverySrvName(@Nullable String discoverySrvName) {
+		this.discoverySrvName = discoverySrvName;
+	}
+
+	public @Nullable String getService() {
+		return this.service;
+	}
+
+	public void setService(@Nullable String service) {
+		this.service = service;
+	}
+
+	public @Nullable Integer getSize() {
+		return this.size;
+	}
+
+	public void setSize(@Nullable Integer size) {
+		this.size = size;
+	}
+
+	public boolean isAutopilot() {
+		return this.autopilot;
+	}
+
+	public void setAutopilot(boolean autopilot) {
+		this.autopilot = autopilot;
+	}
+
+	public ClusterState getState() {
+		return this.state;
+	}
+
+	public void setState(ClusterState state) {
+		this.state = state;
+	}
+
+	public Duration getElectionTimeout() {
+		return this.electionTimeout;
+	}
+
+	public void setElectionTimeout(Duration electionTimeout) {
+		this.electionTimeout = electionTimeout;
+	}
+
+	public Duration getHeartbeatInterval() {
+		return this.heartbeatInterval;
+	}
+
+	public void setHeartbeatInterval(Duration heartbeatInterval) {
+		this.heartbeatInterval = heartbeatInterval;
+	}
+
+	public Duration getStartTimeout() {
+		return this.startTimeout;
+	}
+
+	public void setStartTimeout(Duration startTimeout) {
+		this.startTimeout = startTimeout;
+	}
+
+	public boolean isStartWithMajority() {
+		return this.startWithMajority;
+	}
+
+	public void setStartWithMajority(boolean startWithMajority) {
+		this.startWithMajority = startWithMajority;
+	}
+
+	public boolean isStrictReconfigCheck() {
+		return this.strictReconfigCheck;
+	}
+
+	public void setStrictReconfigCheck(boolean strictReconfigCheck) {
+		this.strictReconfigCheck = strictReconfigCheck;
+	}
+
+	public int getMaxLearners() {
+		return this.maxLearners;
+	}
+
+	public void setMaxLearners(int maxLearners) {
+		this.maxLearners = maxLearners;
+	}
+
+	public int getCatchUpEntries() {
+		return this.catchUpEntries;
+	}
+
+	public void setCatchUpEntries(int catchUpEntries) {
+		this.catchUpEntries = catchUpEntries;
+	}
+
+	public Duration getCorruptCheckInterval() {
+		return this.corruptCheckInterval;
+	}
+
+	public void setCorruptCheckInterval(Duration corruptCheckInterval) {
+		this.corruptCheckInterval = corruptCheckInterval;
+	}
+
+	public boolean isInitialCorruptCheck() {
+		return this.initialCorruptCheck;
+	}
+
+	public void setInitialCorruptCheck(boolean initialCorruptCheck) {
+		this.initialCorruptCheck = initialCorruptCheck;
+	}
+
+	public @Nullable String getForceNewCluster() {
+		return this.forceNewCluster;
+	}
+
+	public void setForceNewCluster(@Nullable String forceNewCluster) {
+		boolean none = !StringUtils.hasText(forceNewCluster) || "false".equalsIgnoreCase(forceNewCluster);
+		this.forceNewCluster = none ? null : forceNewCluster;
+	}
+
+	public List<String> getPeerUrls() {
+		return this.peerUrls;
+	}
+
+	public void setPeerUrls(List<String> peerUrls) {
+		this.peerUrls = peerUrls;
+	}
+
+	public List<String> getListenAddresses() {
+		return this.listenAddresses;
+	}
+
+	public void setListenAddresses(List<String> listenAddresses) {
+		this.listenAddresses = listenAddresses;
+	}
+
+	public String getToken() {
+		return this.token;
+	}
+
+	public void setToken(String token) {
+		this.token = token;
+	}
+
+	public @Nullable String getSecret() {
+		return this.secret;
+	}
+
+	public void setSecret(@Nullable String secret) {
+		this.secret = StringUtils.hasText(secret) ? secret : null;
+	}
+
+	public @Nullable String getPreviousSecret() {
+		return this.previousSecret;
+	}
+
+	public void setPreviousSecret(@Nullable String previousSecret) {
+		this.previousSecret = StringUtils.hasText(previousSecret) ? previousSecret : null;
+	}
+
+	public boolean isInsecure() {
+		return this.insecure;
+	}
+
+	public void setInsecure(boolean insecure) {
+		this.insecure = insecure;
+	}
+
+	public PeerTlsProperties getTls() {
+		return this.tls;
+	}
+
+	/**
+	 * Returns the options of a member.
+	 * @throws IllegalArgumentException if the initial members are invalid
+	 */
+	public PeerOptions.Builder peerOptions(Map<String, List<String>> initialMembers) {
+		// The interval is checked with the shortest timeout that it allows.
+		return OptionsMapper.of("kv.cluster", PeerOptions.builder(initialMembers), PeerOptions.Builder::build)
+			.set("heartbeat-interval", this.heartbeatInterval,
+					(options, interval) -> options.heartbeatInterval(interval)
+						.electionTimeout(interval.multipliedBy(PeerOptions.HEARTBEATS_PER_ELECTION_MIN)))
+			.set("election-timeout", this.electionTimeout, PeerOptions.Builder::electionTimeout)
+			.set("state", this.state, (options, value) -> options.existing(value == ClusterState.EXISTING))
+			.set("start-with-majority", this.startWithMajority, PeerOptions.Builder::startWithMajority)
+			.set("start-timeout", this.startTimeout, (options, value) -> {
+				Assert.isTrue(!value.isNegative(), "It must not be negative");
+				return options;
+			})
+			.set("strict-reconfig-check", this.strictReconfigCheck, PeerOptions.Builder::strictReconfigCheck)
+			.set("corrupt-check-interval", this.corruptCheckInterval, PeerOptions.Builder::corruptCheckInterval)
+			.set("initial-corrupt-check", this.initialCorruptCheck, PeerOptions.Builder::initialCorruptCheck)
+			.set("catch-up-entries", this.catchUpEntries, PeerOptions.Builder::catchUpEntries)
+			.get();
+	}
+
+	/** State of the cluster at the first start of this member. */
+	public enum ClusterState {
+
+		/** A new cluster. */
+		NEW,
+
+		/** An existing cluster to which this member was added. */
+		EXISTING
+
+	}
+
+}

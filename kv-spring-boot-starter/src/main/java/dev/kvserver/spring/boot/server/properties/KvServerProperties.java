@@ -1,0 +1,488 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.LeaseOptions;
+import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.OptionalServices;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RequestLogOptions;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import dev.kvserver.spring.boot.properties.KvPropertyGroup;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Configuration properties of the embedded server. Descriptions contain the corresponding
+ * flags of etcd.
+ */
+@ConfigurationProperties("kv.server")
+public class KvServerProperties implements KvPropertyGroup {
+
+	private static final String PREFIX = "kv.server";
+
+	/**
+	 * Server to use: 'standalone' starts one in this application; 'external' only creates
+	 * a client; 'auto' uses the server at 'kv.server.listen.addresses' if there is one,
+	 * and starts one otherwise.
+	 */
+	private Mode mode = Mode.STANDALONE;
+
+	/**
+	 * Name of the member (etcd: --name). Defaults to 'spring.application.name', or
+	 * 'default' if that is not set. 'kv.cluster.name' has precedence.
+	 */
+	private @Nullable String name;
+
+	/**
+	 * Version of etcd to report to clients, as major.minor.patch. Some clients enable
+	 * features depending on it.
+	 */
+	private String version = "3.7.0";
+
+	/**
+	 * Action when the server fails, for example because of its disk: 'reopen' closes the
+	 * store and opens it again until that succeeds, 'stay' rejects all calls, 'exit'
+	 * terminates the application.
+	 */
+	private FailurePolicy.Action onFailure = FailurePolicy.Action.REOPEN;
+
+	/**
+	 * Heap that the server may use for its data, requests, responses and connections
+	 * together. All its limits are derived from it. When not set, half of the maximum
+	 * heap size.
+	 */
+	private @Nullable DataSize memory;
+
+	@NestedConfigurationProperty
+	private final ListenProperties listen = new ListenProperties();
+
+	private final InProcess inProcess = new InProcess();
+
+	@NestedConfigurationProperty
+	private final GrpcProperties grpc = new GrpcProperties();
+
+	@NestedConfigurationProperty
+	private final HttpProperties http = new HttpProperties();
+
+	@NestedConfigurationProperty
+	private final TlsProperties tls = new TlsProperties();
+
+	@NestedConfigurationProperty
+	private final AuthProperties auth = new AuthProperties();
+
+	@NestedConfigurationProperty
+	private final StoreProperties store = new StoreProperties();
+
+	private final Snapshot snapshot = new Snapshot();
+
+	@NestedConfigurationProperty
+	private final CompactionProperties compaction = new CompactionProperties();
+
+	private final Watch watch = new Watch();
+
+	private final Lease lease = new Lease();
+
+	private final Election election = new Election();
+
+	private final Lock lock = new Lock();
+
+	private final Warnings warnings = new Warnings();
+
+	@NestedConfigurationProperty
+	private final InterceptorProperties interceptors = new InterceptorProperties();
+
+	@NestedConfigurationProperty
+	private final LifecycleProperties lifecycle = new LifecycleProperties();
+
+	@NestedConfigurationProperty
+	private final V2Properties v2 = new V2Properties();
+
+	public Mode getMode() {
+		return this.mode;
+	}
+
+	public void setMode(Mode mode) {
+		this.mode = mode;
+	}
+
+	public @Nullable String getName() {
+		return this.name;
+	}
+
+	public void setName(@Nullable String name) {
+		this.name = name;
+	}
+
+	public String getVersion() {
+		return this.version;
+	}
+
+	public void setVersion(String version) {
+		this.version = version;
+	}
+
+	public FailurePolicy.Action getOnFailure() {
+		return this.onFailure;
+	}
+
+	public void setOnFailure(FailurePolicy.Action onFailure) {
+		this.onFailure = onFailure;
+	}
+
+	public @Nullable DataSize getMemory() {
+		return this.memory;
+	}
+
+	public void setMemory(@Nullable DataSize memory) {
+		this.memory = memory;
+	}
+
+	public ListenProperties getListen() {
+		return this.listen;
+	}
+
+	public InProcess getInProcess() {
+		return this.inProcess;
+	}
+
+	public GrpcProperties getGrpc() {
+		return this.grpc;
+	}
+
+	public HttpProperties getHttp() {
+		return this.http;
+	}
+
+	public TlsProperties getTls() {
+		return this.tls;
+	}
+
+	public AuthProperties getAuth() {
+		return this.auth;
+	}
+
+	public StoreProperties getStore() {
+		return this.store;
+	}
+
+	public Snapshot getSnapshot() {
+		return this.snapshot;
+	}
+
+	public CompactionProperties getCompaction() {
+		return this.compaction;
+	}
+
+	public Watch getWatch() {
+		return this.watch;
+	}
+
+	public Lease getLease() {
+		return this.lease;
+	}
+
+	public Election getElection() {
+		return this.election;
+	}
+
+	public Lock getLock() {
+		return this.lock;
+	}
+
+	public Warnings getWarnings() {
+		return this.warnings;
+	}
+
+	public InterceptorProperties getInterceptors() {
+		return this.interceptors;
+	}
+
+	public LifecycleProperties getLifecycle() {
+		return this.lifecycle;
+	}
+
+	public V2Properties getV2() {
+		return this.v2;
+	}
+
+	/** Sets all options except for those of TLS, keepalive pings and the cluster. */
+	public void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, String defaultName) {
+		OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("name", (this.name != null) ? this.name : defaultName, KvServerOptions.Builder::name)
+			.set("version", this.version, KvServerOptions.Builder::version)
+			.set("memory", this.memory, (options, size) -> options.memoryBytes(size.toBytes()))
+			.set("in-process.name", this.inProcess.enabled ? this.inProcess.name : null,
+					KvServerOptions.Builder::inProcessName)
+			.set("watch.progress-notify-interval", this.watch.progressNotifyInterval,
+					KvServerOptions.Builder::watchProgressNotifyInterval);
+		if (!this.http.isEnabled() && !this.listen.getHttpAddresses().isEmpty()) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.http.enabled", false,
+					"'kv.server.listen.http-addresses' require HTTP.");
+		}
+		this.listen.applyTo(server, port, this.tls);
+		this.grpc.applyTo(server, port);
+		this.http.applyTo(server, port);
+		this.lifecycle.applyTo(server, this.onFailure);
+		server.auth(this.auth.options())
+			.store(this.store.options())
+			.log(new LogOptions(this.store.syncPolicy(), flushPolicy()))
+			.compaction(this.compaction.options())
+			.lease(leaseOptions())
+			.requestLog(requestLogOptions())
+			.services(OptionalServices.ALL.withHealth(this.grpc.isHealth())
+				.withElection(this.election.enabled)
+				.withLock(this.lock.enabled));
+	}
+
+	private FlushPolicy flushPolicy() {
+		return OptionsMapper.of(PREFIX, FlushPolicy.DEFAULTS)
+			.set("snapshot.count", this.snapshot.count, FlushPolicy::withEntriesMax)
+			.set("snapshot.max-wals", this.snapshot.maxWals, FlushPolicy::withFilesMax)
+			.get();
+	}
+
+	private LeaseOptions leaseOptions() {
+		return OptionsMapper.of(PREFIX, LeaseOptions.DEFAULTS)
+			.set("lease.checkpoint", this.lease.checkpoint, LeaseOptions::withCheckpoint)
+			.set("lease.checkpoint-persist", this.lease.checkpointPersist, LeaseOptions::withCheckpointPersist)
+			.get();
+	}
+
+	private RequestLogOptions requestLogOptions() {
+		return OptionsMapper.of(PREFIX, RequestLogOptions.DEFAULTS)
+			.set("warnings.apply-duration", this.warnings.applyDuration, RequestLogOptions::withSlowApply)
+			.set("warnings.request-duration", this.warnings.requestDuration, RequestLogOptions::withSlowCall)
+			.get();
+	}
+
+	/** Which server the application uses. */
+	public enum Mode {
+
+		/** A server in this application. */
+		STANDALONE,
+		/** An external server. The application only has a client. */
+		EXTERNAL,
+		/**
+		 * An existing server at the configured address, or else one in this application.
+		 */
+		AUTO
+
+	}
+
+	/**
+	 * gRPC within the JVM.
+	 */
+	public static class InProcess {
+
+		/**
+		 * Whether to serve gRPC in process. The same authentication and interceptors
+		 * apply as on the port.
+		 */
+		private boolean enabled;
+
+		/**
+		 * Name for 'InProcessChannelBuilder.forName'. Must be unique in the JVM.
+		 */
+		private String name = "kv";
+
+		public boolean isEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(boolean enabled) {
+			this.enabled = enabled;
+		}
+
+		public String getName() {
+			return this.name;
+		}
+
+		public void setName(String name) {
+			this.name = name;
+		}
+
+	}
+
+	/**
+	 * Flushes of the database, which limit the log that a start has to replay.
+	 */
+	public static class Snapshot {
+
+		/**
+		 * Number of writes after which the database is flushed to disk, which limits what
+		 * a restart has to replay (etcd: --snapshot-count). When 0, it is flushed after
+		 * 64MB of log only.
+		 */
+		private int count;
+
+		/**
+		 * Maximum number of log files, of up to 64MB each, before the database is flushed
+		 * to disk and old files are deleted (etcd: --max-wals). Unlimited when 0.
+		 */
+		private int maxWals = 5;
+
+		public int getCount() {
+			return this.count;
+		}
+
+		public void setCount(int count) {
+			this.count = count;
+		}
+
+		public int getMaxWals() {
+			return this.maxWals;
+		}
+
+		public void setMaxWals(int maxWals) {
+			this.maxWals = maxWals;
+		}
+
+	}
+
+	/**
+	 * Watches.
+	 */
+	public static class Watch {
+
+		/**
+		 * Interval at which idle watches that requested progress notifications receive
+		 * the current revision (etcd: --watch-progress-notify-interval).
+		 */
+		@DurationUnit(ChronoUnit.SECONDS)
+		private Duration progressNotifyInterval = Duration.ofMinutes(10);
+
+		public Duration getProgressNotifyInterval() {
+			return this.progressNotifyInterval;
+		}
+
+		public void setProgressNotifyInterval(Duration progressNotifyInterval) {
+			this.progressNotifyInterval = progressNotifyInterval;
+		}
+
+	}
+
+	/**
+	 * Leases.
+	 */
+	public static class Lease {
+
+		/**
+		 * Whether to store the remaining time of leases longer than five minutes every
+		 * five minutes, so that a restart does not renew them in full (etcd:
+		 * --feature-gates=LeaseCheckpoint=true, disabled by default).
+		 */
+		private boolean checkpoint = true;
+
+		/**
+		 * Whether to persist the remaining time of leases when 'kv.server.version' is
+		 * below 3.6; later versions always do (etcd:
+		 * --feature-gates=LeaseCheckpointPersist=true). Requires
+		 * 'kv.server.lease.checkpoint'.
+		 */
+		private boolean checkpointPersist;
+
+		public boolean isCheckpoint() {
+			return this.checkpoint;
+		}
+
+		public void setCheckpoint(boolean checkpoint) {
+			this.checkpoint = checkpoint;
+		}
+
+		public boolean isCheckpointPersist() {
+			return this.checkpointPersist;
+		}
+
+		public void setCheckpointPersist(boolean checkpointPersist) {
+			this.checkpointPersist = checkpointPersist;
+		}
+
+	}
+
+	/**
+	 * The election service.
+	 */
+	public static class Election {
+
+		/**
+		 * Whether to enable the gRPC service 'v3electionpb.Election'.
+		 */
+		private boolean enabled = true;
+
+		public boolean isEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(boolean enabled) {
+			this.enabled = enabled;
+		}
+
+	}
+
+	/**
+	 * The lock service.
+	 */
+	public static class Lock {
+
+		/**
+		 * Whether to enable the gRPC service 'v3lockpb.Lock'.
+		 */
+		private boolean enabled = true;
+
+		public boolean isEnabled() {
+			return this.enabled;
+		}
+
+		public void setEnabled(boolean enabled) {
+			this.enabled = enabled;
+		}
+
+	}
+
+	/**
+	 * Warnings about slow requests.
+	 */
+	public static class Warnings {
+
+		/**
+		 * Time after which applying a request is counted and logged as slow (etcd:
+		 * --warning-apply-duration).
+		 */
+		@DurationUnit(ChronoUnit.MILLIS)
+		private Duration applyDuration = Duration.ofMillis(100);
+
+		/**
+		 * Time after which a unary call is logged as slow, with its client and request
+		 * (etcd: --warning-unary-request-duration).
+		 */
+		@DurationUnit(ChronoUnit.MILLIS)
+		private Duration requestDuration = Duration.ofMillis(300);
+
+		public Duration getApplyDuration() {
+			return this.applyDuration;
+		}
+
+		public void setApplyDuration(Duration applyDuration) {
+			this.applyDuration = applyDuration;
+		}
+
+		public Duration getRequestDuration() {
+			return this.requestDuration;
+		}
+
+		public void setRequestDuration(Duration requestDuration) {
+			this.requestDuration = requestDuration;
+		}
+
+	}
+
+}

@@ -1,0 +1,186 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Encryption;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+
+/**
+ * Listen properties of the embedded server.
+ */
+public class ListenProperties {
+
+	private static final String PREFIX = "kv.server.listen";
+
+	/**
+	 * Whether to open the port. When disabled, only the application itself can use the
+	 * store.
+	 */
+	private boolean enabled = true;
+
+	/**
+	 * Addresses to listen on (etcd: --listen-client-urls). Each is host:port,
+	 * [IPv6]:port, or *:port for all interfaces, or 'unix:' or 'unixs:' and a path. The
+	 * prefixes 'http://' and 'unix:' disable TLS for an address. With port 0, a free port
+	 * is used and published as 'local.kv.server.port'.
+	 */
+	private List<String> addresses = List.of("localhost:2379");
+
+	/**
+	 * URLs to advertise to clients (etcd: --advertise-client-urls). Derived from the
+	 * listen addresses when not set, with the name of the pod if there is a
+	 * 'kv.cluster.service'.
+	 */
+	private List<String> advertise = new ArrayList<>();
+
+	/**
+	 * Additional addresses that serve HTTP only (etcd: --listen-client-http-urls). When
+	 * set, 'kv.server.listen.addresses' serve gRPC only.
+	 */
+	private List<String> httpAddresses = new ArrayList<>();
+
+	/**
+	 * Additional addresses that serve metrics and health only (etcd:
+	 * --listen-metrics-urls).
+	 */
+	private List<String> metricsAddresses = new ArrayList<>();
+
+	/**
+	 * Whether to set SO_REUSEPORT on listening sockets (etcd: --socket-reuse-port).
+	 */
+	private boolean reusePort;
+
+	/**
+	 * Whether to set SO_REUSEADDR on listening sockets (etcd: --socket-reuse-address).
+	 */
+	private boolean reuseAddress = true;
+
+	/**
+	 * Maximum number of open connections. A further connection displaces one without a
+	 * login, or is closed if there is none. Unlimited when 0. When not set, half of the
+	 * process's limit of open files, but at most 16384.
+	 */
+	private @Nullable Integer maxConnections;
+
+	public boolean isEnabled() {
+		return this.enabled;
+	}
+
+	public void setEnabled(boolean enabled) {
+		this.enabled = enabled;
+	}
+
+	public List<String> getAddresses() {
+		return this.addresses;
+	}
+
+	public void setAddresses(List<String> addresses) {
+		this.addresses = addresses;
+	}
+
+	public List<String> getAdvertise() {
+		return this.advertise;
+	}
+
+	public void setAdvertise(List<String> advertise) {
+		this.advertise = advertise;
+	}
+
+	public List<String> getHttpAddresses() {
+		return this.httpAddresses;
+	}
+
+	public void setHttpAddresses(List<String> httpAddresses) {
+		this.httpAddresses = httpAddresses;
+	}
+
+	public List<String> getMetricsAddresses() {
+		return this.metricsAddresses;
+	}
+
+	public void setMetricsAddresses(List<String> metricsAddresses) {
+		this.metricsAddresses = metricsAddresses;
+	}
+
+	public boolean isReusePort() {
+		return this.reusePort;
+	}
+
+	public void setReusePort(boolean reusePort) {
+		this.reusePort = reusePort;
+	}
+
+	public boolean isReuseAddress() {
+		return this.reuseAddress;
+	}
+
+	public void setReuseAddress(boolean reuseAddress) {
+		this.reuseAddress = reuseAddress;
+	}
+
+	public @Nullable Integer getMaxConnections() {
+		return this.maxConnections;
+	}
+
+	public void setMaxConnections(@Nullable Integer maxConnections) {
+		this.maxConnections = maxConnections;
+	}
+
+	/**
+	 * Sets the options. The server must have its in-process name already, without which
+	 * it needs an address.
+	 */
+	void applyTo(KvServerOptions.Builder server, PortOptions.Builder port, TlsProperties tls) {
+		List<PortAddress> all = new ArrayList<>(
+				ListenUrl.addresses(PREFIX + ".addresses", this.addresses, Serves.ALL, tls));
+		all.addAll(ListenUrl.addresses(PREFIX + ".http-addresses", this.httpAddresses, Serves.HTTP, tls));
+		all.addAll(ListenUrl.addresses(PREFIX + ".metrics-addresses", this.metricsAddresses, Serves.METRICS, tls));
+		PortOptions before = port.listenAddresses(all).build();
+		KvServerOptions known = OptionsMapper.of(PREFIX, server, KvServerOptions.Builder::build)
+			.set("addresses", this.addresses, (options, any) -> options.port(before))
+			.set("advertise", this.advertise, KvServerOptions.Builder::advertisedUrls)
+			.get()
+			.build();
+		port.limits(OptionsMapper.of(PREFIX, before.limits())
+			.set("max-connections", this.maxConnections, PortLimits::withMaxConnections)
+			.get());
+		port.sockets(before.sockets().withReusePort(this.reusePort).withReuseAddress(this.reuseAddress));
+		if (!this.enabled && known.inProcessName() != null) {
+			port.listenAddresses(List.of());
+		}
+	}
+
+	/**
+	 * Returns the URL of the configured address on this machine, or {@code null} if it
+	 * has no fixed port.
+	 */
+	public @Nullable String localUrl(TlsProperties tls) {
+		if (!this.enabled || this.addresses.isEmpty()) {
+			return null;
+		}
+		String text = this.addresses.get(0);
+		try {
+			PortAddress listened = PortAddress.of(List.of(ListenUrl.parse(text, tls)), Serves.ALL).get(0);
+			if (!(listened.address() instanceof InetSocketAddress address) || address.getPort() == 0) {
+				return null;
+			}
+			String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
+			return ((tls.wanted() && listened.encryption() != Encryption.NONE) ? "https://" : "http://")
+					+ (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+		}
+		catch (IllegalArgumentException ex) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.listen.addresses[0]", text,
+					ex.getMessage() + ".");
+		}
+	}
+
+}

@@ -1,0 +1,50 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry of {@code kv.server.auth.principals}: callers whom Spring Security has
+ * authenticated, and the user of the server as whom they act.
+ */
+public class PrincipalMapping {
+
+	/**
+	 * Name of the principal. Set either this or the authority.
+	 */
+	private @Nullable String name;
+
+	/**
+	 * Authority that the principal has, such as 'ROLE_ADMIN' or 'SCOPE_kv'.
+	 */
+	private @Nullable String authority;
+
+	/**
+	 * User of the server whose roles apply.
+	 */
+	private @Nullable String user;
+
+	public @Nullable String getName() {
+		return this.name;
+	}
+
+	public void setName(@Nullable String name) {
+		this.name = name;
+	}
+
+	public @Nullable String getAuthority() {
+		return this.authority;
+	}
+
+	public void setAuthority(@Nullable String authority) {
+		this.authority = authority;
+	}
+
+	public @Nullable String getUser() {
+		return this.user;
+	}
+
+	public void setUser(@Nullable String user) {
+		this.user = user;
+	}
+
+}

@@ -1,0 +1,272 @@
+package dev.kvserver.spring.boot.server.properties;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.StringUtils;
+import org.springframework.util.unit.DataSize;
+
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.spring.boot.internal.support.OptionsMapper;
+
+/**
+ * Storage properties of the embedded server.
+ */
+public class StoreProperties {
+
+	/**
+	 * Type of the store. The type 'auto' is 'rocksdb' if a data directory is set, and
+	 * 'memory' otherwise.
+	 */
+	private StoreType type = StoreType.AUTO;
+
+	/**
+	 * Data directory (etcd: --data-dir). Created if it does not exist. Only one server
+	 * can use it at a time. On Kubernetes, it defaults to a directory in /var/lib/kv if a
+	 * volume is mounted there. An empty value keeps the data in memory, also there.
+	 */
+	private @Nullable String dataDir;
+
+	/** Whether the data directory was set to an empty value. */
+	private boolean dataDirEmpty;
+
+	/**
+	 * Directory of the write-ahead log (etcd: --wal-dir). Defaults to a directory inside
+	 * the data directory.
+	 */
+	private @Nullable String walDir;
+
+	/**
+	 * Snapshot or database file of etcd to import into the data directory, which must be
+	 * empty. Remove this property after the first start.
+	 */
+	private @Nullable String restoreFrom;
+
+	/**
+	 * Number to add to the revision of restored data, so that it exceeds every revision
+	 * that clients have seen (etcdutl: --bump-revision). Requires
+	 * 'kv.server.store.restore-mark-compacted'.
+	 */
+	private long restoreBumpRevision;
+
+	/**
+	 * Whether to mark all revisions before the raised one as compacted, so that clients
+	 * restart their watches (etcdutl: --mark-compacted).
+	 */
+	private boolean restoreMarkCompacted;
+
+	/**
+	 * Writes to give up where two histories have met, by the names in the log. A name
+	 * only applies to the conflict that it comes from.
+	 */
+	private List<String> discardHistory = new ArrayList<>();
+
+	/**
+	 * Size of RocksDB's block cache, outside of the heap.
+	 */
+	private DataSize blockCacheSize = DataSize.ofMegabytes(64);
+
+	/**
+	 * Maximum size of the data (etcd: --quota-backend-bytes). When it is exceeded, writes
+	 * are refused and an alarm is raised. Unlimited when negative.
+	 */
+	private DataSize quota = DataSize.ofGigabytes(2);
+
+	/**
+	 * When to sync writes to disk (etcd: --unsafe-no-fsync). A power failure can lose the
+	 * last acknowledged writes with 'interval', and all of them with 'never'.
+	 */
+	private Fsync fsync = Fsync.ALWAYS;
+
+	/**
+	 * Maximum time between an acknowledged write and its sync to disk when
+	 * 'kv.server.store.fsync' is 'interval' (etcd: --backend-batch-interval).
+	 */
+	@DurationUnit(ChronoUnit.MILLIS)
+	private Duration batchInterval = Duration.ofMillis(100);
+
+	/**
+	 * Maximum number of acknowledged writes that are not yet synced to disk when
+	 * 'kv.server.store.fsync' is 'interval' (etcd: --backend-batch-limit).
+	 */
+	private int batchLimit = 10000;
+
+	public StoreType getType() {
+		return this.type;
+	}
+
+	public void setType(StoreType type) {
+		this.type = type;
+	}
+
+	public @Nullable String getDataDir() {
+		return this.dataDir;
+	}
+
+	public void setDataDir(@Nullable String dataDir) {
+		this.dataDir = StringUtils.hasText(dataDir) ? dataDir : null;
+		this.dataDirEmpty = dataDir != null && this.dataDir == null;
+	}
+
+	/** Whether a property says that there is no data directory. */
+	public boolean excludesDataDir() {
+		return this.type == StoreType.MEMORY || this.dataDirEmpty;
+	}
+
+	public @Nullable String getWalDir() {
+		return this.walDir;
+	}
+
+	public void setWalDir(@Nullable String walDir) {
+		this.walDir = StringUtils.hasText(walDir) ? walDir : null;
+	}
+
+	public @Nullable String getRestoreFrom() {
+		return this.restoreFrom;
+	}
+
+	public void setRestoreFrom(@Nullable String restoreFrom) {
+		this.restoreFrom = StringUtils.hasText(restoreFrom) ? restoreFrom : null;
+	}
+
+	public long getRestoreBumpRevision() {
+		return this.restoreBumpRevision;
+	}
+
+	public void setRestoreBumpRevision(long restoreBumpRevision) {
+		this.restoreBumpRevision = restoreBumpRevision;
+	}
+
+	public List<String> getDiscardHistory() {
+		return this.discardHistory;
+	}
+
+	public void setDiscardHistory(List<String> discardHistory) {
+		this.discardHistory = discardHistory;
+	}
+
+	public boolean isRestoreMarkCompacted() {
+		return this.restoreMarkCompacted;
+	}
+
+	public void setRestoreMarkCompacted(boolean restoreMarkCompacted) {
+		this.restoreMarkCompacted = restoreMarkCompacted;
+	}
+
+	public DataSize getBlockCacheSize() {
+		return this.blockCacheSize;
+	}
+
+	public void setBlockCacheSize(DataSize blockCacheSize) {
+		this.blockCacheSize = blockCacheSize;
+	}
+
+	public DataSize getQuota() {
+		return this.quota;
+	}
+
+	public void setQuota(DataSize quota) {
+		this.quota = quota;
+	}
+
+	public Fsync getFsync() {
+		return this.fsync;
+	}
+
+	public void setFsync(Fsync fsync) {
+		this.fsync = fsync;
+	}
+
+	public Duration getBatchInterval() {
+		return this.batchInterval;
+	}
+
+	public void setBatchInterval(Duration batchInterval) {
+		this.batchInterval = batchInterval;
+	}
+
+	public int getBatchLimit() {
+		return this.batchLimit;
+	}
+
+	public void setBatchLimit(int batchLimit) {
+		this.batchLimit = batchLimit;
+	}
+
+	StoreOptions options() {
+		OptionsMapper<StoreOptions> mapper = OptionsMapper.of("kv.server.store", StoreOptions.DEFAULTS)
+			.set("block-cache-size", this.blockCacheSize,
+					(options, size) -> options.withBlockCacheBytes(size.toBytes()))
+			.set("discard-history", this.discardHistory, StoreOptions::withDiscardedBranches)
+			.set("quota", this.quota, (options, size) -> options.withQuotaBytes(size.toBytes()));
+		if (this.type == StoreType.MEMORY) {
+			return mapper.get();
+		}
+		if (this.type == StoreType.ROCKSDB && this.dataDir == null) {
+			throw new InvalidConfigurationPropertyValueException("kv.server.store.data-dir", null,
+					"It is required when 'kv.server.store.type' is 'rocksdb'.");
+		}
+		return mapper.set("data-dir", this.dataDir, (options, path) -> options.withDirectories(Path.of(path), null))
+			.set("wal-dir", this.walDir,
+					(options, path) -> options.withDirectories(options.dataDirectory(), Path.of(path)))
+			.set("restore-from", this.restoreFrom,
+					(options, path) -> options.withRestore(RestoreOptions.of(Path.of(path))))
+			.set("restore-bump-revision", this.restoreBumpRevision, this::bumpRevision)
+			.get();
+	}
+
+	private StoreOptions bumpRevision(StoreOptions options, long amount) {
+		if (this.restoreMarkCompacted != amount > 0) {
+			throw new IllegalArgumentException(
+					"'kv.server.store.restore-mark-compacted' must be true if it is above 0, and false otherwise");
+		}
+		RestoreOptions restore = options.restore();
+		return (restore != null) ? options.withRestore(new RestoreOptions(restore.from(), amount)) : options;
+	}
+
+	/** Interval and limit are checked even if they are not used. */
+	SyncPolicy syncPolicy() {
+		OptionsMapper.convert("kv.server.store.batch-interval", this.batchInterval,
+				() -> new SyncPolicy.Interval(this.batchInterval, 1));
+		SyncPolicy batches = OptionsMapper.convert("kv.server.store.batch-limit", this.batchLimit,
+				() -> new SyncPolicy.Interval(this.batchInterval, this.batchLimit));
+		return switch (this.fsync) {
+			case ALWAYS -> SyncPolicy.ALWAYS;
+			case INTERVAL -> batches;
+			case NEVER -> SyncPolicy.NEVER;
+		};
+	}
+
+	/** When writes are synced to disk. */
+	public enum Fsync {
+
+		/** Before they are acknowledged. */
+		ALWAYS,
+		/** Shortly after they were acknowledged. */
+		INTERVAL,
+		/** Not by the server, only by the operating system. For data that may be lost. */
+		NEVER
+
+	}
+
+	/** Type of a store. */
+	public enum StoreType {
+
+		/** {@link #ROCKSDB} when a data directory is set, else {@link #MEMORY}. */
+		AUTO,
+		/** In memory, lost when the application stops. A data directory is ignored. */
+		MEMORY,
+		/** In RocksDB, in the data directory. */
+		ROCKSDB
+
+	}
+
+}

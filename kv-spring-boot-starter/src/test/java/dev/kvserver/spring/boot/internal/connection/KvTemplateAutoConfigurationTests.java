@@ -1,0 +1,88 @@
+package dev.kvserver.spring.boot.internal.connection;
+
+import java.time.DayOfWeek;
+import java.util.List;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvDecodeException;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvValues;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.listener.KvValueConverter;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.ParameterizedTypeReference;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+class KvTemplateAutoConfigurationTests {
+
+	private final ApplicationContextRunner runner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class, KvClientAutoConfiguration.class,
+				KvListenerAutoConfiguration.class, KvTemplateAutoConfiguration.class))
+		.withPropertyValues("kv.server.listen.enabled=false");
+
+	@Test
+	void valuesArePlainJsonOfTheApplicationsMapper() {
+		JsonMapper mapper = JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+		this.runner.withBean(JsonMapper.class, () -> mapper).run((context) -> {
+			KvTemplate kv = context.getBean(KvTemplate.class);
+			KvValues<List<Payment>> lists = kv.values("", new ParameterizedTypeReference<List<Payment>>() {
+			});
+			lists.put("a", List.of(new Card("12")));
+			kv.values("", DayOfWeek.class).put("b", DayOfWeek.MONDAY);
+			kv.values("", String.class).put("c", "on");
+			List<KvEntry> stored = context.getBean(KvClient.class).getAll("");
+			assertThat(stored).map(KvEntry::text)
+				.containsExactly("[{\"type\":\"card\",\"last_digits\":\"12\"}]", "\"MONDAY\"", "on");
+			assertThat(lists.get("a")).containsExactly(new Card("12"));
+			assertThat(context.getBean(KvValueConverter.class).convert(stored.get(1).value(), DayOfWeek.class))
+				.isEqualTo(DayOfWeek.MONDAY);
+		});
+	}
+
+	@Test
+	void invalidJsonCannotBeDecoded() {
+		this.runner.run((context) -> {
+			KvTemplate kv = context.getBean(KvTemplate.class);
+			for (String json : List.of("", "null", "{", "[1]", "1 2", "\"one\"")) {
+				kv.client().put("n/a", json);
+				assertThatExceptionOfType(KvDecodeException.class).as(json)
+					.isThrownBy(() -> kv.values("n/", Long.class).get("a"))
+					.withMessageStartingWith("The value of 'n/a' at revision");
+			}
+		});
+	}
+
+	@Test
+	void missingJacksonIsNamed() {
+		this.runner.withClassLoader(new FilteredClassLoader(JsonMapper.class)).run((context) -> {
+			KvTemplate kv = context.getBean(KvTemplate.class);
+			assertThat(kv.values("", String.class).get("a")).isNull();
+			assertThatIllegalStateException().isThrownBy(() -> kv.values("", Card.class))
+				.withMessageContaining("spring-boot-starter-jackson");
+		});
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+	@JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
+	interface Payment {
+
+	}
+
+	record Card(String lastDigits) implements Payment {
+	}
+
+}

@@ -1,0 +1,290 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+import dev.kvserver.spring.boot.autoconfigure.KvPropertiesAutoConfiguration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/**
+ * Checks the output of applications that fail to start: a suggested action, and no stack
+ * trace.
+ */
+@ExtendWith(OutputCaptureExtension.class)
+class FailureAnalysisTests {
+
+	@Test
+	void portInUseIsReportedWithThePropertyToChange(CapturedOutput output) throws IOException {
+		try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			assertThatItDoesNotStart("kv.server.listen.addresses=127.0.0.1:" + taken.getLocalPort());
+			assertThat(output).contains("APPLICATION FAILED TO START")
+				.contains("127.0.0.1:" + taken.getLocalPort())
+				.contains("Address already in use")
+				.contains("set 'kv.server.mode' to 'auto'")
+				.contains("or set 'kv.server.listen.addresses' to another port")
+				.doesNotContain("\tat ");
+		}
+	}
+
+	@Test
+	void addressOfAnotherMachineIsReported(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.listen.addresses=192.0.2.1:0");
+		assertThat(output).contains("192.0.2.1").contains("to an address of this machine").doesNotContain("\tat ");
+	}
+
+	@Test
+	void invalidValueIsReportedWithItsProperty(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.grpc.max-txn-ops=0");
+		assertThat(output).contains("Invalid value '0' for configuration property 'kv.server.grpc.max-txn-ops'")
+			.contains("above 0")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void unknownPropertyIsReportedWithTheNearestOne(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.store.data-dri=secret", "kv.client.request-time=1s");
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains("There is no property 'kv.server.store.data-dri'")
+			.contains("the nearest is 'kv.server.store.data-dir'")
+			.contains("the nearest is 'kv.client.request-timeout'")
+			.doesNotContain("secret")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void tokensWithoutAKeyAreReportedWithTheProperty(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.auth.token=jwt");
+		assertThat(output).contains("Invalid value 'jwt' for configuration property 'kv.server.auth.token'")
+			.contains("auth.token sign-method")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void valueOfAnotherTypeIsReportedWithItsProperty(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.grpc.transport=pigeon");
+		assertThat(output).contains("Property: kv.server.grpc.transport").contains("auto").doesNotContain("\tat ");
+	}
+
+	@Test
+	void unknownModeIsReportedWithItsProperty(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.server.mode=cluster");
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains("Property: kv.server.mode")
+			.contains("Value: \"cluster\"")
+			.contains("STANDALONE")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void clusterWithoutItsLibraryIsReportedWithTheDependency(CapturedOutput output, @TempDir Path directory) {
+		assertThatItDoesNotStart("kv.server.name=a", "kv.server.store.data-dir=" + directory,
+				"kv.cluster.members=a=http://localhost:2380,b=http://b:2380");
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains("Add the dependency 'dev.kvserver:kv-server-raft'")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void weakSecretIsReportedWithoutItsValue(CapturedOutput output) {
+		assertThatItDoesNotStart("kv.cluster.secret=hunter2");
+		assertThat(output).contains("APPLICATION FAILED TO START", "'kv.cluster.secret' is too weak", "openssl rand")
+			.doesNotContain("hunter2", "\tat ");
+	}
+
+	@Test
+	void nameInUseIsReportedWithThePropertyToChange(CapturedOutput output) {
+		String name = "kv.server.in-process.name=" + FailureAnalysisTests.class.getName();
+		try (ConfigurableApplicationContext first = start("kv.server.in-process.enabled=true", name)) {
+			assertThat(first.isRunning()).isTrue();
+			assertThatItDoesNotStart("kv.server.in-process.enabled=true", name);
+		}
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains("'" + FailureAnalysisTests.class.getName() + "' is in use")
+			.contains("Set 'kv.server.in-process.name' to another name")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void directoryThatIsAFileIsReported(CapturedOutput output, @TempDir Path directory) throws IOException {
+		Path file = Files.createFile(directory.resolve("file"));
+		assertThatItDoesNotStart("kv.server.store.data-dir=" + file);
+		assertThat(output).contains(file.toString()).contains("set 'kv.server.store.data-dir'").doesNotContain("\tat ");
+	}
+
+	@Test
+	void directoryInUseIsReportedAndTheOtherServerContinues(CapturedOutput output, @TempDir Path directory) {
+		try (ConfigurableApplicationContext first = start("kv.server.store.data-dir=" + directory)) {
+			assertThatItDoesNotStart("kv.server.store.data-dir=" + directory);
+			assertThat(output).contains(directory.toString()).contains("one server at a time").doesNotContain("\tat ");
+			try (GrpcClient client = new GrpcClient(portOf(first))) {
+				client.put("key", "value");
+				assertThat(client.get("key")).isEqualTo("value");
+			}
+		}
+	}
+
+	@Test
+	void fileThatCannotBeRestoredIsReported(CapturedOutput output, @TempDir Path directory) throws IOException {
+		Path file = Files.writeString(directory.resolve("notes.txt"), "no database");
+		assertThatItDoesNotStart("kv.server.store.data-dir=" + directory.resolve("data"),
+				"kv.server.store.restore-from=" + file);
+		assertThat(output).contains("cannot restore its data")
+			.contains(file.toString())
+			.contains("Set 'kv.server.store.restore-from' to a snapshot")
+			.doesNotContain("\tat ");
+		assertThat(directory.resolve("data")).doesNotExist();
+	}
+
+	@Test
+	void failedStartReleasesTheDirectory(@TempDir Path directory) throws IOException {
+		try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+			assertThatItDoesNotStart("kv.server.listen.addresses=127.0.0.1:" + taken.getLocalPort(),
+					"kv.server.store.data-dir=" + directory);
+		}
+		start("kv.server.store.data-dir=" + directory).close();
+	}
+
+	@Test
+	void directoryOfAnEtcdIsReportedWithTheWayToImportIt(CapturedOutput output, @TempDir Path directory)
+			throws IOException {
+		Files.createDirectory(directory.resolve("member"));
+		assertThatItDoesNotStart("kv.server.store.data-dir=" + directory);
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains(directory + " belongs to etcd")
+			.contains("Use 'kv.server.store.restore-from' to import the data of an etcd")
+			.doesNotContain("\tat ");
+		assertThat(directory.toFile().list()).contains("member").doesNotContain("meta");
+	}
+
+	@Test
+	void directoryOfANewerFormatIsReported(CapturedOutput output, @TempDir Path directory) throws IOException {
+		String lines = "kv-server data directory\nformat 99\n";
+		CRC32C check = new CRC32C();
+		check.update(lines.getBytes(StandardCharsets.ISO_8859_1));
+		Files.writeString(directory.resolve("meta"), lines + "crc32c %08x\n".formatted(check.getValue()));
+		assertThatItDoesNotStart("kv.server.store.data-dir=" + directory);
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains(directory + " has format 99")
+			.contains("Start the newer version that wrote it")
+			.contains("set 'kv.server.store.data-dir'")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	void logOfAnotherServerIsReported(CapturedOutput output, @TempDir Path directory) {
+		String log = "kv.server.store.wal-dir=" + directory.resolve("log");
+		try (ConfigurableApplicationContext one = start("kv.server.store.data-dir=" + directory.resolve("one"), log);
+				GrpcClient client = new GrpcClient(portOf(one))) {
+			client.put("key", "value");
+		}
+		assertThatItDoesNotStart("kv.server.store.data-dir=" + directory.resolve("other"), log);
+		assertThat(output).contains("APPLICATION FAILED TO START")
+			.contains(directory.resolve("log") + " contains a log")
+			.contains("that does not belong to the data directory")
+			.contains("'kv.server.store.wal-dir'")
+			.doesNotContain("\tat ");
+		try (ConfigurableApplicationContext one = start("kv.server.store.data-dir=" + directory.resolve("one"), log);
+				GrpcClient client = new GrpcClient(portOf(one))) {
+			assertThat(client.get("key")).isEqualTo("value");
+		}
+	}
+
+	@Test
+	@Tag("integration")
+	void nativeLibraryThatCannotBeUnpackedIsReported(@TempDir Path directory) throws Exception {
+		// A library that was loaded before cannot be unloaded, so this needs another JVM.
+		String output = failInAnotherJvm(directory, directory.resolve("absent"), "127.0.0.1:0");
+		assertThat(output).contains("Could not load the classes of the server: ")
+			.contains("APPLICATION FAILED TO START")
+			.contains("RocksDB's native library could not be loaded on " + System.getProperty("os.name"))
+			.contains("Set the environment variable 'ROCKSDB_SHAREDLIB_DIR'")
+			.doesNotContain("Fix the directory")
+			.doesNotContain("\tat ");
+	}
+
+	@Test
+	@Tag("integration")
+	void classesAreLoadedBeforeTheServerIsOpened(@TempDir Path directory) throws Exception {
+		String output = failInAnotherJvm(directory, directory, "192.0.2.1:0");
+		assertThat(output).containsSubsequence("Loaded the classes of the server", "APPLICATION FAILED TO START",
+				"192.0.2.1");
+	}
+
+	/** Returns the output of an application that cannot start. */
+	private static String failInAnotherJvm(Path directory, Path libraries, String address) throws Exception {
+		Path output = directory.resolve("output");
+		ProcessBuilder java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+				"-Djava.library.path=" + directory, "-Dspring.docker.compose.enabled=false",
+				"-Dspring.devtools.restart.enabled=false", "-XX:ActiveProcessorCount=2", "-XX:TieredStopAtLevel=1",
+				"-cp", System.getProperty("java.class.path"), Application.class.getName(),
+				"--kv.server.listen.addresses=" + address, "--kv.server.store.data-dir=" + directory.resolve("data"),
+				"--logging.level.dev.kvserver.spring.boot=debug")
+			.redirectErrorStream(true)
+			.redirectOutput(output.toFile());
+		java.environment().put("ROCKSDB_SHAREDLIB_DIR", libraries.toString());
+		Process process = java.start();
+		try {
+			assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+		}
+		finally {
+			process.destroyForcibly();
+		}
+		assertThat(process.exitValue()).isOne();
+		return Files.readString(output);
+	}
+
+	private static void assertThatItDoesNotStart(String... properties) {
+		assertThatException().isThrownBy(() -> start(properties).close());
+	}
+
+	private static int portOf(ConfigurableApplicationContext context) {
+		return context.getEnvironment().getRequiredProperty("local.kv.server.port", Integer.class);
+	}
+
+	private static ConfigurableApplicationContext start(String... properties) {
+		List<String> arguments = new ArrayList<>(List.of("--kv.server.listen.addresses=127.0.0.1:0"));
+		for (String property : properties) {
+			arguments.removeIf((argument) -> argument.startsWith("--" + property.substring(0, property.indexOf('='))));
+			arguments.add("--" + property);
+		}
+		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+			.bannerMode(Banner.Mode.OFF)
+			.logStartupInfo(false)
+			.run(arguments.toArray(String[]::new));
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ImportAutoConfiguration({ KvPropertiesAutoConfiguration.class, KvServerAutoConfiguration.class,
+			KvServerTransportAutoConfiguration.class })
+	static class Application {
+
+		public static void main(String[] arguments) {
+			new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments);
+		}
+
+	}
+
+}

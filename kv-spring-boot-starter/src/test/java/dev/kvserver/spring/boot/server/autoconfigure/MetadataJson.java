@@ -1,0 +1,51 @@
+package dev.kvserver.spring.boot.server.autoconfigure;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import com.jayway.jsonpath.JsonPath;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.spring.boot.server.properties.KvServerProperties;
+
+/**
+ * The generated metadata of the configuration properties.
+ */
+public final class MetadataJson {
+
+	private static final String PATH = "META-INF/spring-configuration-metadata.json";
+
+	private MetadataJson() {
+	}
+
+	/** The classes of the tests have metadata of their own. */
+	private static URL ofTheStarter() throws IOException {
+		String classes = KvServerProperties.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+		return Collections.list(KvServerProperties.class.getClassLoader().getResources(PATH))
+			.stream()
+			.filter((url) -> url.getPath().contains(classes))
+			.findFirst()
+			.orElseThrow();
+	}
+
+	/** Returns the metadata of all properties by name. */
+	public static SortedMap<String, Map<String, @Nullable Object>> properties() {
+		SortedMap<String, Map<String, @Nullable Object>> properties = new TreeMap<>();
+		try (InputStream stream = ofTheStarter().openStream()) {
+			List<Map<String, @Nullable Object>> list = JsonPath.parse(stream).read("$.properties");
+			list.forEach((property) -> properties.put(String.valueOf(property.get("name")), property));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+		return properties;
+	}
+
+}

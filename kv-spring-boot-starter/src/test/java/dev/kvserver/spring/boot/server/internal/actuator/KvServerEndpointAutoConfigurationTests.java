@@ -1,0 +1,262 @@
+package dev.kvserver.spring.boot.server.internal.actuator;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvOwnership;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvMemoryStatus;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvClientEndpointAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
+import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
+import dev.kvserver.spring.boot.internal.actuator.CoordinationReport;
+import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
+import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerEndpointAutoConfiguration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
+import org.springframework.boot.actuate.context.properties.ConfigurationPropertiesReportEndpoint;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.env.EnvironmentEndpoint;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.core.io.Resource;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+class KvServerEndpointAutoConfigurationTests {
+
+	private static final AutoConfigurations CONFIGURATIONS = AutoConfigurations.of(EndpointAutoConfiguration.class,
+			KvServerAutoConfiguration.class, KvServerEndpointAutoConfiguration.class,
+			KvClientEndpointAutoConfiguration.class);
+
+	private static final AutoConfigurations COORDINATION = AutoConfigurations.of(KvClientAutoConfiguration.class,
+			KvCoordinationAutoConfiguration.class, KvServiceAutoConfiguration.class);
+
+	private final WebApplicationContextRunner contextRunner = new WebApplicationContextRunner()
+		.withConfiguration(CONFIGURATIONS)
+		.withConfiguration(AutoConfigurations.of(WebEndpointAutoConfiguration.class));
+
+	@Test
+	void reportHasTheChainOfInterceptors() {
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=kv", "kv.server.interceptors.audit=true",
+					"kv.server.interceptors.read-only=true", "kv.server.interceptors.order=read-only")
+			.run((context) -> assertThat(context.getBean(KvServerEndpoint.class).kv().interceptors())
+				.containsExactly("read-only", "audit"));
+	}
+
+	@Test
+	void reportHasTheMemoryPlanAndItsUse() {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=kv", "kv.server.memory=100MB")
+			.run((context) -> {
+				context.getBean(KvServer.class)
+					.store()
+					.put("key", ByteString.copyFrom(new byte[1 << 20]), Duration.ofMinutes(1));
+				KvMemoryStatus memory = context.getBean(KvServerEndpoint.class).kv().memory();
+				assertThat(memory.total()).isEqualTo(100 << 20);
+				assertThat(memory.shares()).extracting(KvMemoryStatus.Share::name)
+					.startsWith("data", "responses")
+					.doesNotContain("replication");
+				assertThat(memory.shares().get(0).used()).isBetween(1L << 20, 3L << 20);
+				assertThat(memory.shares().get(1).limit()).isEqualTo(20 << 20);
+			});
+	}
+
+	@Test
+	void secretsAndPasswordsAreMaskedEvenIfValuesAreShown() {
+		String secret = "0123456789abcdef".repeat(2);
+		String previous = "fedcba9876543210".repeat(2);
+		String password = "of-the-root";
+		String hash = "$2a$04$" + "a".repeat(53);
+		new ApplicationContextRunner().withConfiguration(CONFIGURATIONS)
+			.withPropertyValues("kv.server.auth.enabled=true", "kv.server.auth.bcrypt-cost=4", "other=" + password,
+					"kv.server.auth.users.root.password=${other}", "kv.server.auth.users[a.b].password-hash=" + hash,
+					"kv.server.auth.users[a.b].roles=root", "kv.client.username=a.b",
+					"kv.client.password=of-the-client")
+			.withPropertyValues("key=of-backups", "kv.backup.encryption-keys=${key},none", "aws=of-the-bucket",
+					"kv.backup.s3.secret-key=${aws}", "kv.backup.s3.access-key=of-the-account")
+			.withPropertyValues("variable=" + secret, "kv.cluster.secret=${variable}",
+					"kv.cluster.previous-secret=" + previous, "command=app --secret=" + secret, "kv.cluster.token=blue")
+			.run((context) -> {
+				List<SanitizingFunction> functions = context.getBeanProvider(SanitizingFunction.class)
+					.stream()
+					.toList();
+				ConfigurationPropertiesReportEndpoint beans = new ConfigurationPropertiesReportEndpoint(functions,
+						Show.ALWAYS);
+				beans.setApplicationContext(context);
+				List<Object> shown = new ArrayList<>(List.of(context.getBean(KvServer.class).options()));
+				beans.configurationPropertiesWithPrefix("kv")
+					.getContexts()
+					.values()
+					.forEach((each) -> each.getBeans()
+						.values()
+						.forEach((bean) -> shown.addAll(List.of(bean.getProperties(), bean.getInputs()))));
+				new EnvironmentEndpoint(context.getEnvironment(), functions, Show.ALWAYS).environment(null)
+					.getPropertySources()
+					.forEach((source) -> source.getProperties()
+						.forEach((name, value) -> shown.add(name + "=" + value.getValue())));
+
+				assertThat(shown.toString())
+					.contains("token=blue", "previousSecret=******", "command=******", "roles=[root]")
+					.doesNotContain(secret, previous, password, hash, "of-the-client", "of-backups", "of-the-bucket",
+							"of-the-account");
+			});
+	}
+
+	@Test
+	void endpointsAreDisabledByDefault() {
+		this.contextRunner.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class)
+			.doesNotHaveBean(KvSnapshotWebEndpoint.class));
+	}
+
+	@Test
+	void snapshotNeedsAccessBesidesExposure() {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*")
+			.run((context) -> assertThat(context).hasSingleBean(KvServerEndpoint.class)
+				.doesNotHaveBean(KvSnapshotWebEndpoint.class));
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=*",
+					"management.endpoint.kvsnapshot.access=READ_ONLY")
+			.run((context) -> assertThat(context).hasSingleBean(KvSnapshotWebEndpoint.class));
+	}
+
+	@Test
+	void snapshotCanBeCreatedAfterAFailure(@TempDir Path directory) {
+		this.contextRunner.run((context) -> {
+			Path temporary = directory.resolve("missing");
+			KvSnapshotWebEndpoint endpoint = new KvSnapshotWebEndpoint(context.getBean(KvServer.class), temporary);
+			assertThatIOException().isThrownBy(endpoint::snapshot);
+			Files.createDirectory(temporary);
+			WebEndpointResponse<Resource> response = endpoint.snapshot();
+			assertThat(response.getStatus()).isEqualTo(WebEndpointResponse.STATUS_OK);
+			assertThat(requireNonNull(response.getBody()).contentLength()).isPositive();
+		});
+	}
+
+	@Test
+	void endpointCanBeDisabled() {
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "management.endpoint.kv.access=NONE")
+			.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
+	}
+
+	@Test
+	void endpointNeedsAServer() {
+		this.contextRunner.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
+			.run((context) -> assertThat(context).doesNotHaveBean(KvServerEndpoint.class));
+	}
+
+	@Test
+	void endpointShowsLocksRolesAndServicesOfTheInstance() {
+		this.contextRunner.withConfiguration(COORDINATION)
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.leader.identity=blue",
+					"spring.application.name=orders", "kv.registration.enabled=true",
+					"kv.registration.address=127.0.0.1:8080", "kv.registration.drain-delay=0")
+			.run((context) -> {
+				KvOwnership lock = requireNonNull(context.getBean(KvLocks.class).tryAcquire("import"));
+				context.getBean(KvLeadership.class).leadership("job");
+				AvailabilityChangeEvent.publish(context.getSourceApplicationContext(),
+						ReadinessState.ACCEPTING_TRAFFIC);
+				CoordinationReport report = requireNonNull(context.getBean(KvServerEndpoint.class).kv().coordination());
+				assertThat(report.identity()).isEqualTo("blue");
+				assertThat(report.roles()).extracting(CoordinationReport.Role::name).containsExactly("job");
+				assertThat(report.locks()).containsExactly(new CoordinationReport.Lock("import", lock.token()));
+				assertThat(report.services()).singleElement()
+					.returns("http/orders", ApplicationRegistration.Service::name)
+					.returns("127.0.0.1:8080", ApplicationRegistration.Service::address);
+			});
+		this.contextRunner.withConfiguration(COORDINATION)
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.enabled=false")
+			.run((context) -> assertThat(context.getBean(KvClientEndpoint.class).kv().coordination().locks())
+				.isEmpty());
+	}
+
+	@Test
+	void actuatorIsNotNeeded() {
+		new ApplicationContextRunner()
+			.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
+					KvServerEndpointAutoConfiguration.class, KvClientEndpointAutoConfiguration.class))
+			.withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
+			.run((context) -> assertThat(context).hasSingleBean(KvServer.class).doesNotHaveBean("kvEndpoint"));
+	}
+
+	@Test
+	void endpointShowsStateMembersLeasesAndWatchers() {
+		this.contextRunner
+			.withPropertyValues("management.endpoints.web.exposure.include=*", "kv.server.name=m1",
+					"kv.server.store.quota=-1B")
+			.run((context) -> {
+				KvServer server = context.getBean(KvServer.class);
+				server.store().put("a", ByteString.copyFromUtf8("secret"), Duration.ofSeconds(30));
+				KvReport report = context.getBean(KvServerEndpoint.class).kv();
+				assertThat(report.status().up()).isTrue();
+				assertThat(report.status().revision()).isEqualTo(2);
+				assertThat(report.status().leaderId()).isEqualTo(report.status().memberId())
+					.isEqualTo(Long.toHexString(server.status().memberId()));
+				assertThat(report.members()).singleElement().satisfies((member) -> {
+					assertThat(member.name()).isEqualTo("m1");
+					assertThat(member.leader()).isTrue();
+					assertThat(member.responding()).isTrue();
+					assertThat(member.lag()).isZero();
+				});
+				assertThat(report.alarms()).isEmpty();
+				assertThat(report.leases()).isZero();
+				assertThat(report.watches().slowest()).isEmpty();
+				assertThat(report.space().quota()).isNull();
+				assertThat(report.toString()).doesNotContain("secret");
+			});
+	}
+
+	@Test
+	void forecastNeedsReadingsAtLeastAMinuteApart() {
+		long[] now = { 0 };
+		SpaceForecast forecast = new SpaceForecast(() -> now[0]);
+		assertThat(forecast.next(space(1_000)).growthPerSecond()).isNull();
+		now[0] = Duration.ofSeconds(59).toNanos();
+		assertThat(forecast.next(space(2_000)).growthPerSecond()).isNull();
+		now[0] = Duration.ofSeconds(100).toNanos();
+		KvReport.Space grown = forecast.next(space(2_000));
+		assertThat(grown.growthPerSecond()).isEqualTo(10.0);
+		assertThat(grown.measuredOver()).isEqualTo(Duration.ofSeconds(100));
+		assertThat(grown.reachedIn()).isEqualTo(Duration.ofSeconds(800));
+		assertThat(forecast.next(space(500)).growthPerSecond()).isNegative();
+		assertThat(forecast.next(space(500)).reachedIn()).isNull();
+		assertThat(forecast.next(space(20_000)).reachedIn()).isZero();
+	}
+
+	@Test
+	void forecastIgnoresOldReadings() {
+		long[] now = { 0 };
+		SpaceForecast forecast = new SpaceForecast(() -> now[0]);
+		for (int minute = 0; minute <= 100; minute++) {
+			now[0] = Duration.ofMinutes(minute).toNanos();
+			forecast.next(space(1_000));
+		}
+		assertThat(forecast.next(space(1_000)).measuredOver()).isEqualTo(Duration.ofMinutes(59));
+	}
+
+	private static KvServerStatus.Space space(long size) {
+		return new KvServerStatus.Space(size, size, 10_000);
+	}
+
+}

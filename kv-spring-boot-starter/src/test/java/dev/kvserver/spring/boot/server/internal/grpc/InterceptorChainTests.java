@@ -1,0 +1,248 @@
+package dev.kvserver.spring.boot.server.internal.grpc;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;
+import dev.kvserver.spring.boot.server.autoconfigure.KvGrpcBridgeAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerObservationAutoConfiguration;
+import dev.kvserver.spring.boot.server.autoconfigure.KvServerTransportAutoConfiguration;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.grpc.server.autoconfigure.GrpcServerObservationAutoConfiguration;
+import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.core.annotation.Order;
+import org.springframework.grpc.server.GlobalServerInterceptor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** The properties below {@code kv.server.interceptors}. */
+@ExtendWith(OutputCaptureExtension.class)
+@Timeout(120)
+class InterceptorChainTests {
+
+	private static final String PREFIX = "kv.server.interceptors.";
+
+	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
+		.withConfiguration(AutoConfigurations.of(KvServerAutoConfiguration.class,
+				KvServerTransportAutoConfiguration.class, KvServerObservationAutoConfiguration.class,
+				ObservationAutoConfiguration.class, GrpcServerObservationAutoConfiguration.class))
+		.withPropertyValues("kv.server.listen.addresses=127.0.0.1:0");
+
+	/** Otherwise each call would leave the event loop. */
+	@Test
+	void thereIsNoneByDefaultEvenWithTheObservationOfSpringGrpc() {
+		this.contextRunner.run((context) -> {
+			assertThat(context).hasBean("grpcServerObservationInterceptor");
+			assertThat(context.getBean(InterceptorChain.class).interceptors()).isEmpty();
+			assertThat(context.getBean(InterceptorChain.class).authenticator()).isNull();
+		});
+	}
+
+	@Test
+	void defaultOrderIsLogged(CapturedOutput output) {
+		this.contextRunner.withUserConfiguration(Beans.class)
+			.withPropertyValues(PREFIX + "audit=true", PREFIX + "observation=true", PREFIX + "read-only=true",
+					PREFIX + "deny.methods=etcdserverpb.KV/Compact", PREFIX + "rate-limit.calls-per-second=10")
+			.run((context) -> assertThat(output)
+				.contains("interceptors [observation, audit, first, own, last, deny, read-only, rate-limit]"));
+	}
+
+	@Test
+	void namedOnesComeFirstAndExcludedOnesAreLeftOut() {
+		this.contextRunner.withUserConfiguration(Beans.class)
+			.withPropertyValues(PREFIX + "order=last,read-only,plain", PREFIX + "exclude=own,read-only",
+					PREFIX + "read-only=true")
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+					client.put("a", "1");
+				}
+				assertThat(context.getBean(Beans.class).called).containsExactly("last", "plain", "first");
+			});
+	}
+
+	@Test
+	void beansOfAParentContextAreIncluded() {
+		new ApplicationContextRunner().withUserConfiguration(Beans.class)
+			.run((parent) -> this.contextRunner.withParent(parent).run((context) -> {
+				InterceptorChain chain = context.getBean(InterceptorChain.class);
+				assertThat(chain.names()).containsExactly("first", "own", "last");
+				// Spring gRPC does not look for them there.
+				assertThat(chain.withoutGlobalOnes()).contains(parent.getBean("first", ServerInterceptor.class));
+			}));
+	}
+
+	@Test
+	void scopedBeanIsIncludedOnceAndThroughItsProxy() {
+		this.contextRunner.withUserConfiguration(ScopedBean.class)
+			.run((context) -> assertThat(context.getBean(InterceptorChain.class).names()).containsExactly("scoped"));
+	}
+
+	@Test
+	void deniedMethodsAreCheckedWithoutAClientPort() {
+		this.contextRunner.withConfiguration(AutoConfigurations.of(KvGrpcBridgeAutoConfiguration.class))
+			.withPropertyValues("kv.server.listen.enabled=false", "kv.server.grpc.expose-on-application-server=true",
+					PREFIX + "deny.methods=Compact")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("There is no method 'Compact'"));
+	}
+
+	@Test
+	void auditLogHasTheCallsThatLaterInterceptorsRefuse(CapturedOutput output) {
+		this.contextRunner.withPropertyValues(PREFIX + "audit=true", PREFIX + "read-only=true").run((context) -> {
+			assertPutFails(context.getBean(KvServer.class), "PERMISSION_DENIED: etcdserver: permission denied");
+			assertThat(output).contains("method=etcdserverpb.KV/Put put=\"a\" status=PERMISSION_DENIED");
+		});
+	}
+
+	@Test
+	void rateLimitHasItsBurst() {
+		this.contextRunner
+			.withPropertyValues(PREFIX + "rate-limit.calls-per-second=0.0001", PREFIX + "rate-limit.burst=2",
+					PREFIX + "rate-limit.per=address")
+			.run((context) -> {
+				try (GrpcClient client = new GrpcClient(context.getBean(KvServer.class).port())) {
+					client.put("a", "1");
+					client.put("a", "2");
+				}
+				assertPutFails(context.getBean(KvServer.class), "RESOURCE_EXHAUSTED: etcdserver: too many requests");
+			});
+	}
+
+	@Test
+	void exceptionWithoutAHandlerIsLogged(CapturedOutput output) {
+		this.contextRunner.withBean(Failing.class).run((context) -> {
+			assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
+			assertPutFails(context.getBean(KvServer.class), "UNKNOWN: unexpected error, see the log of the server");
+			assertThat(output).contains("IllegalStateException: only for the log",
+					"IllegalArgumentException: the next");
+		});
+	}
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+			order=audti | Known are: observation, audit, deny, read-only, rate-limit, guard, last, own, first, plain.
+			exclude=Last | There is no interceptor 'Last'
+			deny.methods=etcdserverpb.KV/compact | etcdserverpb.KV/*, etcdserverpb.KV/Compact,
+			deny.methods=Compact | There is no method 'Compact'
+			rate-limit.burst=5 | A rate limit needs a number above 0
+			rate-limit.calls-per-second=0 | A rate limit needs a number above 0
+			""")
+	void invalidValueFailsTheStart(String property, String message) {
+		this.contextRunner.withUserConfiguration(Beans.class)
+			.withPropertyValues(PREFIX + property)
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining(PREFIX)
+				.hasMessageContaining(message));
+	}
+
+	@Test
+	void principalsNeedSpringSecurity() {
+		this.contextRunner.withClassLoader(new FilteredClassLoader("org.springframework.security.config"))
+			.withPropertyValues("kv.server.auth.principals[0].name=a", "kv.server.auth.principals[0].user=b")
+			.run((context) -> assertThat(context).getFailure()
+				.rootCause()
+				.hasMessageContaining("spring-boot-starter-security"));
+	}
+
+	private static void assertPutFails(KvServer server, String message) {
+		try (GrpcClient client = new GrpcClient(server.port())) {
+			assertThatExceptionOfType(StatusRuntimeException.class).isThrownBy(() -> client.put("a", "1"))
+				.withMessage(message);
+		}
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@SuppressWarnings("UnnecessaryMethodReference") // hides the type KvServerInterceptor
+	static class Beans {
+
+		private final List<String> called = new CopyOnWriteArrayList<>();
+
+		@Bean
+		@Order(3)
+		@GlobalServerInterceptor
+		ServerInterceptor last() {
+			return new Named("last", this.called)::interceptCall;
+		}
+
+		@Bean
+		@Order(2)
+		KvServerInterceptor own() {
+			return new Named("own", this.called);
+		}
+
+		@Bean
+		@Order(1)
+		@GlobalServerInterceptor
+		ServerInterceptor first() {
+			return new Named("first", this.called)::interceptCall;
+		}
+
+		@Bean
+		ServerInterceptor plain() {
+			return new Named("plain", this.called)::interceptCall;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	static class ScopedBean {
+
+		@Bean
+		@Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+		@GlobalServerInterceptor
+		ServerInterceptor scoped() {
+			return new Named("scoped", new CopyOnWriteArrayList<>());
+		}
+
+	}
+
+	private record Named(String name, List<String> called) implements KvServerInterceptor {
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			this.called.add(this.name);
+			return next.startCall(call, headers);
+		}
+
+	}
+
+	static final class Failing implements KvServerInterceptor {
+
+		private final AtomicBoolean failed = new AtomicBoolean();
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			throw this.failed.getAndSet(true) ? new IllegalArgumentException("the next")
+					: new IllegalStateException("only for the log");
+		}
+
+	}
+
+}

@@ -1,0 +1,16 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;
+
+/** Failure analyzer for invalid properties whose values may be secret. */
+class InvalidPropertiesFailureAnalyzer extends AbstractFailureAnalyzer<InvalidPropertiesException> {
+
+	@Override
+	protected FailureAnalysis analyze(Throwable rootFailure, InvalidPropertiesException cause) {
+		return new FailureAnalysis(cause.problem(), cause.action(), cause);
+	}
+
+}

@@ -1,0 +1,96 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.KvTracer;
+import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
+import dev.kvserver.spring.boot.connection.KvClientCustomizer;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.connection.ClientFactory;
+import dev.kvserver.spring.boot.internal.connection.PropertiesKvConnectionDetails;
+import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.support.MessageRuntimeHints;
+import dev.kvserver.spring.boot.properties.KvClientProperties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.thread.Threading;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.core.env.Environment;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the client. It uses external
+ * servers if there are endpoints, and the embedded server without a network connection
+ * otherwise.
+ */
+@AutoConfiguration(after = SslAutoConfiguration.class)
+@EnableConfigurationProperties(KvClientProperties.class)
+@ImportRuntimeHints(MessageRuntimeHints.class)
+public final class KvClientAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(KvConnectionDetails.class)
+	PropertiesKvConnectionDetails kvConnectionDetails(KvClientProperties properties,
+			ObjectProvider<SslBundles> bundles) {
+		return new PropertiesKvConnectionDetails(properties, bundles.getIfAvailable());
+	}
+
+	/**
+	 * The store of the external servers, for an application without an embedded server.
+	 */
+	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean(KvStore.class)
+	GrpcKvStore kvRemoteStore(KvClientProperties properties, KvConnectionDetails details,
+			ObjectProvider<KvChannelCustomizer> customizers, ObjectProvider<SslBundles> bundles) {
+		return connect(new ClientFactory(properties, details, bundles.getIfAvailable()), customizers);
+	}
+
+	@Bean(destroyMethod = "close")
+	@ConditionalOnMissingBean
+	KvClient kvClient(KvClientProperties properties, KvConnectionDetails details, ObjectProvider<KvStore> stores,
+			ObjectProvider<KvClientCustomizer> customizers, ObjectProvider<KvChannelCustomizer> channelCustomizers,
+			ObjectProvider<SslBundles> bundles, ObjectProvider<KvTracer> tracer,
+			ObjectProvider<EmbeddedServer> embedded, Environment environment) {
+		ClientFactory source = new ClientFactory(properties, details, bundles.getIfAvailable());
+		KvStore store = stores.getObject();
+		KvClientBuilder builder;
+		if (store instanceof GrpcKvStore) {
+			builder = source.client(store);
+		}
+		else if (details.getEndpoints().isEmpty()) {
+			// With 'auto', another instance may need the same properties to connect to
+			// this one.
+			if (!"auto".equalsIgnoreCase(environment.getProperty("kv.server.mode"))) {
+				source.checkEmbedded();
+			}
+			builder = source.client(store);
+			embedded.ifAvailable((server) -> builder.startAfter(server.majority()));
+		}
+		else {
+			GrpcKvStore other = connect(source, channelCustomizers);
+			builder = source.client(other).onClose(other::close);
+		}
+		if (Threading.VIRTUAL.isActive(environment)) {
+			builder.executor(new VirtualThreadTaskExecutor("kv-client-listener-"));
+		}
+		tracer.ifAvailable(builder::tracer);
+		customizers.orderedStream().forEach((customizer) -> customizer.customize(builder));
+		return builder.build();
+	}
+
+	private static GrpcKvStore connect(ClientFactory source, ObjectProvider<KvChannelCustomizer> customizers) {
+		GrpcKvStoreBuilder channel = source.channel();
+		customizers.orderedStream().forEach((customizer) -> customizer.customize(channel));
+		return source.connect(channel);
+	}
+
+}

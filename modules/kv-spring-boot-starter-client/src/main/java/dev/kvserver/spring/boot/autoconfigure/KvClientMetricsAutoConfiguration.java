@@ -1,0 +1,43 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import dev.kvserver.spring.boot.internal.actuator.ClientMeters;
+import dev.kvserver.spring.boot.internal.actuator.CoordinationMeters;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the meters of locks and leaders,
+ * and {@code grpc.client.*} for calls to external servers.
+ * <p>
+ * All beans are binders, and none depends on the registry. The registry depends on the
+ * application's filters and customizers, whose classes may need locks or a client.
+ */
+@AutoConfiguration(afterName = { "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
+		"org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration" })
+@ConditionalOnClass(MeterRegistry.class)
+@ConditionalOnBean(MeterRegistry.class)
+public final class KvClientMetricsAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean
+	CoordinationMeters kvCoordinationMeters(ObjectProvider<KvLeadership> leadership) {
+		return new CoordinationMeters(leadership);
+	}
+
+	@Bean
+	@Order(Ordered.HIGHEST_PRECEDENCE)
+	@ConditionalOnMissingBean(name = "kvClientMetrics")
+	ClientMeters kvClientMetrics() {
+		return new ClientMeters();
+	}
+
+}

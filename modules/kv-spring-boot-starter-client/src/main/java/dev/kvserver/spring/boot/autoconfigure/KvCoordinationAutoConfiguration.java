@@ -1,0 +1,150 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.system.ApplicationPid;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCounters;
+import dev.kvserver.client.KvLockListener;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.KvQueues;
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
+import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;
+import dev.kvserver.spring.boot.internal.leader.KvLeaderOnlyBeanPostProcessor;
+import dev.kvserver.spring.boot.internal.leader.LeadershipLifecycle;
+import dev.kvserver.spring.boot.properties.KvLeaderProperties;
+import dev.kvserver.spring.boot.properties.KvLockProperties;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for locks, counters and queues, and
+ * for methods annotated with {@link dev.kvserver.spring.boot.leader.KvLeaderOnly}.
+ */
+@AutoConfiguration(after = KvClientAutoConfiguration.class)
+@ConditionalOnBean(KvClient.class)
+@EnableConfigurationProperties({ KvLockProperties.class, KvLeaderProperties.class })
+public final class KvCoordinationAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvLocks kvLocks(KvClient client, KvLockProperties properties, ObjectProvider<KvLockListener> listeners) {
+		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
+		return new KvLocks(client, properties.getPrefix(), properties.getTimeToLive(),
+				new LockListeners(listeners.orderedStream().toList()));
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvLockLifecycle")
+	@ConditionalOnSingleCandidate(KvLocks.class)
+	LockLifecycle kvLockLifecycle(KvLocks locks) {
+		return new LockLifecycle(locks::releaseAll);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvCounters kvCounters(KvClient client) {
+		return new KvCounters(client, "counters/");
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvQueues kvQueues(KvClient client, KvLockProperties properties) {
+		checkPositive("kv.lock.time-to-live", properties.getTimeToLive());
+		return new KvQueues(client, "queues/", properties.getTimeToLive());
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(name = "kvQueueLifecycle")
+	@ConditionalOnSingleCandidate(KvQueues.class)
+	LockLifecycle kvQueueLifecycle(KvQueues queues) {
+		return new LockLifecycle(queues::releaseAll);
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+	static KvLeaderOnlyBeanPostProcessor kvLeaderOnlyBeanPostProcessor(Environment environment) {
+		return new KvLeaderOnlyBeanPostProcessor(applicationName(environment));
+	}
+
+	@Bean
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	@ConditionalOnMissingBean
+	LeadershipLifecycle kvLeadership(ApplicationContext context, ObjectProvider<KvClient> clients,
+			KvLeaderProperties properties, KvLeaderOnlyBeanPostProcessor methods,
+			ObjectProvider<EmbeddedServer> servers, KvConnectionDetails details) {
+		checkPositive("kv.leader.time-to-live", properties.getTimeToLive());
+		String identity = properties.getIdentity();
+		LeadershipLifecycle.Settings settings = new LeadershipLifecycle.Settings(properties.getPrefix(),
+				properties.getTimeToLive(), (identity != null) ? identity : identity(context.getEnvironment()),
+				properties.getHandOverTimeout());
+		return new LeadershipLifecycle(context, clients::getObject, settings, methods, () -> {
+			if (details.getEndpoints().isEmpty()) {
+				servers.ifUnique(EmbeddedServer::warnIfNotShared);
+			}
+		});
+	}
+
+	/** Calls all listeners of the application. */
+	private record LockListeners(List<KvLockListener> all) implements KvLockListener {
+
+		@Override
+		public void onAcquired(String name, Duration waited) {
+			this.all.forEach((listener) -> listener.onAcquired(name, waited));
+		}
+
+		@Override
+		public void onLost(String name) {
+			this.all.forEach((listener) -> listener.onLost(name));
+		}
+
+	}
+
+	static void checkPositive(String property, Duration value) {
+		if (value.isNegative() || value.isZero()) {
+			throw new InvalidConfigurationPropertyValueException(property, value, "It must be above 0.");
+		}
+	}
+
+	private static String applicationName(Environment environment) {
+		String name = environment.getProperty("spring.application.name", "");
+		return name.isEmpty() ? "application" : name;
+	}
+
+	private static String identity(Environment environment) {
+		return applicationName(environment) + "@" + host() + ":" + new ApplicationPid();
+	}
+
+	private static String host() {
+		try {
+			return InetAddress.getLocalHost().getHostName();
+		}
+		catch (UnknownHostException ex) {
+			return "localhost";
+		}
+	}
+
+}

@@ -1,0 +1,64 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import java.time.Duration;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvLocks;
+import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
+import dev.kvserver.spring.boot.internal.coordination.KvLockRegistry;
+import dev.kvserver.spring.boot.internal.coordination.KvMetadataStore;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import dev.kvserver.spring.boot.properties.KvMetadataProperties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.context.IntegrationContextUtils;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+import org.springframework.integration.metadata.MetadataStore;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * {@link EnableAutoConfiguration Auto-configuration} for the locks, leaders and metadata
+ * of Spring Integration.
+ */
+@AutoConfiguration(after = KvCoordinationAutoConfiguration.class)
+@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnBean(KvLeadership.class)
+@EnableConfigurationProperties(KvMetadataProperties.class)
+public final class KvIntegrationAutoConfiguration {
+
+	@Bean
+	@ConditionalOnMissingBean(LockRegistry.class)
+	@ConditionalOnSingleCandidate(KvLocks.class)
+	KvLockRegistry kvLockRegistry(KvLocks locks) {
+		return new KvLockRegistry(locks);
+	}
+
+	@Bean(IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
+	@ConditionalOnMissingBean(value = MetadataStore.class, name = IntegrationContextUtils.METADATA_STORE_BEAN_NAME)
+	@ConditionalOnSingleCandidate(KvClient.class)
+	KvMetadataStore metadataStore(KvClient client, KvMetadataProperties properties) {
+		Duration timeToLive = properties.getTimeToLive();
+		if (timeToLive != null) {
+			KvCoordinationAutoConfiguration.checkPositive("kv.metadata.time-to-live", timeToLive);
+		}
+		return new KvMetadataStore(client, properties.getPrefix(), timeToLive);
+	}
+
+	@Bean
+	@ConditionalOnMissingBean
+	IntegrationCandidates kvIntegrationCandidates(KvLeadership leadership, ObjectProvider<Candidate> candidates,
+			ObjectProvider<SmartLifecycleRoleController> controllers, ApplicationEventPublisher events) {
+		return new IntegrationCandidates(leadership, candidates, controllers, new DefaultLeaderEventPublisher(events));
+	}
+
+}

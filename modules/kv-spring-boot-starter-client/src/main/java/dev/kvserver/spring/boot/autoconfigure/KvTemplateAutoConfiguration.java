@@ -1,0 +1,44 @@
+package dev.kvserver.spring.boot.autoconfigure;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.spring.boot.data.KvTemplate;
+import dev.kvserver.spring.boot.internal.codec.JsonCodec;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import tools.jackson.databind.json.JsonMapper;
+
+/** {@link EnableAutoConfiguration Auto-configuration} for {@link KvTemplate}. */
+@AutoConfiguration(after = KvClientAutoConfiguration.class)
+@ConditionalOnBean(KvClient.class)
+public final class KvTemplateAutoConfiguration {
+
+	/** Without Jackson, there are only text and bytes. */
+	@Bean
+	@ConditionalOnMissingBean
+	KvTemplate kvTemplateWithoutJson(KvClient client) {
+		return new KvTemplate(client, (type) -> {
+			throw new IllegalStateException("Values of " + type.getTypeName() + " are stored as JSON, which needs "
+					+ "Jackson 3. Add org.springframework.boot:spring-boot-starter-jackson, or pass a KvCodec to "
+					+ "KvClient.values");
+		});
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnClass(JsonMapper.class)
+	static class JsonTemplateConfiguration {
+
+		@Bean
+		@ConditionalOnMissingBean
+		KvTemplate kvTemplate(KvClient client, ObjectProvider<JsonMapper> mappers) {
+			return new KvTemplate(client, (type) -> new JsonCodec<>(mappers.getIfAvailable(JsonMapper::shared), type));
+		}
+
+	}
+
+}

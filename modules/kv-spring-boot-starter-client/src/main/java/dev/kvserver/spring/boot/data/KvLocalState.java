@@ -1,0 +1,16 @@
+package dev.kvserver.spring.boot.data;
+
+/**
+ * A bean with state in this process that belongs to the content of the store, such as a
+ * cache. The test fixtures call it when they have emptied the store.
+ */
+@FunctionalInterface
+public interface KvLocalState {
+
+	/**
+	 * Discards the state, without a request to the store. Any thread can call this, and
+	 * it must not block.
+	 */
+	void discardLocalState();
+
+}

@@ -1,0 +1,43 @@
+package dev.kvserver.spring.boot.internal.actuator;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientInterceptor;
+
+/** Meters for the calls to external servers that begin after a registry was bound. */
+public final class ClientMeters implements MeterBinder, KvChannelCustomizer {
+
+	private final List<ClientInterceptor> bound = new CopyOnWriteArrayList<>();
+
+	@Override
+	public void bindTo(MeterRegistry registry) {
+		this.bound.add(new MetricCollectingClientInterceptor(registry));
+	}
+
+	@Override
+	public void customize(GrpcKvStoreBuilder channel) {
+		channel.customizer((builder) -> builder.intercept(new Interceptor(this.bound)));
+	}
+
+	/** A separate class, so that other libraries do not detect an interceptor bean. */
+	private record Interceptor(List<ClientInterceptor> bound) implements ClientInterceptor {
+
+		@Override
+		public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+			return ClientInterceptors.intercept(next, this.bound).newCall(method, options);
+		}
+
+	}
+
+}

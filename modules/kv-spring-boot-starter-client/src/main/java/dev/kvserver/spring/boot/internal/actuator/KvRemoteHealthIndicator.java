@@ -1,0 +1,46 @@
+package dev.kvserver.spring.boot.internal.actuator;
+
+import java.util.concurrent.ExecutionException;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+
+/**
+ * Health of external servers: up if they respond to a linearizable read, as in
+ * {@code etcdctl endpoint health}.
+ */
+public final class KvRemoteHealthIndicator extends AbstractHealthIndicator {
+
+	private static final RangeRequest READ = RangeRequest.newBuilder()
+		.setKey(ByteString.copyFromUtf8("health"))
+		.setCountOnly(true)
+		.build();
+
+	private final KvStore store;
+
+	public KvRemoteHealthIndicator(KvStore store) {
+		super("The KV server does not respond");
+		this.store = store;
+	}
+
+	@Override
+	protected void doHealthCheck(Health.Builder builder) throws Exception {
+		try {
+			builder.up().withDetail("revision", this.store.range(READ).get().getHeader().getRevision());
+		}
+		catch (ExecutionException ex) {
+			if (!(ex.getCause() instanceof EtcdException refused) || refused.error() != EtcdError.PERMISSION_DENIED) {
+				throw ex;
+			}
+			// The servers are healthy, but the user cannot read this key.
+			builder.up();
+		}
+	}
+
+}

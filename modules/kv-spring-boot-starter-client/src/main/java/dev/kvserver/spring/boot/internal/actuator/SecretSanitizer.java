@@ -1,0 +1,67 @@
+package dev.kvserver.spring.boot.internal.actuator;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * Masks the secrets of the cluster and its backups, and the passwords of users in the
+ * endpoints {@code env} and {@code configprops}, even if they show values. Other values
+ * that contain a secret are masked too, such as the command line, or a variable that the
+ * property refers to.
+ */
+public final class SecretSanitizer implements SanitizingFunction {
+
+	/**
+	 * Everything of a user except its roles, and so also a misspelled password. Names
+	 * have only their letters here.
+	 */
+	private static final Pattern KEYS = Pattern
+		.compile("kvcluster(previous)?secret|kvclientpassword|kvserverauthusers.+(?<!roles)"
+				+ "|kvbackup(encryptionkeys|s(access|secret)key)");
+
+	private final List<String> secrets;
+
+	public SecretSanitizer(Environment environment) {
+		Binder binder = Binder.get(environment);
+		Stream<String> named = Stream
+			.of("kv.cluster.secret", "kv.cluster.previous-secret", "kv.client.password", "kv.backup.s3.secret-key")
+			.map((name) -> binder.bind(name, String.class).orElseGet(() -> ""));
+		Stream<String> ofUsers = binder.bind("kv.server.auth.users", Bindable.mapOf(String.class, String.class))
+			.orElseGet(Map::of)
+			.entrySet()
+			.stream()
+			.filter((entry) -> letters(entry.getKey()).matches(".*password(hash)?"))
+			.map(Map.Entry::getValue);
+		Stream<String> ofBackups = binder.bind("kv.backup.encryption-keys", Bindable.listOf(String.class))
+			.orElseGet(List::of)
+			.stream()
+			.filter((key) -> !key.strip().equals("none"));
+		this.secrets = Stream.concat(named, Stream.concat(ofUsers, ofBackups))
+			.map(String::strip)
+			.filter((secret) -> !secret.isEmpty())
+			.toList();
+	}
+
+	@Override
+	public SanitizableData apply(SanitizableData data) {
+		String key = letters(data.getKey());
+		Object value = data.getValue();
+		boolean secret = value != null
+				&& (KEYS.matcher(key).matches() || this.secrets.stream().anyMatch(value.toString()::contains));
+		return secret ? data.withSanitizedValue() : data;
+	}
+
+	private static String letters(String name) {
+		return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+	}
+
+}

@@ -1,0 +1,35 @@
+package dev.kvserver.spring.boot.internal.config;
+
+import java.util.Set;
+import java.util.TreeSet;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.context.ApplicationEventPublisher;
+
+import dev.kvserver.spring.boot.config.KvConfigChangedEvent;
+
+/** Updates the environment, and publishes an event. */
+public final class EnvironmentRefresher implements KvConfigRefresher {
+
+	private static final Log logger = LogFactory.getLog(EnvironmentRefresher.class);
+
+	private final ImportedConfig config;
+
+	private final ApplicationEventPublisher publisher;
+
+	public EnvironmentRefresher(ImportedConfig config, ApplicationEventPublisher publisher) {
+		this.config = config;
+		this.publisher = publisher;
+	}
+
+	@Override
+	public void refresh() {
+		Set<String> names = this.config.reload();
+		if (!names.isEmpty()) {
+			logger.info("Imported configuration has changed: " + String.join(", ", new TreeSet<>(names)));
+			this.publisher.publishEvent(new KvConfigChangedEvent(this.config, names));
+		}
+	}
+
+}

@@ -1,0 +1,58 @@
+package dev.kvserver.spring.boot.internal.config;
+
+import java.util.List;
+
+import org.apache.commons.logging.Log;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+
+import dev.kvserver.spring.boot.properties.KvConfigProperties;
+
+/**
+ * Sets the final {@link ImportPolicy} once all files are read. Spring Boot imports from
+ * the store before it reads files of profiles, which may allow or deny properties.
+ */
+final class ImportPolicyPostProcessor implements EnvironmentPostProcessor, Ordered {
+
+	private final ConfigurableBootstrapContext bootstrap;
+
+	private final Log logger;
+
+	ImportPolicyPostProcessor(ConfigurableBootstrapContext bootstrap, DeferredLogFactory logs) {
+		this.bootstrap = bootstrap;
+		this.logger = logs.getLog(ImportPolicy.class);
+	}
+
+	@Override
+	public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+		ImportedConfig config = this.bootstrap.getOrElse(ImportedConfig.class, null);
+		if (config == null) {
+			return;
+		}
+		// The store must not reach the policy through a placeholder in a file either.
+		List<PropertySource<?>> trusted = environment.getPropertySources()
+			.stream()
+			.filter((source) -> !(source instanceof KvPropertySource)
+					&& !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
+			.toList();
+		Binder binder = new Binder(ConfigurationPropertySources.from(trusted),
+				new PropertySourcesPlaceholdersResolver(trusted));
+		config.setFinalPolicy(new ImportPolicy(binder.bindOrCreate("kv.config", KvConfigProperties.class)),
+				this.logger);
+	}
+
+	@Override
+	public int getOrder() {
+		return ConfigDataEnvironmentPostProcessor.ORDER + 1;
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.kvserver.spring.boot.internal.config;
+
+import java.util.Collection;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Configuration in the store that the application does not use. It has no value, which
+ * may be a secret. Names are shortened to 200 characters, and control characters in them
+ * are replaced by question marks.
+ *
+ * @param key the key
+ * @param revision the revision of the key's last change, 0 if the key was deleted
+ * @param property the refused property, {@code null} if the whole change of the key was
+ * refused
+ * @param reason why it is refused
+ */
+public record KvConfigRefusal(String key, long revision, @Nullable String property, String reason) {
+
+	private static final int CHARACTERS_MAX = 200;
+
+	/** Shortens the names, and replaces their control characters. */
+	public KvConfigRefusal {
+		key = printable(key);
+		property = (property != null) ? printable(property) : null;
+	}
+
+	/** Returns the first keys for a message. */
+	static List<String> printable(Collection<ByteString> keys) {
+		return keys.stream().limit(KvConfigException.NAMES_MAX).map((key) -> printable(key.toStringUtf8())).toList();
+	}
+
+	static String printable(String name) {
+		return name.substring(0, Math.min(name.length(), CHARACTERS_MAX)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+	}
+
+}

@@ -1,0 +1,217 @@
+package dev.kvserver.spring.boot.internal.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.KvWatch;
+import dev.kvserver.client.KvWatchListener;
+import dev.kvserver.spring.boot.properties.KvConfigProperties;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Reloads imported configuration when it changes. Events of the watches only trigger a
+ * reload, which reads everything at the same revision. A change that the application
+ * fails to use is undone. Thread-safe.
+ */
+public final class KvConfigWatch implements SmartLifecycle {
+
+	private static final Log logger = LogFactory.getLog(KvConfigWatch.class);
+
+	private static final Duration RETRY = Duration.ofSeconds(1);
+
+	private final @Nullable ImportedConfig config;
+
+	private final KvConfigRefresher refresher;
+
+	private final boolean watching;
+
+	private final Duration settleTime;
+
+	/** Whether a reload is scheduled. */
+	private final AtomicBoolean changed = new AtomicBoolean();
+
+	private List<KvWatch> watches = List.of();
+
+	private volatile ScheduledThreadPoolExecutor thread = thread();
+
+	private volatile boolean running;
+
+	/**
+	 * Creates the lifecycle.
+	 * @param config the imported configuration, {@code null} if there is none
+	 * @param refresher reloads it
+	 * @param properties whether and how to watch
+	 */
+	public KvConfigWatch(@Nullable ImportedConfig config, KvConfigRefresher refresher, KvConfigProperties properties) {
+		this.config = config;
+		this.refresher = refresher;
+		this.watching = properties.isWatch();
+		this.settleTime = properties.getSettleTime();
+	}
+
+	private static ScheduledThreadPoolExecutor thread() {
+		return new ScheduledThreadPoolExecutor(1, (task) -> {
+			Thread thread = new Thread(task, "kv-config");
+			thread.setDaemon(true);
+			return thread;
+		});
+	}
+
+	@Override
+	public void start() {
+		this.thread = thread();
+		this.changed.set(false);
+		this.running = true;
+		if (this.config != null && this.watching) {
+			this.config.accept();
+			this.watches = this.config.watch(new Listener(this.config));
+		}
+	}
+
+	@Override
+	public void stop() {
+		this.running = false;
+		this.watches.forEach(KvWatch::close);
+		this.thread.shutdownNow();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	/**
+	 * The configuration in the store that the application does not use. Does not block.
+	 * @return the refused keys and properties, empty without an import
+	 */
+	public List<KvConfigRefusal> refusals() {
+		return (this.config != null) ? this.config.refusals() : List.of();
+	}
+
+	/**
+	 * Gives the environment the values that the store has now, even if the application
+	 * fails to use them, and waits until the application was refreshed. Does nothing
+	 * unless changes are watched. Must not be called by a listener of changes.
+	 */
+	public void reset() {
+		ImportedConfig source = this.config;
+		if (source != null && this.watching && this.running) {
+			CompletableFuture.runAsync(() -> reset(source), this.thread).join();
+		}
+	}
+
+	private void reset(ImportedConfig source) {
+		try {
+			if (source.reset()) {
+				this.refresher.refresh();
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.error("The application has failed while its imported configuration was reset", ex);
+		}
+		source.accept();
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // failures are handled
+	private void refreshIn(Duration delay, ImportedConfig source) {
+		try {
+			this.thread.schedule(() -> refresh(source), delay.toMillis(), TimeUnit.MILLISECONDS);
+		}
+		catch (RejectedExecutionException ex) {
+			logger.debug("Not reloaded, since the application is stopping", ex);
+		}
+	}
+
+	/**
+	 * The watches do not repeat events, so a reload is repeated until the server
+	 * responds.
+	 */
+	private void refresh(ImportedConfig source) {
+		this.changed.set(false);
+		int outages = source.outages();
+		try {
+			this.refresher.refresh();
+			source.accept();
+		}
+		catch (RuntimeException ex) {
+			if (this.running && source.outages() == outages) {
+				revert(source, ex);
+			}
+		}
+		if (source.outages() != outages) {
+			logger.debug("Imported configuration has changed, but the server does not respond");
+			this.changed.set(true);
+			refreshIn(RETRY, source);
+		}
+	}
+
+	/** Undoes a change and refreshes again, since some beans may already use it. */
+	private void revert(ImportedConfig source, RuntimeException failure) {
+		List<String> keys = source.beginRevert();
+		try {
+			if (!keys.isEmpty()) {
+				this.refresher.refresh();
+			}
+		}
+		catch (RuntimeException ex) {
+			logger.error("The application has also failed to use the previous imported configuration", ex);
+		}
+		finally {
+			source.endRevert();
+		}
+		if (keys.isEmpty()) {
+			logger.error("Imported configuration cannot be reloaded. The previous one remains in effect", failure);
+			return;
+		}
+		logger.error("The change of the keys " + keys
+				+ " cannot be used. Their previous values remain in effect until one of them changes again. "
+				+ "Correct them before the next start, which reads the store", failure);
+	}
+
+	private final class Listener implements KvWatchListener {
+
+		private final ImportedConfig source;
+
+		Listener(ImportedConfig source) {
+			this.source = source;
+		}
+
+		private void changed() {
+			if (KvConfigWatch.this.changed.compareAndSet(false, true)) {
+				refreshIn(KvConfigWatch.this.settleTime, this.source);
+			}
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			changed();
+		}
+
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		@Override
+		public long onCompacted(long compactRevision) {
+			changed();
+			return compactRevision;
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.error("Imported configuration is no longer updated, since the server has rejected the watch", cause);
+		}
+
+	}
+
+}

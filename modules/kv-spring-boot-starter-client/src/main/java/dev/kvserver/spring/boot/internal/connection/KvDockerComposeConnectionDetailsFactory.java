@@ -1,0 +1,61 @@
+package dev.kvserver.spring.boot.internal.connection;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.docker.compose.core.RunningService;
+import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
+import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
+import org.springframework.boot.ssl.SslBundle;
+
+import dev.kvserver.spring.boot.connection.KvConnectionDetails;
+
+/**
+ * Creates {@link KvConnectionDetails} for an etcd service of Docker Compose.
+ */
+class KvDockerComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<KvConnectionDetails> {
+
+	KvDockerComposeConnectionDetailsFactory() {
+		super(EtcdImage.NAMES.toArray(String[]::new));
+	}
+
+	@Override
+	protected KvConnectionDetails getDockerComposeConnectionDetails(DockerComposeConnectionSource source) {
+		return new Details(source.getRunningService());
+	}
+
+	private static final class Details extends DockerComposeConnectionDetails implements KvConnectionDetails {
+
+		private final RunningService service;
+
+		private final @Nullable SslBundle bundle;
+
+		Details(RunningService service) {
+			super(service);
+			this.service = service;
+			this.bundle = getSslBundle(service);
+		}
+
+		@Override
+		public List<String> getEndpoints() {
+			return List.of(EtcdImage.endpoint(this.service.host(), this.service.ports().get(EtcdImage.PORT)));
+		}
+
+		@Override
+		public @Nullable String getUsername() {
+			return EtcdImage.username(this.service.env());
+		}
+
+		@Override
+		public @Nullable String getPassword() {
+			return EtcdImage.password(this.service.env());
+		}
+
+		@Override
+		public @Nullable SslBundle getSslBundle() {
+			return this.bundle;
+		}
+
+	}
+
+}

@@ -1,0 +1,25 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.util.concurrent.locks.Lock;
+
+import dev.kvserver.client.KvLocks;
+
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Spring Integration's {@link LockRegistry}, based on {@link KvLocks}.
+ */
+public final class KvLockRegistry implements LockRegistry<Lock> {
+
+	private final KvLocks locks;
+
+	public KvLockRegistry(KvLocks locks) {
+		this.locks = locks;
+	}
+
+	@Override
+	public Lock obtain(Object lockKey) {
+		return this.locks.lock(LockNames.escape(lockKey.toString()));
+	}
+
+}

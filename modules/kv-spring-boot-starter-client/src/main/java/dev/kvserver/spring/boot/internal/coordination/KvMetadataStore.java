@@ -1,0 +1,196 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.KvStm;
+import dev.kvserver.client.KvValues;
+import dev.kvserver.client.KvWatch;
+import dev.kvserver.client.KvWatchListener;
+import dev.kvserver.client.KvWatchRequest;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.integration.metadata.ListenableMetadataStore;
+import org.springframework.integration.metadata.MetadataStoreListener;
+import org.springframework.util.Assert;
+
+/**
+ * Spring Integration's metadata, shared by all instances. Each entry is one key with
+ * text. Thread-safe. Methods block, and fail with a {@link dev.kvserver.api.KvException}.
+ */
+public final class KvMetadataStore implements ListenableMetadataStore, AutoCloseable {
+
+	private static final Log logger = LogFactory.getLog(KvMetadataStore.class);
+
+	private final KvClient client;
+
+	private final String prefix;
+
+	private final KvValues<String> values;
+
+	private final @Nullable Duration timeToLive;
+
+	private final Map<MetadataStoreListener, KvWatch> watches = new ConcurrentHashMap<>();
+
+	/**
+	 * Creates a store without sending a request.
+	 * @param client the client
+	 * @param prefix the prefix of the keys, such as {@code metadata/}
+	 * @param timeToLive how long after its last write an entry expires, above 0;
+	 * {@code null} for never
+	 */
+	public KvMetadataStore(KvClient client, String prefix, @Nullable Duration timeToLive) {
+		Assert.isTrue(timeToLive == null || timeToLive.compareTo(Duration.ZERO) > 0, "'timeToLive' must be above 0");
+		this.client = client;
+		this.prefix = prefix;
+		this.values = client.values(prefix, KvCodec.text());
+		this.timeToLive = timeToLive;
+	}
+
+	@Override
+	public @Nullable String get(String key) {
+		return this.values.get(key);
+	}
+
+	@Override
+	public void put(String key, String value) {
+		if (this.timeToLive != null) {
+			this.values.put(key, value, this.timeToLive);
+		}
+		else {
+			this.values.put(key, value);
+		}
+	}
+
+	@Override
+	public @Nullable String putIfAbsent(String key, String value) {
+		return this.client.<@Nullable String>atomically((stm) -> {
+			String present = stm.get(this.values, key);
+			if (present == null) {
+				put(stm, key, value);
+			}
+			return present;
+		});
+	}
+
+	@Override
+	public boolean replace(String key, String oldValue, String newValue) {
+		return this.client.atomically((stm) -> {
+			boolean matches = oldValue.equals(stm.get(this.values, key));
+			if (matches) {
+				put(stm, key, newValue);
+			}
+			return matches;
+		});
+	}
+
+	private void put(KvStm stm, String key, String value) {
+		if (this.timeToLive != null) {
+			stm.put(this.values, key, value, this.timeToLive);
+		}
+		else {
+			stm.put(this.values, key, value);
+		}
+	}
+
+	@Override
+	public @Nullable String remove(String key) {
+		return this.client.<@Nullable String>atomically((stm) -> {
+			String present = stm.get(this.values, key);
+			if (present != null) {
+				stm.delete(this.values, key);
+			}
+			return present;
+		});
+	}
+
+	/**
+	 * Adds a listener for the changes that any instance makes after this call. An entry
+	 * that expires is removed.
+	 * @param listener called in the order of the changes, on a thread of the client's
+	 * listeners; it may block, and its exceptions are logged
+	 */
+	@Override
+	public void addListener(MetadataStoreListener listener) {
+		// Any read returns the current revision.
+		long revision = this.client.txn().then().get(this.values, "-").commit().revision();
+		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
+		this.watches.computeIfAbsent(listener, (any) -> this.client.watch(request, new Changes(listener)));
+	}
+
+	@Override
+	public void removeListener(MetadataStoreListener listener) {
+		KvWatch watch = this.watches.remove(listener);
+		if (watch != null) {
+			watch.close();
+		}
+	}
+
+	/** Removes all listeners. */
+	@Override
+	public void close() {
+		this.watches.keySet().forEach(this::removeListener);
+	}
+
+	private final class Changes implements KvWatchListener {
+
+		private final MetadataStoreListener listener;
+
+		Changes(MetadataStoreListener listener) {
+			this.listener = listener;
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			for (KvEvent event : events) {
+				try {
+					deliver(event);
+				}
+				catch (RuntimeException ex) {
+					logger.error("A listener of the metadata store has failed with '" + event.keyText() + "'", ex);
+				}
+			}
+		}
+
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		/** The previous value is missing if it was compacted. */
+		private void deliver(KvEvent event) {
+			String key = event.keyText().substring(KvMetadataStore.this.prefix.length());
+			KvEntry previous = event.previous();
+			if (event.isDelete()) {
+				this.listener.onRemove(key, (previous != null) ? previous.text() : "");
+			}
+			else if (event.entry().version() == 1) {
+				this.listener.onAdd(key, event.entry().text());
+			}
+			else {
+				this.listener.onUpdate(key, event.entry().text());
+			}
+		}
+
+		@Override
+		public long onCompacted(long compactRevision) {
+			logger.warn("A listener of the metadata store has missed changes before revision " + compactRevision);
+			return compactRevision;
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.error("A listener of the metadata store has ended, since the server has rejected its watch", cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,336 @@
+package dev.kvserver.spring.boot.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvTracer;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * ShedLock's provider of locks, which are the same as those of {@code KvLocks}. A lock
+ * ends at a fixed time, so its lease is not renewed. To extend a lock, or to keep it for
+ * its minimum time, the key is attached to another lease. Leases last for whole seconds,
+ * so this instance revokes the latter at the exact time if it is still running. The end
+ * is also the value of the key, since leases start again when the leader of a cluster
+ * changes.
+ * <p>
+ * A lock that is not unlocked can remain for hours. So no method reacts to interrupts, a
+ * release that has failed is repeated in the background, and {@link #close()} waits for
+ * jobs that are about to end.
+ */
+public final class ShedLockProvider implements ExtensibleLockProvider, AutoCloseable {
+
+	private static final Log logger = LogFactory.getLog(ShedLockProvider.class);
+
+	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+	/** How long a job can take to end after the shutdown has interrupted it. */
+	private static final Duration LAST_MOMENT = Duration.ofSeconds(5);
+
+	/** The tolerated clock skew between instances. */
+	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
+
+	private final KvClient client;
+
+	private final String prefix;
+
+	/** The locks that have not been unlocked, by their keys. */
+	private final Map<ByteString, Held> locks = new ConcurrentHashMap<>();
+
+	private volatile boolean closed;
+
+	public ShedLockProvider(KvClient client, String prefix) {
+		this.client = client.background();
+		this.prefix = prefix;
+	}
+
+	@Override
+	public Optional<SimpleLock> lock(LockConfiguration configuration) {
+		KvTracer tracer = this.client.tracer();
+		if (tracer == null) {
+			return acquire(configuration);
+		}
+		return Optional.ofNullable(tracer.lock(configuration.getName(), false)
+			.<@Nullable SimpleLock>runAndEnd(() -> acquire(configuration).orElse(null)));
+	}
+
+	/** Does not write anything if the lock is taken. */
+	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
+		ByteString name = ByteString.copyFromUtf8(this.prefix + LockNames.escape(configuration.getName()));
+		ByteString queue = LockKeys.prefix(name);
+		if (isTaken(queue)) {
+			return Optional.empty();
+		}
+		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
+		ByteString key = LockKeys.key(queue, lease);
+		TxnRequest take = TxnRequest.newBuilder()
+			.addCompare(LockKeys.none(queue))
+			.addSuccess(LockKeys.put(key, end(configuration.getLockAtMostUntil()), lease))
+			.build();
+		Optional<SimpleLock> taken = Optional.empty();
+		try {
+			TxnResponse response = write(take);
+			if (response.getSucceeded()) {
+				taken = Optional.of(keep(new Held(configuration, key, response.getHeader().getRevision(), lease,
+						new CompletableFuture<>())));
+			}
+			return taken;
+		}
+		finally {
+			if (taken.isEmpty()) {
+				// Without a response, the key may exist.
+				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil());
+			}
+		}
+	}
+
+	/** Also forgets locks that have ended without being unlocked. */
+	private Held keep(Held lock) {
+		this.locks.values().removeIf(Held::isOver);
+		this.locks.put(lock.key, lock);
+		return lock;
+	}
+
+	private boolean isTaken(ByteString queue) {
+		List<KeyValue> oldest = await(limited(this.client.store().range(LockKeys.oldest(queue))),
+				"The lock cannot be read")
+			.getKvsList();
+		return !oldest.isEmpty() && !(hasEnded(oldest.get(0)) && delete(oldest.get(0)));
+	}
+
+	private static ByteString end(Instant until) {
+		return ByteString.copyFromUtf8(until.toString());
+	}
+
+	/** Whether the expiry time in the value has passed. Other locks store none. */
+	private static boolean hasEnded(KeyValue key) {
+		try {
+			return Instant.parse(key.getValue().toStringUtf8()).plus(CLOCK_DIFFERENCE).isBefore(ClockProvider.now());
+		}
+		catch (DateTimeParseException ex) {
+			return false;
+		}
+	}
+
+	/** Deletes a key unless the lock was extended meanwhile. */
+	private boolean delete(KeyValue key) {
+		return write(TxnRequest.newBuilder()
+			.addCompare(Compare.newBuilder()
+				.setKey(key.getKey())
+				.setTarget(Compare.CompareTarget.MOD)
+				.setModRevision(key.getModRevision()))
+			.addSuccess(LockKeys.delete(key.getKey()))
+			.build()).getSucceeded();
+	}
+
+	private <T> CompletableFuture<T> limited(CompletableFuture<T> response) {
+		return response.copy()
+			.orTimeout(TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS);
+	}
+
+	/** Ignores interrupts, and keeps the interrupt flag. */
+	private static <T> T await(CompletableFuture<T> response, String problem) {
+		try {
+			return response.join();
+		}
+		catch (CompletionException | CancellationException ex) {
+			throw new LockException(problem, cause(ex));
+		}
+	}
+
+	private static Throwable cause(Throwable failure) {
+		Throwable cause = failure.getCause();
+		return (failure instanceof CompletionException && cause != null) ? cause : failure;
+	}
+
+	private CompletableFuture<Long> grant(Instant until) {
+		Duration timeToLive = Duration.between(ClockProvider.now(), until);
+		LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
+			.setTTL(Math.max(1, timeToLive.plusSeconds(1).minusNanos(1).toSeconds()))
+			.build();
+		return limited(this.client.store().leaseGrant(request)).thenApply(LeaseGrantResponse::getID);
+	}
+
+	private TxnResponse write(TxnRequest request) {
+		return await(limited(this.client.store().txn(request)), "The lock cannot be written");
+	}
+
+	/** If this fails, the lease expires. */
+	@SuppressWarnings("FutureReturnValueIgnored")
+	private void revokeLater(long lease) {
+		revoke(lease);
+	}
+
+	private CompletableFuture<LeaseRevokeResponse> revoke(long lease) {
+		return limited(this.client.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+	}
+
+	/** Repeats a release until it succeeds, or the lock ends by itself. */
+	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until) {
+		attempt.whenComplete((response, failure) -> {
+			if (failure != null && !isLeaseGone(cause(failure))) {
+				later(RETRY_DELAY, () -> {
+					if (!this.closed && ClockProvider.now().isBefore(until)) {
+						repeatAfterFailure(next.get(), next, until);
+					}
+				});
+			}
+		});
+	}
+
+	private static boolean isLeaseGone(Throwable failure) {
+		return failure instanceof EtcdException etcd && etcd.error() == EtcdError.LEASE_NOT_FOUND;
+	}
+
+	private static void later(Duration delay, Runnable task) {
+		CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task);
+	}
+
+	/**
+	 * Waits a moment for the locks of running jobs. Those that remain are not released,
+	 * since their jobs may continue.
+	 */
+	@Override
+	public void close() {
+		this.locks.values().removeIf(Held::isOver);
+		CompletableFuture
+			.allOf(this.locks.values().stream().map((lock) -> lock.unlocked).toArray(CompletableFuture<?>[]::new))
+			.completeOnTimeout(null, LAST_MOMENT.toMillis(), TimeUnit.MILLISECONDS)
+			.join();
+		this.closed = true;
+		this.locks.values().forEach(Held::warnOfRemaining);
+	}
+
+	private final class Held extends AbstractSimpleLock {
+
+		private final ByteString key;
+
+		private final long token;
+
+		private final long lease;
+
+		/** Done after the first attempt to release this lock, or an extension of it. */
+		private final CompletableFuture<Void> unlocked;
+
+		Held(LockConfiguration configuration, ByteString key, long token, long lease,
+				CompletableFuture<Void> unlocked) {
+			super(configuration);
+			this.key = key;
+			this.token = token;
+			this.lease = lease;
+			this.unlocked = unlocked;
+		}
+
+		private boolean isOver() {
+			return !ClockProvider.now().isBefore(this.lockConfiguration.getLockAtMostUntil());
+		}
+
+		private void warnOfRemaining() {
+			logger.warn("The lock '" + this.lockConfiguration.getName() + "' remains until "
+					+ this.lockConfiguration.getLockAtMostUntil() + ", since its job has not ended");
+		}
+
+		/** By ShedLock's contract, it is no failure to unlock after the end. */
+		@Override
+		protected void doUnlock() {
+			try {
+				CompletableFuture<Boolean> released = release();
+				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil());
+				if (!await(released, "The lock cannot be released now. This is retried") && !isOver()) {
+					throw new LockException("The lock '" + this.lockConfiguration.getName()
+							+ "' was lost before it was released: its key was deleted");
+				}
+			}
+			finally {
+				ShedLockProvider.this.locks.remove(this.key);
+				this.unlocked.complete(null);
+			}
+		}
+
+		/** Ends the lock now or after its minimum time. Returns whether it existed. */
+		private CompletableFuture<Boolean> release() {
+			Instant until = this.lockConfiguration.getLockAtLeastUntil();
+			if (!ClockProvider.now().isBefore(until)) {
+				// The key may have another lease if the result of an extension was
+				// unknown.
+				return writeIfHeld(LockKeys.delete(this.key)).thenApply((held) -> {
+					revokeLater(this.lease);
+					return held;
+				});
+			}
+			return move(until).thenApply((last) -> {
+				if (last != 0) {
+					later(Duration.between(ClockProvider.now(), until), () -> revokeLater(last));
+				}
+				return last != 0;
+			});
+		}
+
+		@Override
+		protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+			long next = isOver() ? 0 : await(move(extended.getLockAtMostUntil()), "The lock cannot be extended");
+			if (next == 0) {
+				ShedLockProvider.this.locks.remove(this.key);
+				this.unlocked.complete(null);
+				return Optional.empty();
+			}
+			return Optional.of(keep(new Held(extended, this.key, this.token, next, this.unlocked)));
+		}
+
+		/**
+		 * Changes the end of the lock. Returns the new lease, or 0 if the lock has ended.
+		 * If the result is unknown, the key may have the new lease, which must not be
+		 * revoked then, since the lock is still held.
+		 */
+		private CompletableFuture<Long> move(Instant until) {
+			return grant(until)
+				.thenCompose((next) -> writeIfHeld(LockKeys.put(this.key, end(until), next)).thenApply((held) -> {
+					revokeLater(held ? this.lease : next);
+					return held ? next : 0L;
+				}));
+		}
+
+		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
+			TxnRequest request = TxnRequest.newBuilder()
+				.addCompare(LockKeys.createdAt(this.key, this.token))
+				.addSuccess(write)
+				.build();
+			return limited(ShedLockProvider.this.client.store().txn(request)).thenApply(TxnResponse::getSucceeded);
+		}
+
+	}
+
+}

@@ -1,0 +1,22 @@
+package dev.kvserver.spring.boot.internal.discovery;
+
+import dev.kvserver.client.KvRegistration;
+import dev.kvserver.client.KvServiceInstance;
+
+/**
+ * Registers the web server and the gRPC server of this application when it accepts
+ * traffic. A bean of this type replaces the default, which is
+ * {@link dev.kvserver.client.KvServices#register}.
+ */
+@FunctionalInterface
+public interface KvRegistrar {
+
+	/**
+	 * Registers a server. Must not block.
+	 * @param service the name of the service
+	 * @param instance the address and metadata of the server
+	 * @return the registration, which is closed when traffic is no longer accepted
+	 */
+	KvRegistration register(String service, KvServiceInstance instance);
+
+}

@@ -1,0 +1,77 @@
+package dev.kvserver.spring.boot.internal.embedded;
+
+import dev.kvserver.api.KvStore;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.util.CollectionUtils;
+
+/**
+ * The embedded server before the application context exists, from which configuration is
+ * imported. Thread-safe.
+ */
+public interface BootstrapServer extends AutoCloseable {
+
+	/**
+	 * The store of the server.
+	 * @return the store, usable until the server is closed
+	 */
+	KvStore store();
+
+	/**
+	 * Whether the data comes from a backup and is only in memory. The server of the
+	 * context can then have lower revisions, such as one that the developer tools have
+	 * kept.
+	 * @return {@code true} if the revisions may not apply to another server
+	 */
+	boolean restoresIntoMemory();
+
+	/**
+	 * Checks that the server can still take part in its cluster.
+	 * @throws RuntimeException if it cannot
+	 */
+	void requireMember();
+
+	/**
+	 * Returns why the server does not serve.
+	 * @return the reason, empty if there is none or the server was handed over
+	 */
+	String reason();
+
+	/**
+	 * Blocks until the cluster has a majority, at most until the start timeout has passed
+	 * since the server was opened. Reports the progress on the console, since Spring Boot
+	 * discards what is logged before it has read the configuration.
+	 * @return whether there is a majority; {@code false} for a single server
+	 */
+	boolean awaitMajority();
+
+	/** Closes the server unless the application context has taken it over. */
+	@Override
+	void close();
+
+	/** Listed in the {@code spring.factories} of {@code kv-spring-boot-starter}. */
+	interface Provider {
+
+		/** Returns the provider, or {@code null} if there is only the client starter. */
+		static @Nullable Provider find() {
+			ClassLoader loader = Provider.class.getClassLoader();
+			return CollectionUtils.firstElement(SpringFactoriesLoader.loadFactories(Provider.class, loader));
+		}
+
+		/** Whether the properties turn the embedded server off. */
+		static boolean isDisabled(Binder binder) {
+			return !binder.bind("kv.server.enabled", Boolean.class).orElse(true)
+					|| "external".equalsIgnoreCase(binder.bind("kv.server.mode", String.class).orElse(""));
+		}
+
+		/** Returns the URL of another instance's server to use instead. May block. */
+		@Nullable String sharedUrl(Binder binder);
+
+		/** Opens the server without a port, unless it cannot have any data yet. */
+		@Nullable BootstrapServer open(Binder binder, SslBundles bundles);
+
+	}
+
+}

@@ -1,0 +1,150 @@
+package dev.kvserver.spring.boot.internal.leader;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+
+import dev.kvserver.spring.boot.leader.KvLeaderOnly;
+
+/**
+ * Creates proxies for beans with methods that are annotated with {@link KvLeaderOnly}.
+ */
+public final class KvLeaderOnlyBeanPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+		implements SmartInitializingSingleton, DisposableBean {
+
+	private static final long serialVersionUID = 1L;
+
+	private final String defaultRole;
+
+	/** The roles by the annotated methods of the bean classes. */
+	private final transient Map<Method, String> roles = new ConcurrentHashMap<>();
+
+	private transient @Nullable ConfigurableBeanFactory factory;
+
+	private transient @Nullable ObjectProvider<LeadershipLifecycle> leadership;
+
+	private transient volatile @Nullable LeadershipLifecycle found;
+
+	private transient Runnable onDestroy = () -> {
+	};
+
+	/**
+	 * Creates the post-processor.
+	 * @param defaultRole the role of annotations without one, not empty
+	 */
+	public KvLeaderOnlyBeanPostProcessor(String defaultRole) {
+		this.defaultRole = defaultRole;
+		setProxyTargetClass(true);
+		// Without leadership, other advisors should do nothing, for example not start a
+		// transaction. The one for @Async is still before this one, so that the
+		// leadership is checked on the thread that runs the method.
+		setBeforeExistingAdvisors(true);
+		setOrder(HIGHEST_PRECEDENCE + 1);
+	}
+
+	@Override
+	public void setBeanFactory(BeanFactory beanFactory) {
+		super.setBeanFactory(beanFactory);
+		this.factory = (beanFactory instanceof ConfigurableBeanFactory configurable) ? configurable : null;
+		ObjectProvider<LeadershipLifecycle> known = beanFactory.getBeanProvider(LeadershipLifecycle.class);
+		this.leadership = known;
+		this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, KvLeaderOnly.class, true),
+				new LeaderOnlyInterceptor((method) -> leadership(known).role(role(method))));
+	}
+
+	/** Caches the bean, since a job can still be called while its context closes. */
+	private LeadershipLifecycle leadership(ObjectProvider<LeadershipLifecycle> provider) {
+		LeadershipLifecycle known = this.found;
+		if (known == null) {
+			known = provider.getObject();
+			this.found = known;
+		}
+		return known;
+	}
+
+	/**
+	 * Makes this instance a candidate for the roles of a child context, whose parent is
+	 * already running. Otherwise, the leadership adds them when it starts.
+	 */
+	@Override
+	public void afterSingletonsInstantiated() {
+		if (this.leadership != null && !this.roles.isEmpty()) {
+			this.leadership.ifAvailable((known) -> {
+				if (known.isRunning()) {
+					Set<String> used = roles();
+					known.use(used);
+					this.onDestroy = () -> known.leave(used);
+				}
+			});
+		}
+	}
+
+	/** Another instance must be able to run the methods of a closed child context. */
+	@Override
+	public void destroy() {
+		this.onDestroy.run();
+	}
+
+	@Override
+	public Object postProcessAfterInitialization(Object bean, String beanName) {
+		Class<?> type = AopUtils.getTargetClass(bean);
+		if (!(bean instanceof AopInfrastructureBean) && AnnotationUtils.isCandidateClass(type, KvLeaderOnly.class)) {
+			MethodIntrospector
+				.selectMethods(type,
+						(MethodIntrospector.MetadataLookup<@Nullable KvLeaderOnly>) (method) -> AnnotatedElementUtils
+							.findMergedAnnotation(method, KvLeaderOnly.class))
+				.keySet()
+				.forEach((method) -> {
+					check(method, beanName);
+					role(method);
+				});
+		}
+		return super.postProcessAfterInitialization(bean, beanName);
+	}
+
+	private static void check(Method method, String beanName) {
+		int modifiers = method.getModifiers();
+		boolean hidden = Modifier.isPrivate(modifiers) || Modifier.isStatic(modifiers) || Modifier.isFinal(modifiers);
+		boolean primitive = method.getReturnType().isPrimitive() && method.getReturnType() != void.class;
+		if (hidden || primitive) {
+			throw new IllegalStateException("@KvLeaderOnly method '" + method.toGenericString() + "' of bean '"
+					+ beanName + "' would run in every instance: it must not "
+					+ (primitive ? "return a primitive value" : "be private, static or final"));
+		}
+	}
+
+	private String role(Method method) {
+		return this.roles.computeIfAbsent(method, (any) -> {
+			KvLeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, KvLeaderOnly.class);
+			String value = (annotation != null) ? annotation.value() : "";
+			String resolved = (this.factory != null) ? this.factory.resolveEmbeddedValue(value) : value;
+			return (resolved != null && !resolved.isEmpty()) ? resolved : this.defaultRole;
+		});
+	}
+
+	/**
+	 * Returns the roles of the annotated methods that were found so far.
+	 * @return the roles, a copy
+	 */
+	Set<String> roles() {
+		return Set.copyOf(this.roles.values());
+	}
+
+}

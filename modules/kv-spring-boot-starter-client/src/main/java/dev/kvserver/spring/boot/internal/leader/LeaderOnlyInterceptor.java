@@ -1,0 +1,114 @@
+package dev.kvserver.spring.boot.internal.leader;
+
+import java.io.InterruptedIOException;
+import java.lang.reflect.Method;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+
+/** Only proceeds with calls while this instance is the leader. */
+final class LeaderOnlyInterceptor implements MethodInterceptor {
+
+	private static final boolean REACTIVE = ClassUtils.isPresent("org.reactivestreams.Publisher",
+			LeaderOnlyInterceptor.class.getClassLoader());
+
+	private static final Log logger = LogFactory.getLog(LeaderOnlyInterceptor.class);
+
+	private final Function<Method, LeaderRole> roles;
+
+	LeaderOnlyInterceptor(Function<Method, LeaderRole> roles) {
+		this.roles = roles;
+	}
+
+	@Override
+	public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+		Object target = invocation.getThis();
+		Method method = (target != null) ? AopUtils.getMostSpecificMethod(invocation.getMethod(), target.getClass())
+				: invocation.getMethod();
+		LeaderRole role = this.roles.apply(method);
+		Class<?> type = method.getReturnType();
+		if (REACTIVE && LeaderPublisher.isSupported(type)) {
+			return LeaderPublisher.wrap(role, type, invocation.proceed());
+		}
+		@Nullable Object[] result = new Object[1];
+		// A nested call propagates an interruption, so that the outer call also ends.
+		boolean nested = role.work().isRunningHere();
+		boolean done = role.run(() -> result[0] = nested ? invocation.proceed() : proceed(invocation, method, role));
+		Object value = result[0];
+		if (REACTIVE && value != null && KotlinDetector.isSuspendingFunction(method)) {
+			// Spring has turned the function into a publisher, which has not started yet.
+			return LeaderPublisher.wrap(role, value.getClass(), value);
+		}
+		return done ? value : emptyResult(type);
+	}
+
+	/** Spring would log the expected interruption of a job as an error. */
+	private static @Nullable Object proceed(MethodInvocation invocation, Method method, LeaderRole role)
+			throws Throwable {
+		try {
+			return invocation.proceed();
+		}
+		catch (Exception ex) {
+			if (!role.work().wasInterruptedHere() || !isInterruption(ex) || !isJob(method)) {
+				throw ex;
+			}
+			logger.info("Interrupted " + ClassUtils.getQualifiedMethodName(method) + ", since the leadership of '"
+					+ role.name() + "' ends");
+			Thread.currentThread().interrupt();
+			return emptyResult(method.getReturnType());
+		}
+	}
+
+	/** Whether the method usually has no caller that could handle its exception. */
+	private static boolean isJob(Method method) {
+		boolean async = AnnotatedElementUtils.hasAnnotation(method, Async.class)
+				|| AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+		return (async && method.getReturnType() == void.class)
+				|| !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class).isEmpty();
+	}
+
+	/** Blocking calls of the client report an interruption as a cancellation. */
+	private static boolean isInterruption(Throwable failure) {
+		Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+		for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+			if (cause.getSuppressed().length > 0) {
+				// Something else has failed as well, such as a rollback.
+				return false;
+			}
+			// Subclasses of InterruptedIOException are timeouts.
+			if (cause instanceof InterruptedException || cause instanceof CancellationException
+					|| cause instanceof ClosedByInterruptException
+					|| cause.getClass() == InterruptedIOException.class) {
+				return true;
+			}
+		}
+		return false;
+	}
+
+	private static @Nullable Object emptyResult(Class<?> type) {
+		if (type == Optional.class) {
+			return Optional.empty();
+		}
+		return (type == CompletableFuture.class || type == CompletionStage.class)
+				? CompletableFuture.completedFuture(null) : null;
+	}
+
+}

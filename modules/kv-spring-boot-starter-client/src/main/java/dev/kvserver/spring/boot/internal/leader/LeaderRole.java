@@ -1,0 +1,113 @@
+package dev.kvserver.spring.boot.internal.leader;
+
+import java.time.Duration;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvElection;
+import dev.kvserver.client.KvElectionListener;
+import dev.kvserver.client.KvOwnership;
+import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
+import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+
+/** The candidacy of this instance for a role, and the work that depends on it. */
+final class LeaderRole implements KvElectionListener {
+
+	private static final Log logger = LogFactory.getLog(LeaderRole.class);
+
+	/** Time to wait for interrupted work. */
+	private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+
+	private final String name;
+
+	private final LeadershipLifecycle.Settings settings;
+
+	private final ApplicationEventPublisher events;
+
+	private final LeaderTasks work = new LeaderTasks();
+
+	private volatile @Nullable KvElection election;
+
+	LeaderRole(String name, LeadershipLifecycle.Settings settings, ApplicationEventPublisher events) {
+		this.name = name;
+		this.settings = settings;
+		this.events = events;
+	}
+
+	/** Becomes a candidate, unless it is one. */
+	void join(KvClient client) {
+		if (this.election != null) {
+			return;
+		}
+		// Slashes are escaped: otherwise, candidates for the role 'a' would also wait for
+		// the leader of 'a/b'.
+		String key = this.settings.prefix() + this.name.replace("%", "%25").replace("/", "%2F");
+		this.election = KvElection.join(client, key, this.settings.identity(), this.settings.timeToLive(),
+				this.settings.handOverTimeout().plus(LAST_MOMENT.multipliedBy(2)), this);
+	}
+
+	/**
+	 * Starts to hand over the leadership. Does not wait for work on the calling thread,
+	 * which may be closing the application.
+	 * @return the candidacy, which can be closed to wait for its end, or {@code null} if
+	 * there is none
+	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // see above
+	@Nullable KvElection leave() {
+		KvElection joined = this.election;
+		this.election = null;
+		if (joined != null) {
+			this.work.excludeCurrentThread();
+			joined.closeAsync();
+		}
+		return joined;
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	LeaderTasks work() {
+		return this.work;
+	}
+
+	@Nullable KvElection election() {
+		return this.election;
+	}
+
+	@Nullable KvOwnership leadership() {
+		KvElection joined = this.election;
+		return (joined != null) ? joined.leadership() : null;
+	}
+
+	/** Runs a task if this instance is the leader, and returns whether it was run. */
+	<E extends Throwable> boolean run(LeaderTasks.Work<E> task) throws E {
+		return this.work.run(this::leadership, task);
+	}
+
+	@Override
+	public void onGranted(KvOwnership leadership) {
+		logger.info("This instance is the leader of '" + this.name + "'");
+		leadership.onLost(this.work::interrupt);
+		this.events.publishEvent(new KvLeadershipGrantedEvent(this.name, leadership));
+	}
+
+	/**
+	 * Only waits for active work if the leadership is handed over. If it was lost, the
+	 * work was interrupted.
+	 */
+	@Override
+	public void onRevoked(KvOwnership leadership) {
+		if (leadership.isHeld()) {
+			this.work.awaitEnd(this.settings.handOverTimeout());
+			this.work.interrupt();
+			this.work.awaitEnd(LAST_MOMENT);
+		}
+		logger.info("This instance is no longer the leader of '" + this.name + "'");
+		this.events.publishEvent(new KvLeadershipRevokedEvent(this.name, leadership));
+	}
+
+}

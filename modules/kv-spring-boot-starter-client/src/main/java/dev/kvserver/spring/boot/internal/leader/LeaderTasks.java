@@ -1,0 +1,133 @@
+package dev.kvserver.spring.boot.internal.leader;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import dev.kvserver.client.KvOwnership;
+import org.jspecify.annotations.Nullable;
+
+/** The threads and subscriptions that run work of the leader. Thread-safe. */
+final class LeaderTasks {
+
+	/** The working threads, and the leadership each began under. Guarded by this. */
+	private final Map<Thread, KvOwnership> threads = new HashMap<>();
+
+	/** The working threads that this object has interrupted. Guarded by this. */
+	private final Set<Thread> interrupted = new HashSet<>();
+
+	/** The actions that cancel the active subscriptions; guarded by this. */
+	private final Set<Runnable> subscriptions = new HashSet<>();
+
+	/**
+	 * Adds a subscription if this instance is the leader.
+	 * @param leadership as for {@link #run}
+	 * @param cancel ends the subscription, called by {@link #interrupt}
+	 * @return whether it was added; {@link #remove} must be called at its end then
+	 */
+	synchronized boolean add(Supplier<@Nullable KvOwnership> leadership, Runnable cancel) {
+		return leadership.get() != null && this.subscriptions.add(cancel);
+	}
+
+	synchronized void remove(Runnable cancel) {
+		this.subscriptions.remove(cancel);
+		notifyAll();
+	}
+
+	/**
+	 * Runs work on the calling thread if this instance is the leader. While it hands over
+	 * the leadership, work can only start as a part of other work.
+	 * @param leadership provides the leadership, {@code null} if there is none; called
+	 * with the lock of this, so that work is either started before {@link #interrupt} or
+	 * not at all
+	 * @param work the work
+	 * @return whether the work was run
+	 */
+	<E extends Throwable> boolean run(Supplier<@Nullable KvOwnership> leadership, Work<E> work) throws E {
+		boolean outermost;
+		synchronized (this) {
+			KvOwnership outer = this.threads.get(Thread.currentThread());
+			KvOwnership current = (outer != null && outer.isHeld()) ? outer : leadership.get();
+			if (current == null) {
+				return false;
+			}
+			outermost = this.threads.putIfAbsent(Thread.currentThread(), current) == null;
+		}
+		try {
+			work.run();
+			return true;
+		}
+		finally {
+			if (outermost) {
+				excludeCurrentThread();
+			}
+		}
+	}
+
+	/** Removes the calling thread, which is no longer waited for or interrupted. */
+	synchronized void excludeCurrentThread() {
+		this.threads.remove(Thread.currentThread());
+		this.interrupted.remove(Thread.currentThread());
+		notifyAll();
+	}
+
+	/** Whether the calling thread runs work. */
+	synchronized boolean isRunningHere() {
+		return this.threads.containsKey(Thread.currentThread());
+	}
+
+	/** Whether {@link #interrupt} has interrupted the work of the calling thread. */
+	synchronized boolean wasInterruptedHere() {
+		return this.interrupted.contains(Thread.currentThread());
+	}
+
+	/** Interrupts all threads, and cancels all subscriptions. */
+	void interrupt() {
+		List<Runnable> cancellations;
+		synchronized (this) {
+			this.interrupted.addAll(this.threads.keySet());
+			this.threads.keySet().forEach(Thread::interrupt);
+			cancellations = List.copyOf(this.subscriptions);
+		}
+		cancellations.forEach(Runnable::run);
+	}
+
+	private synchronized boolean isActive() {
+		return !this.threads.isEmpty() || !this.subscriptions.isEmpty();
+	}
+
+	/**
+	 * Waits for the end of all active work.
+	 * @param limit the maximum time to wait
+	 */
+	synchronized void awaitEnd(Duration limit) {
+		long nanos = TimeUnit.NANOSECONDS.convert(limit);
+		long end = System.nanoTime() + nanos;
+		try {
+			for (long left = nanos; isActive() && left > 0; left = end - System.nanoTime()) {
+				TimeUnit.NANOSECONDS.timedWait(this, left);
+			}
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+	}
+
+	/**
+	 * Work that can throw an exception.
+	 *
+	 * @param <E> the type of the exception
+	 */
+	@FunctionalInterface
+	interface Work<E extends Throwable> {
+
+		void run() throws E;
+
+	}
+
+}

@@ -1,0 +1,231 @@
+package dev.kvserver.spring.boot.internal.leader;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvElection;
+import dev.kvserver.client.KvOwnership;
+import dev.kvserver.spring.boot.leader.KvLeadership;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+
+/** Takes part in the elections while the application context runs. Thread-safe. */
+public final class LeadershipLifecycle
+		implements KvLeadership, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+
+	private static final int PHASE = DEFAULT_PHASE - 100;
+
+	private final ApplicationContext context;
+
+	private final Supplier<KvClient> client;
+
+	private final Settings settings;
+
+	private final KvLeaderOnlyBeanPostProcessor methods;
+
+	private final Runnable onFirstRole;
+
+	/** Guarded by this. */
+	private final Map<String, LeaderRole> roles = new TreeMap<>();
+
+	/** The number of child contexts by their roles. Guarded by this. */
+	private final Map<String, Integer> users = new HashMap<>();
+
+	private volatile boolean running;
+
+	/**
+	 * Settings of all elections.
+	 *
+	 * @param prefix prefix of the keys of all roles
+	 * @param timeToLive time after which the leadership of a failed instance ends
+	 * @param identity name of this instance that other instances see
+	 * @param handOverTimeout maximum time to wait for work before the leadership is
+	 * handed over
+	 */
+	public record Settings(String prefix, Duration timeToLive, String identity, Duration handOverTimeout) {
+
+	}
+
+	/**
+	 * Creates the lifecycle.
+	 * @param context the context that publishes the events
+	 * @param client provides the client, only called if there is a role
+	 * @param settings the settings of all elections
+	 * @param methods provides the roles of annotated methods
+	 * @param onFirstRole called once, when the first role is added
+	 */
+	public LeadershipLifecycle(ApplicationContext context, Supplier<KvClient> client, Settings settings,
+			KvLeaderOnlyBeanPostProcessor methods, Runnable onFirstRole) {
+		this.context = context;
+		this.client = client;
+		this.settings = settings;
+		this.methods = methods;
+		this.onFirstRole = onFirstRole;
+	}
+
+	@Override
+	public @Nullable KvOwnership leadership(String role) {
+		return role(role).leadership();
+	}
+
+	@Override
+	public String identity() {
+		return this.settings.identity();
+	}
+
+	@Override
+	public @Nullable String leader(String role) {
+		KvElection election = election(role);
+		return (election != null) ? election.leader() : null;
+	}
+
+	@Override
+	public List<String> candidates(String role) {
+		KvElection election = election(role);
+		return (election != null) ? election.candidates() : List.of();
+	}
+
+	@Override
+	public CompletableFuture<Void> stepDown(String role) {
+		KvElection election = election(role);
+		return (election != null) ? election.stepDown() : CompletableFuture.completedFuture(null);
+	}
+
+	@Override
+	public void stepDownAfterFailure(String role, KvOwnership failed) {
+		KvElection election = election(role);
+		if (election != null) {
+			election.stepDownAfterFailure(failed);
+		}
+	}
+
+	/** Returns the election of a role, without becoming a candidate. */
+	private synchronized @Nullable KvElection election(String role) {
+		LeaderRole known = this.roles.get(role);
+		return (known != null) ? known.election() : null;
+	}
+
+	@Override
+	public synchronized Set<String> roles() {
+		return Set.copyOf(this.roles.keySet());
+	}
+
+	LeaderRole role(String name) {
+		if (name.isEmpty()) {
+			throw new IllegalArgumentException("role: '' (expected: not empty)");
+		}
+		LeaderRole role;
+		boolean first;
+		synchronized (this) {
+			LeaderRole known = this.roles.get(name);
+			if (known != null) {
+				return known;
+			}
+			first = this.roles.isEmpty();
+			role = new LeaderRole(name, this.settings, this.context);
+			this.roles.put(name, role);
+		}
+		if (first) {
+			this.onFirstRole.run();
+		}
+		if (this.running) {
+			join(List.of(role));
+		}
+		return role;
+	}
+
+	/** The client is requested without the lock, since this can create beans. */
+	private void join(List<LeaderRole> candidacies) {
+		KvClient current = this.client.get();
+		synchronized (this) {
+			if (this.running) {
+				candidacies.forEach((role) -> role.join(current));
+			}
+		}
+	}
+
+	@Override
+	public void start() {
+		this.methods.roles().forEach(this::role);
+		List<LeaderRole> all;
+		synchronized (this) {
+			this.running = true;
+			all = List.copyOf(this.roles.values());
+		}
+		if (!all.isEmpty()) {
+			join(all);
+		}
+	}
+
+	/** Blocks until other instances can lead, at most for the hand-over timeout. */
+	@Override
+	public void stop() {
+		List<KvElection> left;
+		synchronized (this) {
+			this.running = false;
+			left = this.roles.values().stream().flatMap((role) -> Stream.ofNullable(role.leave())).toList();
+		}
+		left.forEach(KvElection::close);
+	}
+
+	/**
+	 * Makes this instance a candidate for the roles of a child context, until
+	 * {@link #leave} is called for them.
+	 */
+	void use(Set<String> names) {
+		synchronized (this) {
+			// This context's own roles are not counted, so they are never left.
+			names.stream()
+				.filter((name) -> this.users.containsKey(name) || !this.roles.containsKey(name))
+				.forEach((name) -> this.users.merge(name, 1, Integer::sum));
+		}
+		names.forEach(this::role);
+	}
+
+	/**
+	 * Ends the candidacy for roles that no child context uses any more. Blocks as
+	 * {@link #stop}.
+	 */
+	void leave(Set<String> names) {
+		List<KvElection> left;
+		synchronized (this) {
+			left = names.stream()
+				.filter((name) -> this.users.merge(name, -1, Integer::sum) == 0)
+				.flatMap((name) -> Stream.ofNullable(this.roles.remove(name)))
+				.flatMap((role) -> Stream.ofNullable(role.leave()))
+				.toList();
+			this.users.values().removeIf((count) -> count <= 0);
+		}
+		left.forEach(KvElection::close);
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public int getPhase() {
+		return PHASE;
+	}
+
+	/** Published before any lifecycle stops. */
+	@Override
+	public void onApplicationEvent(ContextClosedEvent event) {
+		if (event.getApplicationContext() == this.context) {
+			stop();
+		}
+	}
+
+}

@@ -1,0 +1,5 @@
+/** Internal: runs elections and the methods of the leader. */
+@NullMarked
+package dev.kvserver.spring.boot.internal.leader;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.lang.reflect.Type;
+import java.time.temporal.TemporalAmount;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.spring.boot.listener.KvValueConverter;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.util.unit.DataSize;
+
+import static java.util.Objects.requireNonNull;
+
+/** Converts values with the conversion service and the JSON mapper of the application. */
+public final class ApplicationValueConverter implements KvValueConverter {
+
+	private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
+
+	private final ConversionService conversions;
+
+	private final @Nullable JsonValues json;
+
+	public ApplicationValueConverter(ConversionService conversions, @Nullable JsonValues json) {
+		this.conversions = conversions;
+		this.json = json;
+	}
+
+	@Override
+	public boolean supports(Type type) {
+		return isBytes(type) || isConverted(type) || this.json != null;
+	}
+
+	private static boolean isBytes(Type type) {
+		return type == ByteString.class || type == byte[].class;
+	}
+
+	/**
+	 * Only includes simple types, since the conversion service would call the constructor
+	 * of any class that accepts a string.
+	 */
+	private boolean isConverted(Type type) {
+		Class<?> plain = ResolvableType.forType(type).resolve();
+		boolean simple = plain != null && (BeanUtils.isSimpleValueType(plain)
+				|| TemporalAmount.class.isAssignableFrom(plain) || plain == DataSize.class);
+		return simple && this.conversions.canConvert(TEXT, TypeDescriptor.valueOf(plain));
+	}
+
+	@Override
+	public Object convert(ByteString value, Type type) {
+		if (isBytes(type)) {
+			return (type == ByteString.class) ? value : value.toByteArray();
+		}
+		// KvTemplate writes enums, times and other simple types as JSON strings.
+		boolean quoted = this.json != null && type != String.class && value.size() > 1 && value.byteAt(0) == '"';
+		if (isConverted(type) && !quoted) {
+			Class<?> plain = requireNonNull(ResolvableType.forType(type).resolve());
+			return requireNonNull(this.conversions.convert(value.toStringUtf8(), plain), "The value is empty");
+		}
+		return requireNonNull(this.json).read(value.toByteArray(), type);
+	}
+
+	/** Reads JSON. */
+	@FunctionalInterface
+	public interface JsonValues {
+
+		Object read(byte[] value, Type type);
+
+	}
+
+}

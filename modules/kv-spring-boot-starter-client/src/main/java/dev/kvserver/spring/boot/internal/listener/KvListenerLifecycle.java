@@ -1,0 +1,123 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvWatch;
+import dev.kvserver.spring.boot.listener.KvValueConverter;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.StringUtils;
+
+/**
+ * Starts the listeners after most other beans, and stops them before, in the same phase
+ * as Spring's message listener containers.
+ */
+public final class KvListenerLifecycle implements SmartLifecycle {
+
+	static final int PHASE = DEFAULT_PHASE - 100;
+
+	private final KvListenerBeanPostProcessor listeners;
+
+	private final ObjectProvider<KvClient> clients;
+
+	private final ObjectProvider<KvValueConverter> converters;
+
+	/** Guarded by this. */
+	private final List<KvWatch> watches = new ArrayList<>();
+
+	/**
+	 * Done while the listeners are not running. Each start has its own future, so that a
+	 * listener that is still active after a stop does not continue after the next start.
+	 * Written with the lock of this.
+	 */
+	private volatile CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+
+	/**
+	 * Creates the lifecycle.
+	 * @param listeners provides the listeners
+	 * @param clients provides the client, only used if there is a listener
+	 * @param converters provides the converter for values, only used if there is a
+	 * listener
+	 */
+	public KvListenerLifecycle(KvListenerBeanPostProcessor listeners, ObjectProvider<KvClient> clients,
+			ObjectProvider<KvValueConverter> converters) {
+		this.listeners = listeners;
+		this.clients = clients;
+		this.converters = converters;
+	}
+
+	@Override
+	public void start() {
+		synchronized (this) {
+			if (isRunning()) {
+				return;
+			}
+			this.stopped = new CompletableFuture<>();
+		}
+		this.listeners.attach(this::watch);
+	}
+
+	private void watch(KvListenerMethod listener) {
+		// Called without the lock, since this can create beans.
+		KvClient client = client(listener);
+		KvValueConverter converter = this.converters.getObject();
+		synchronized (this) {
+			if (isRunning()) {
+				// Each call of the method has a span, so the listener of the watch needs
+				// none.
+				this.watches.add(client.background()
+					.watch(listener.request(), listener.listener(this.stopped, converter, client.tracer())));
+			}
+		}
+	}
+
+	private KvClient client(KvListenerMethod listener) {
+		try {
+			return this.clients.getObject();
+		}
+		catch (NoUniqueBeanDefinitionException ex) {
+			throw new IllegalStateException(listener.name() + " needs one KvClient, but there are several: "
+					+ StringUtils.collectionToDelimitedString(ex.getBeanNamesFound(), ", ")
+					+ ". Mark one of them as @Primary", ex);
+		}
+	}
+
+	@Override
+	public void stop() {
+		this.listeners.detach();
+		synchronized (this) {
+			this.stopped.complete(null);
+			this.watches.forEach(KvWatch::close);
+			this.watches.clear();
+		}
+	}
+
+	@Override
+	public boolean isRunning() {
+		return !this.stopped.isDone();
+	}
+
+	@Override
+	public int getPhase() {
+		return PHASE;
+	}
+
+	/** Not paused between tests, since events during a pause would be lost. */
+	@Override
+	public boolean isPauseable() {
+		return false;
+	}
+
+	/**
+	 * The watches of the listeners, in the order in which the listeners were found.
+	 * @return the watches, none while the lifecycle is stopped
+	 */
+	public synchronized List<KvWatch> watches() {
+		return List.copyOf(this.watches);
+	}
+
+}

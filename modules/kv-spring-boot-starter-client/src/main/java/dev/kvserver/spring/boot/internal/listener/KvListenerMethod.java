@@ -1,0 +1,220 @@
+package dev.kvserver.spring.boot.internal.listener;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.KvTracer;
+import dev.kvserver.client.KvWatchListener;
+import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.spring.boot.listener.KvListener;
+import dev.kvserver.spring.boot.listener.KvValueConverter;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A bean method that is annotated with {@link KvListener}.
+ */
+final class KvListenerMethod {
+
+	private static final Log logger = LogFactory.getLog(KvListenerMethod.class);
+
+	private final Object bean;
+
+	private final Method method;
+
+	private final KvListenerParameters parameters;
+
+	private final KvWatchRequest request;
+
+	private final String name;
+
+	private final String spanName;
+
+	/**
+	 * Validates the method.
+	 * @param bean the bean
+	 * @param beanName its name
+	 * @param method the method, which can be called on the bean
+	 * @param request what to watch
+	 * @throws IllegalStateException if the parameters of the method are not supported, or
+	 * not for deletions
+	 */
+	KvListenerMethod(Object bean, String beanName, Method method, KvWatchRequest request) {
+		this.bean = bean;
+		this.method = method;
+		this.request = request;
+		this.name = "@KvListener method '" + method.toGenericString() + "' of bean '" + beanName + "'";
+		this.spanName = beanName + "." + method.getName();
+		KvListenerParameters found = KvListenerParameters.of(method, bean.getClass());
+		if (found == null) {
+			throw new IllegalStateException(
+					this.name + " cannot be called: it must not be static, and take one KvEvent, "
+							+ "one List<KvEvent>, or a value, optionally followed by a KvEvent");
+		}
+		if (request.withDeletes() && found.value() instanceof Class<?> type && type.isPrimitive()) {
+			throw new IllegalStateException(this.name + " cannot be called for deletions, which have no value: use "
+					+ ClassUtils.resolvePrimitiveIfNecessary(type).getSimpleName() + " instead of " + type
+					+ ", or only the type PUT");
+		}
+		if (ListenerResult.lacksAdapter(method.getReturnType())) {
+			throw new IllegalStateException(
+					this.name + " returns a Flow, which cannot be collected: add kotlinx-coroutines-reactor");
+		}
+		this.parameters = found;
+		ReflectionUtils.makeAccessible(method);
+	}
+
+	String name() {
+		return this.name;
+	}
+
+	KvWatchRequest request() {
+		return this.request;
+	}
+
+	/**
+	 * Returns the listener for a watch.
+	 * @param stopped when it is done, the method is not called again, not even for events
+	 * that were received together, and a subscription to its result is cancelled
+	 * @param converter converts values
+	 * @param tracer creates a span for each call of the method, {@code null} for none
+	 * @return the listener
+	 * @throws IllegalStateException if the converter does not support the type of the
+	 * value
+	 */
+	KvWatchListener listener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
+		Type type = this.parameters.value();
+		if (type != null && !converter.supports(type)) {
+			throw new IllegalStateException(this.name + " cannot be called: values cannot be converted to "
+					+ type.getTypeName() + ". Types that are not simple need a JsonMapper, or a KvValueConverter");
+		}
+		return new WatchListener(stopped, converter, tracer);
+	}
+
+	/** Calls the method. The result is done when its work is. */
+	private CompletableFuture<Void> call(@Nullable Object[] arguments) {
+		CompletableFuture<Void> end = new CompletableFuture<>();
+		try {
+			if (KotlinDetector.isSuspendingFunction(this.method)) {
+				SuspendingCall.start(this.bean, this.method, arguments, end);
+			}
+			else {
+				ListenerResult.follow(this.method.invoke(this.bean, arguments), end);
+			}
+		}
+		catch (InvocationTargetException ex) {
+			end.completeExceptionally(ex.getTargetException());
+		}
+		catch (ReflectiveOperationException | RuntimeException | Error ex) {
+			end.completeExceptionally(ex);
+		}
+		return end;
+	}
+
+	/** Returns keys and revisions, but no values, which may be secret. */
+	private static String describe(List<KvEvent> events) {
+		KvEvent first = events.get(0);
+		return first.type() + " of '" + first.keyText() + "' at revision " + first.revision()
+				+ ((events.size() > 1) ? " and " + (events.size() - 1) + " more" : "");
+	}
+
+	/** Calls the method for the events of a watch. */
+	private final class WatchListener implements KvWatchListener {
+
+		private final CompletableFuture<?> stopped;
+
+		private final KvValueConverter converter;
+
+		private final @Nullable KvTracer tracer;
+
+		WatchListener(CompletableFuture<?> stopped, KvValueConverter converter, @Nullable KvTracer tracer) {
+			this.stopped = stopped;
+			this.converter = converter;
+			this.tracer = tracer;
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			if (KvListenerMethod.this.parameters.form() != KvListenerParameters.Form.EVENTS) {
+				events.forEach(this::deliver);
+			}
+			else if (!this.stopped.isDone()) {
+				invoke(events, events);
+			}
+		}
+
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		private void deliver(KvEvent event) {
+			if (this.stopped.isDone()) {
+				return;
+			}
+			@Nullable Object[] arguments;
+			try {
+				arguments = KvListenerMethod.this.parameters.arguments(event, this.converter);
+			}
+			catch (RuntimeException ex) {
+				logger.error(KvListenerMethod.this.name + " is not called for " + describe(List.of(event))
+						+ ", since the value cannot be converted: " + ex.getClass().getName());
+				// The message may contain the value.
+				logger.debug("Failed to convert the value", ex);
+				KvTracer.Span span = startSpan(List.of(event));
+				if (span != null) {
+					span.end(null, new IllegalArgumentException("The value cannot be converted"));
+				}
+				return;
+			}
+			invoke(List.of(event), arguments);
+		}
+
+		/**
+		 * Waits for the result, so that events are processed in order, and further ones
+		 * wait on the server.
+		 */
+		private void invoke(List<KvEvent> events, @Nullable Object... arguments) {
+			KvTracer.Span span = startSpan(events);
+			CompletableFuture<Void> end = (span != null) ? span.run(() -> call(arguments)) : call(arguments);
+			Throwable failure = CompletableFuture.anyOf(end, this.stopped).handle((any, ex) -> ex).join();
+			end.cancel(false);
+			if (failure != null) {
+				// The future wraps each failure.
+				logger.error(KvListenerMethod.this.name + " has failed with " + describe(events), failure.getCause());
+			}
+			if (span != null) {
+				span.end(null, failure);
+			}
+		}
+
+		private KvTracer.@Nullable Span startSpan(List<KvEvent> events) {
+			return (this.tracer != null) ? this.tracer.listener(KvListenerMethod.this.spanName, events) : null;
+		}
+
+		@Override
+		public long onCompacted(long compactRevision) {
+			logger
+				.warn(KvListenerMethod.this.name + " has missed events that the server no longer has, and continues at "
+						+ "revision " + compactRevision + (KvListenerMethod.this.request.withInitialValues()
+								? " after the current values were delivered" : ""));
+			return compactRevision;
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.error(KvListenerMethod.this.name + " is no longer called, since the server has rejected the watch",
+					cause);
+		}
+
+	}
+
+}

@@ -1,0 +1,161 @@
+package dev.kvserver.spring.boot.internal.support;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.Origin;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
+
+/**
+ * Rejects unknown properties, as etcd rejects unknown flags: with a misspelled data
+ * directory, for example, the data would be kept in memory. Unknown environment variables
+ * only cause a warning, as in etcd, since they may belong to other programs.
+ */
+public final class UnknownPropertyCheck implements BeanFactoryPostProcessor {
+
+	private static final Log logger = LogFactory.getLog(UnknownPropertyCheck.class);
+
+	/** Variables that Kubernetes sets for a service named {@code kv-server}. */
+	private static final Pattern OF_KUBERNETES = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_\\d+_.*)");
+
+	private static final Pattern OF_SERVER = Pattern.compile("(?i)kv[._](server|cluster|backup|console)[._].*");
+
+	private final Environment environment;
+
+	public UnknownPropertyCheck(Environment environment) {
+		this.environment = environment;
+	}
+
+	@Override
+	public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+		Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(this.environment);
+		if (BootstrapServer.Provider.find() == null
+				&& !BootstrapServer.Provider.isDisabled(Binder.get(this.environment))) {
+			sources.forEach(UnknownPropertyCheck::rejectServerProperties);
+		}
+		KnownProperties known = new KnownProperties();
+		Collection<ConfigurationPropertyName> objects = check(sources, known);
+		for (ConfigurationPropertySource source : sources) {
+			if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
+				warn(variables, known, objects);
+			}
+		}
+	}
+
+	private static void rejectServerProperties(ConfigurationPropertySource source) {
+		String problem = "'%s' configures the embedded KV server, which this application does not contain.";
+		String action = "Add 'dev.kvserver:kv-spring-boot-starter' to run the server. Otherwise remove the setting, "
+				+ "or set 'kv.server.enabled=false' to ignore all settings of the server.";
+		if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource variables) {
+			Stream.of(variables.getPropertyNames())
+				.filter(OF_SERVER.asMatchPredicate().and(OF_KUBERNETES.asMatchPredicate().negate()))
+				.forEach((name) -> logger.warn(problem.formatted(name) + " " + action));
+		}
+		else if (source instanceof IterableConfigurationPropertySource properties) {
+			for (ConfigurationPropertyName name : properties) {
+				if (OF_SERVER.matcher(name.toString()).matches()) {
+					throw new InvalidPropertiesException(problem.formatted(name), action);
+				}
+			}
+		}
+	}
+
+	/** Checks the properties of a binder, before there is a context. */
+	public static void check(Binder binder) {
+		binder.bind("kv", Bindable.of(String.class), new BindHandler() {
+
+			@Override
+			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
+					BindContext context) {
+				// A binder has no other way to provide its sources.
+				check(context.getSources(), new KnownProperties());
+				return null;
+			}
+
+		});
+	}
+
+	/** Returns the objects of maps and lists, except those of environment variables. */
+	private static Collection<ConfigurationPropertyName> check(Iterable<ConfigurationPropertySource> sources,
+			KnownProperties known) {
+		List<ConfigurationPropertyName> objects = new ArrayList<>();
+		List<UnknownPropertyException.Unknown> unknown = new ArrayList<>();
+		for (ConfigurationPropertySource source : sources) {
+			if (source instanceof IterableConfigurationPropertySource properties
+					&& !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+				properties.stream()
+					.filter((name) -> isUnknown(name, known))
+					.map((name) -> new UnknownPropertyException.Unknown(name.toString(), known.nearest(name),
+							Origin.from(source.getConfigurationProperty(name))))
+					.forEach(unknown::add);
+				properties.stream().map(known::object).filter(Objects::nonNull).forEach(objects::add);
+			}
+		}
+		if (!unknown.isEmpty()) {
+			throw new UnknownPropertyException(unknown);
+		}
+		requireDistinct(objects);
+		return objects;
+	}
+
+	/** Rejects names that relaxed binding would give the same password or roles. */
+	private static void requireDistinct(List<ConfigurationPropertyName> objects) {
+		Map<String, String> spellings = new HashMap<>();
+		for (ConfigurationPropertyName object : objects) {
+			String key = object.getLastElement(Form.ORIGINAL);
+			String other = spellings.putIfAbsent(object.getParent() + KnownProperties.plain(key), key);
+			if (other != null && !other.equals(key)) {
+				throw new InvalidPropertiesException(
+						"The names '%s' and '%s' in '%s' only differ in case or punctuation.".formatted(other, key,
+								object.getParent()),
+						"Rename one of them, or spell them the same.");
+			}
+		}
+	}
+
+	private static boolean isUnknown(ConfigurationPropertyName name, KnownProperties known) {
+		ConfigurationPropertyName property = (!name.isEmpty() && name.isNumericIndex(name.getNumberOfElements() - 1))
+				? name.getParent() : name;
+		return isOurs(name.toString(), known) && !known.contains(property);
+	}
+
+	private static boolean isOurs(String name, KnownProperties known) {
+		return known.isInGroup(name) || known.lacksServer(name);
+	}
+
+	private static void warn(SystemEnvironmentPropertySource variables, KnownProperties known,
+			Collection<ConfigurationPropertyName> objects) {
+		for (String name : variables.getPropertyNames()) {
+			if (isOurs(name, known) && !OF_KUBERNETES.matcher(name).matches()
+					&& !known.containsVariable(name.replaceFirst("_\\d+_?$", ""), objects)) {
+				logger.warn("The environment variable " + name
+						+ " does not correspond to a property of the KV server. The nearest is '" + known.nearest(name)
+						+ "'");
+			}
+		}
+	}
+
+}

@@ -1,0 +1,5 @@
+/** Internal: checks of properties, and other code that both starters use. */
+@NullMarked
+package dev.kvserver.spring.boot.internal.support;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+package dev.kvserver.spring.boot.observation;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationConvention;
+
+/**
+ * Convention for observations of the calls of listeners. A bean of this type replaces the
+ * default.
+ */
+public interface KvListenerObservationConvention extends ObservationConvention<KvListenerObservationContext> {
+
+	@Override
+	default boolean supportsContext(Observation.Context context) {
+		return context instanceof KvListenerObservationContext;
+	}
+
+}

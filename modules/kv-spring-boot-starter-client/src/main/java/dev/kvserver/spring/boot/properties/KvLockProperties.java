@@ -1,0 +1,44 @@
+package dev.kvserver.spring.boot.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
+
+/**
+ * Configuration properties of locks.
+ */
+@ConfigurationProperties("kv.lock")
+public class KvLockProperties implements KvPropertyGroup {
+
+	/**
+	 * Prefix of the keys of all locks and semaphores.
+	 */
+	private String prefix = "locks/";
+
+	/**
+	 * Time after which a lock, a permit or the claim of a queue's item is released if its
+	 * holder has failed. A holder that cannot reach the server loses it a tenth of this
+	 * time earlier.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private Duration timeToLive = Duration.ofSeconds(10);
+
+	public String getPrefix() {
+		return this.prefix;
+	}
+
+	public void setPrefix(String prefix) {
+		this.prefix = prefix;
+	}
+
+	public Duration getTimeToLive() {
+		return this.timeToLive;
+	}
+
+	public void setTimeToLive(Duration timeToLive) {
+		this.timeToLive = timeToLive;
+	}
+
+}

@@ -1,0 +1,44 @@
+package dev.kvserver.spring.boot.properties;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
+
+/**
+ * Configuration properties of the metadata store for Spring Integration.
+ */
+@ConfigurationProperties("kv.metadata")
+public class KvMetadataProperties implements KvPropertyGroup {
+
+	/**
+	 * Prefix of the keys of Spring Integration's metadata store.
+	 */
+	private String prefix = "metadata/";
+
+	/**
+	 * Time after its last write at which an entry of the metadata store expires. By
+	 * default, entries do not expire.
+	 */
+	@DurationUnit(ChronoUnit.SECONDS)
+	private @Nullable Duration timeToLive;
+
+	public String getPrefix() {
+		return this.prefix;
+	}
+
+	public void setPrefix(String prefix) {
+		this.prefix = prefix;
+	}
+
+	public @Nullable Duration getTimeToLive() {
+		return this.timeToLive;
+	}
+
+	public void setTimeToLive(@Nullable Duration timeToLive) {
+		this.timeToLive = timeToLive;
+	}
+
+}
