@@ -333,9 +333,8 @@ public final class KvServer implements AutoCloseable {
 	 * Returns the operations on the cluster and its members.
 	 * @return the operations, which fail after {@link #close()}
 	 */
-	public KvOperations operations() {
-		return new KvOperations(
-				new OwnCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
+	public KvAdmin admin() {
+		return new KvAdmin(new OwnCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
 	}
 
 	/**

@@ -99,7 +99,7 @@ class ArchiveTests extends BackupFixture {
 		KvServer server = start("data");
 		for (int i = 0; i < 3; i++) {
 			put(server, "a", "3");
-			server.operations().compact();
+			server.admin().compact();
 		}
 		this.location.recover();
 		awaitStatus(server, (each) -> each.problems().isEmpty() && each.unarchived().isZero());
@@ -115,7 +115,7 @@ class ArchiveTests extends BackupFixture {
 		String timeline = status(server).timeline();
 		this.location.failAll();
 		IntStream.range(0, 40).forEach((i) -> put(server, "large", "x".repeat(1 << 20)));
-		server.operations().compact();
+		server.admin().compact();
 		this.location.recover();
 		awaitStatus(server, (each) -> !each.timeline().equals(timeline) && each.lastVerified() != null);
 		assertThat(backups().list()).extracting(TimelineSummary::parent).containsExactly("", timeline);
@@ -157,8 +157,8 @@ class ArchiveTests extends BackupFixture {
 		put(server, "a", "1");
 		Uninterruptibles.awaitUninterruptibly(hanging);
 		put(server, "a", "2");
-		server.operations().compact();
-		server.operations().defragment("default");
+		server.admin().compact();
+		server.admin().defragment("default");
 		this.offset = Duration.ofMinutes(1);
 		assertThat(status(server).problems()).singleElement().asString().contains("have not been archived for");
 		server.close();
@@ -181,7 +181,7 @@ class ArchiveTests extends BackupFixture {
 				grant(server, id);
 				server.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build()).join();
 				if (id % 400 == 1) {
-					server.operations().compact(revision);
+					server.admin().compact(revision);
 				}
 				KvBackupStatus status = status(server);
 				assertThat(status.problems()).allMatch((problem) -> problem.endsWith("The bucket does not respond"));

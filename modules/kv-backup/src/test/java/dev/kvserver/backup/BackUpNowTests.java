@@ -29,11 +29,11 @@ class BackUpNowTests extends BackupFixture {
 		KvServer server = startVerified("a");
 		long first = put(server, "a", "1");
 		long second = put(server, "b", "2");
-		assertThat(server.operations().backUp()).isEqualTo(second);
+		assertThat(server.admin().backUp()).isEqualTo(second);
 		assertThat(objects()).anyMatch((object) -> object.snapshot() && object.revision() == second);
 		assertThat(restored(RestorePoint.at(first)).keys()).containsOnlyKeys("a");
 
-		assertThat(server.operations().backUp()).isEqualTo(second);
+		assertThat(server.admin().backUp()).isEqualTo(second);
 		Instant taken = requireNonNull(status(server).lastSnapshot());
 		awaitStatus(server, (status) -> !requireNonNull(status.lastVerified()).isBefore(taken));
 		assertThat(backups().verify(null).revision()).isEqualTo(second);
@@ -50,7 +50,7 @@ class BackUpNowTests extends BackupFixture {
 		});
 		assertFails(server, "The object is too large");
 		this.location.recover();
-		assertThat(server.operations().backUp()).isEqualTo(revision);
+		assertThat(server.admin().backUp()).isEqualTo(revision);
 		assertThat(status(server).problems()).isEmpty();
 	}
 
@@ -63,7 +63,7 @@ class BackUpNowTests extends BackupFixture {
 			Waiting.pause(TIMEOUT);
 			throw FaultyLocation.outage();
 		});
-		CompletableFuture<Long> first = CompletableFuture.supplyAsync(server.operations()::backUp);
+		CompletableFuture<Long> first = CompletableFuture.supplyAsync(server.admin()::backUp);
 		assertThat(uploading).succeedsWithin(TIMEOUT);
 		assertFails(server, "An earlier request is still running");
 		server.close();
@@ -80,7 +80,7 @@ class BackUpNowTests extends BackupFixture {
 	}
 
 	private static void assertFails(KvServer server, String reason) {
-		assertThatExceptionOfType(KvException.class).isThrownBy(server.operations()::backUp)
+		assertThatExceptionOfType(KvException.class).isThrownBy(server.admin()::backUp)
 			.withMessageContaining("the backup has failed. " + reason)
 			.returns(Status.Code.UNAVAILABLE, KvException::code);
 	}

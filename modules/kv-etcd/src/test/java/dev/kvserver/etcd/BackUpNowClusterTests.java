@@ -52,7 +52,7 @@ class BackUpNowClusterTests {
 		await().until(() -> this.servers.stream().allMatch((each) -> requireNonNull(each.cluster()).complete()));
 		for (KvServer server : this.servers) {
 			long first = put(server);
-			await().ignoreExceptions().until(() -> server.operations().backUp() == first);
+			await().ignoreExceptions().until(() -> server.admin().backUp() == first);
 			long second = put(server);
 			await().untilAsserted(
 					() -> assertThat(backUpInConsole(server)).contains("\"archived_revision\":\"" + second + "\""));

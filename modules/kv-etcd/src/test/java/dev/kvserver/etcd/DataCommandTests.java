@@ -68,7 +68,7 @@ class DataCommandTests {
 		assertThat(output("list --data-dir @/c")).startsWith("Nothing was set aside");
 		String id = Long.toHexString(replaced.status().memberId());
 		KvDataDirectory data = new KvDataDirectory(path("c/member"), path("wal"));
-		await().ignoreExceptions().until(() -> !data.listSetAside().isEmpty() || first.operations().remove(id) != 0);
+		await().ignoreExceptions().until(() -> !data.listSetAside().isEmpty() || first.admin().remove(id) != 0);
 		SetAside aside = await().until(data::listSetAside, (found) -> found.size() == 1).get(0);
 		put(first, "after");
 

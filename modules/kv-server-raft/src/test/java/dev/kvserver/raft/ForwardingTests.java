@@ -95,7 +95,7 @@ import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvInterceptors;
-import dev.kvserver.server.KvOperations;
+import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.service.rpc.ResponseHolder;
@@ -476,23 +476,22 @@ class ForwardingTests {
 	@ValueSource(ints = { 0, CLIENT })
 	@Order(LAST)
 	void operationsWorkOnEveryReplica(int replica) {
-		KvOperations operations = this.cluster.get(replica).operations();
-		List<KvMember> members = available(operations::members);
+		KvAdmin admin = this.cluster.get(replica).admin();
+		List<KvMember> members = available(admin::members);
 		assertThat(members).extracting(KvMember::name).containsExactly("app-0", "app-1", "app-2");
 		KvMember target = members.get(members.get(1).leader() ? 2 : 1);
-		await().until(() -> available(() -> operations.moveLeader(target.name())) == target.id()
-				&& available(operations::members).stream()
-					.anyMatch((each) -> each.leader() && each.id() == target.id()));
+		await().until(() -> available(() -> admin.moveLeader(target.name())) == target.id()
+				&& available(admin::members).stream().anyMatch((each) -> each.leader() && each.id() == target.id()));
 
 		this.cluster.put(replica, "compacted");
 		long revision = available(() -> put(this.root, "compacted"));
-		assertThat(outcome(operations::compact)).isIn("OK", EtcdError.COMPACTED.text());
+		assertThat(outcome(admin::compact)).isIn("OK", EtcdError.COMPACTED.text());
 		RangeRequest old = RangeRequest.newBuilder().setKey(text("compacted")).setRevision(revision - 1).build();
 		assertThat(outcome(() -> KVGrpc.newBlockingStub(this.root).range(old))).isEqualTo(EtcdError.COMPACTED.text());
 
 		String count = "etcd_disk_backend_defrag_duration_seconds_count";
 		double before = metric(2, count);
-		available(() -> operations.defragment(Long.toHexString(members.get(2).id())));
+		available(() -> admin.defragment(Long.toHexString(members.get(2).id())));
 		assertThat(metric(2, count)).isGreaterThan(before);
 
 		AlarmRequest alarm = AlarmRequest.newBuilder()
@@ -502,12 +501,12 @@ class ForwardingTests {
 			.build();
 		await().until(() -> {
 			available(() -> MaintenanceGrpc.newBlockingStub(this.root).alarm(alarm));
-			return available(operations::disarm).stream().map(AlarmMember::getMemberID).toList().contains(target.id());
+			return available(admin::disarm).stream().map(AlarmMember::getMemberID).toList().contains(target.id());
 		});
-		assertThat(available(operations::disarm)).isEmpty();
+		assertThat(available(admin::disarm)).isEmpty();
 
-		await().until(() -> outcome(() -> operations.promote("app-0")).equals(EtcdError.MEMBER_NOT_LEARNER.text()));
-		assertThat(outcome(() -> operations.remove("app-3"))).isEqualTo(EtcdError.MEMBER_NOT_FOUND.text());
+		await().until(() -> outcome(() -> admin.promote("app-0")).equals(EtcdError.MEMBER_NOT_LEARNER.text()));
+		assertThat(outcome(() -> admin.remove("app-3"))).isEqualTo(EtcdError.MEMBER_NOT_FOUND.text());
 	}
 
 	@Test
@@ -515,7 +514,7 @@ class ForwardingTests {
 	void aRemovedMemberReplacesItselfAndServesMeanwhile() throws IOException {
 		Channel channel = inProcess(this.cluster.get(0).grpcServices(List.of(), (call, headers) -> "alice"));
 		long removed = this.cluster.awaitVoters(3).members().get(0).id();
-		assertThat(outcome(() -> this.cluster.get(CLIENT).operations().remove(Long.toHexString(removed)))).isIn("OK",
+		assertThat(outcome(() -> this.cluster.get(CLIENT).admin().remove(Long.toHexString(removed)))).isIn("OK",
 				EtcdError.MEMBER_NOT_FOUND.text());
 		await().until(() -> {
 			assertThat(outcome(() -> put(channel, "a/key"))).isEqualTo("OK");
@@ -527,7 +526,7 @@ class ForwardingTests {
 	@Test
 	@Order(LAST + 2)
 	void callsFindAnotherMemberUntilTheMajorityIsLost() {
-		KvOperations operations = this.cluster.get(CLIENT).operations();
+		KvAdmin admin = this.cluster.get(CLIENT).admin();
 		this.cluster.awaitVoters(3);
 		this.cluster.stop(1);
 		assertThat(outcome(() -> put(this.root, "key"))).isEqualTo("OK");
@@ -538,7 +537,7 @@ class ForwardingTests {
 				.contains("\"failures_tolerated\":-1", "The cluster has no leader", "\"healthy\":false")
 				.doesNotContain("\"leader_id\""));
 		}
-		assertThatThrownBy(operations::disarm).isInstanceOfSatisfying(KvException.class,
+		assertThatThrownBy(admin::disarm).isInstanceOfSatisfying(KvException.class,
 				(ex) -> assertThat(ex.code()).isEqualTo(Status.Code.UNAVAILABLE));
 		Channel requiring = with(this.root, key("hasleader"), "true");
 		await().untilAsserted(

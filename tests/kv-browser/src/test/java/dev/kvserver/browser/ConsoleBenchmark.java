@@ -110,7 +110,7 @@ class ConsoleBenchmark {
 				Object frames = tab.page.evaluate(FRAMES);
 				logger.info("{} at {} changes a second: frames {}; {}", screen, Math.round(rate.join()), frames,
 						tab.find(".heading p").innerText());
-				this.kv.server.operations().compact();
+				this.kv.server.admin().compact();
 			}
 		}
 	}

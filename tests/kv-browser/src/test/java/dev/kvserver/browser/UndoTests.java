@@ -198,7 +198,7 @@ class UndoTests {
 		try (Tab tree = new Tab(this.kv.url()).mayFail("inspect/children")) {
 			expect(tree.show("keys?revision=2").main()).containsText("value 0");
 			expect(this.tab.show("history").find(".transaction")).hasCount(5);
-			this.kv.server.operations().compact(5);
+			this.kv.server.admin().compact(5);
 			expect(tree.main()).containsText("This revision was compacted. The history now begins at revision 5");
 			tree.find("a:has-text('Show the present')").click();
 			expect(tree.main()).containsText("value 4");
@@ -228,7 +228,7 @@ class UndoTests {
 		this.tab.press("Pause");
 		Waiting.await("the end of the watch").until(() -> this.kv.server.status().watches().watchers() == 0);
 		this.kv.client.put("app/compacted", "1");
-		this.kv.server.operations().compact(this.kv.client.put("app/kept", "1"));
+		this.kv.server.admin().compact(this.kv.client.put("app/kept", "1"));
 		this.tab.press("Continue");
 		expect(this.tab.find(".change a").first()).hasText("app/kept");
 		expect(this.tab.main()).containsText("1 revision skipped");

@@ -9,7 +9,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.AlarmMember;
-import dev.kvserver.server.KvOperations;
+import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvMember;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +21,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * The endpoint {@code kvoperations}, which offers the {@link KvOperations}. A request
- * that the cluster refuses gets status 400, and one that it cannot serve now 503, both
- * with the text of the error.
+ * The endpoint {@code kvoperations}, which offers the {@link KvAdmin}. A request that the
+ * cluster refuses gets status 400, and one that it cannot serve now 503, both with the
+ * text of the error.
  */
 @WebEndpoint(id = "kvoperations", defaultAccess = Access.NONE)
 public final class KvAdminWebEndpoint {
@@ -41,7 +41,7 @@ public final class KvAdminWebEndpoint {
 	@ReadOperation
 	public WebEndpointResponse<Map<String, Object>> members() {
 		return respond(() -> Map.of("members",
-				this.server.operations().members().stream().map(KvAdminWebEndpoint::describe).toList()));
+				this.server.admin().members().stream().map(KvAdminWebEndpoint::describe).toList()));
 	}
 
 	/**
@@ -55,17 +55,17 @@ public final class KvAdminWebEndpoint {
 	@WriteOperation
 	public WebEndpointResponse<Map<String, Object>> run(@Selector String operation, @Nullable String member,
 			@Nullable Long revision) {
-		KvOperations operations = this.server.operations();
+		KvAdmin admin = this.server.admin();
 		String named = Objects.requireNonNullElse(member, "");
 		return switch (operation) {
-			case "remove" -> respond(() -> removed(operations.remove(named)));
-			case "promote" -> respond(() -> Map.of("promoted", Long.toHexString(operations.promote(named))));
-			case "move-leader" -> respond(() -> Map.of("leader", Long.toHexString(operations.moveLeader(named))));
-			case "compact" -> respond(() -> Map.of("compacted", compact(operations, revision)));
-			case "defragment" -> respond(() -> Map.of("defragmented", Long.toHexString(operations.defragment(named))));
-			case "disarm" -> respond(
-					() -> Map.of("disarmed", operations.disarm().stream().map(KvAdminWebEndpoint::describe).toList()));
-			case "backup" -> respond(() -> Map.of("archivedRevision", operations.backUp()));
+			case "remove" -> respond(() -> removed(admin.remove(named)));
+			case "promote" -> respond(() -> Map.of("promoted", Long.toHexString(admin.promote(named))));
+			case "move-leader" -> respond(() -> Map.of("leader", Long.toHexString(admin.moveLeader(named))));
+			case "compact" -> respond(() -> Map.of("compacted", compact(admin, revision)));
+			case "defragment" -> respond(() -> Map.of("defragmented", Long.toHexString(admin.defragment(named))));
+			case "disarm" ->
+				respond(() -> Map.of("disarmed", admin.disarm().stream().map(KvAdminWebEndpoint::describe).toList()));
+			case "backup" -> respond(() -> Map.of("archivedRevision", admin.backUp()));
 			default -> error(WebEndpointResponse.STATUS_NOT_FOUND,
 					"The operations are remove, promote, move-leader, compact, defragment, disarm and backup");
 		};
@@ -80,11 +80,11 @@ public final class KvAdminWebEndpoint {
 		return result;
 	}
 
-	private static long compact(KvOperations operations, @Nullable Long revision) {
+	private static long compact(KvAdmin admin, @Nullable Long revision) {
 		if (revision == null) {
-			return operations.compact();
+			return admin.compact();
 		}
-		operations.compact(revision);
+		admin.compact(revision);
 		return revision;
 	}
 

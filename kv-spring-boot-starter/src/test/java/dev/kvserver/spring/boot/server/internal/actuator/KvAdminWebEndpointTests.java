@@ -60,7 +60,7 @@ class KvAdminWebEndpointTests {
 					"--kv.server.auth.users.root.roles=root", "--kv.backup.location=file:" + backups,
 					"--management.endpoints.web.exposure.include=kvoperations",
 					"--management.endpoint.kvoperations.access=unrestricted", "--spring.grpc.server.enabled=false",
-					"--logging.level.dev.kvserver.server.KvOperations=info")) {
+					"--logging.level.dev.kvserver.server.KvAdmin=info")) {
 			this.url = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port")
 					+ "/actuator/kvoperations";
 			KvServer server = context.getBean(KvServer.class);

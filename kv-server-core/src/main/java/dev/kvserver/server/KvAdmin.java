@@ -45,9 +45,9 @@ import org.slf4j.LoggerFactory;
  * Thread-safe. All methods block, and fail with a {@link KvException}: with etcd's errors
  * as an {@link EtcdException}, and with the code UNAVAILABLE without a majority.
  */
-public final class KvOperations {
+public final class KvAdmin {
 
-	private static final Logger logger = LoggerFactory.getLogger(KvOperations.class);
+	private static final Logger logger = LoggerFactory.getLogger(KvAdmin.class);
 
 	/** Longer than the request timeout of the members. */
 	private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ public final class KvOperations {
 
 	private final OwnCalls calls;
 
-	KvOperations(OwnCalls calls) {
+	KvAdmin(OwnCalls calls) {
 		this.calls = calls;
 	}
 
