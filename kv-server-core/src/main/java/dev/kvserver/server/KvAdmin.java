@@ -26,8 +26,8 @@ import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
 import dev.kvserver.proto.inspectpb.BackUpRequest;
 import dev.kvserver.proto.inspectpb.InspectGrpc;
-import dev.kvserver.server.internal.engine.autopilot.Routes;
-import dev.kvserver.server.internal.engine.serving.OwnCalls;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
+import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.report.KvMember;
 import io.grpc.MethodDescriptor;
 import org.slf4j.Logger;
@@ -55,9 +55,9 @@ public final class KvAdmin {
 	/** The timeout for compactions, defragmentations and backups. */
 	private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
-	private final OwnCalls calls;
+	private final AdminCalls calls;
 
-	KvAdmin(OwnCalls calls) {
+	KvAdmin(AdminCalls calls) {
 		this.calls = calls;
 	}
 
@@ -141,7 +141,7 @@ public final class KvAdmin {
 	}
 
 	private long compactTo(long revision) {
-		this.calls.call(Routes.ANY, KVGrpc.getCompactMethod(),
+		this.calls.call(MemberRouter.ANY, KVGrpc.getCompactMethod(),
 				CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(), LONG_TIMEOUT);
 		return revision;
 	}
@@ -227,7 +227,7 @@ public final class KvAdmin {
 	}
 
 	private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
-		return this.calls.call(Routes.ANY, method, request, TIMEOUT);
+		return this.calls.call(MemberRouter.ANY, method, request, TIMEOUT);
 	}
 
 	private <T> T logged(String operation, Supplier<T> work) {

@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
-import dev.kvserver.server.internal.store.storage.StoppedFiles;
+import dev.kvserver.server.internal.store.storage.OfflineFiles;
 
 /**
  * Tells what kind of server has used a data directory, before a server opens it, and
@@ -87,8 +87,8 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 		return new KvSnapshot(target, Files.size(target), revision);
 	}
 
-	private StoppedFiles files() {
-		return new StoppedFiles(this.dataDirectory.toAbsolutePath().normalize(), this.walDirectory);
+	private OfflineFiles files() {
+		return new OfflineFiles(this.dataDirectory.toAbsolutePath().normalize(), this.walDirectory);
 	}
 
 	/**
@@ -124,7 +124,7 @@ public record KvDataDirectory(Path dataDirectory, @Nullable Path walDirectory) {
 	public record SetAside(String name, Instant time, KvDataDirectory data, long clusterId, long memberId,
 			long sizeBytes) {
 
-		private static SetAside of(Instant time, StoppedFiles files) {
+		private static SetAside of(Instant time, OfflineFiles files) {
 			MemberIdentity ids = Objects.requireNonNullElse(files.identity(), new MemberIdentity(0, 0));
 			return new SetAside(String.valueOf(files.directory().getFileName()), time,
 					new KvDataDirectory(files.directory(), files.walDirectory()), ids.clusterId(), ids.memberId(),

@@ -11,7 +11,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
-import dev.kvserver.server.internal.service.rpc.Caller;
+import dev.kvserver.server.internal.service.rpc.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.FailedLogins;
 import dev.kvserver.server.internal.service.rpc.RateLimit;
 
@@ -45,7 +45,7 @@ public final class KvInterceptors {
 	 * @param name the name of the principal
 	 */
 	public static void auditPrincipal(String name) {
-		Caller caller = Caller.CURRENT.get();
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
 		if (caller != null) {
 			caller.setPrincipal(name);
 		}

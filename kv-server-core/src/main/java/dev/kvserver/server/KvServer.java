@@ -24,12 +24,12 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.SnapshotSave;
 import dev.kvserver.server.internal.engine.StatusReader;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
+import dev.kvserver.server.internal.engine.serving.AdminCalls;
 import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.ClientPort;
 import dev.kvserver.server.internal.engine.serving.Forwarder;
 import dev.kvserver.server.internal.engine.serving.ListenAddresses;
 import dev.kvserver.server.internal.engine.serving.MemoryUse;
-import dev.kvserver.server.internal.engine.serving.OwnCalls;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.engine.supervision.CurrentEngine;
@@ -334,15 +334,15 @@ public final class KvServer implements AutoCloseable {
 	 * @return the operations, which fail after {@link #close()}
 	 */
 	public KvAdmin admin() {
-		return new KvAdmin(new OwnCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
+		return new KvAdmin(new AdminCalls(this.options, this.engine::get, this.engine.autopilot(), this::clientUrls));
 	}
 
 	/**
 	 * Returns the controls for tests.
 	 * @return the controls, which can be used until {@link #close()}
 	 */
-	public KvServerControls controls() {
-		return new KvServerControls(this.engine::require, () -> {
+	public KvTestControls controls() {
+		return new KvTestControls(this.engine::require, () -> {
 			ClientPort current = this.port;
 			if (current != null) {
 				current.cutConnections();

@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StateHash;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.failure.RestoreException;
@@ -35,14 +35,15 @@ public final class KvSnapshotFiles {
 	 * table in order; called twice
 	 * @param revision the revision of the result, at least that of the last change
 	 * @param history the history with which a server begins that restores the result;
-	 * {@code null} if the revision is not a {@linkplain History#safeRevision safe} one
+	 * {@code null} if the revision is not a {@linkplain EpochHistory#safeRevision safe}
+	 * one
 	 * @param target the file to create
 	 * @param progress called often with the number of bytes that were read since its last
 	 * call; may throw to end the work
 	 * @throws IOException if the target cannot be written
 	 */
 	public static void merge(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
-			@Nullable History history, Path target, LongConsumer progress) throws IOException {
+			@Nullable EpochHistory history, Path target, LongConsumer progress) throws IOException {
 		SnapshotMerge.write(snapshot, changes, revision, history, target, progress);
 	}
 

@@ -29,11 +29,11 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
@@ -299,9 +299,9 @@ class BlockingCallbackTests {
 		}
 
 		@Override
-		public CompletionStage<HttpReply> handle(HttpQuery query) {
-			return CompletableFuture.completedFuture(
-					new HttpReply(200, Map.of("Thread", Thread.currentThread().getName()), ByteString.EMPTY, this));
+		public CompletionStage<KvHttpResponse> handle(KvHttpRequest query) {
+			return CompletableFuture.completedFuture(new KvHttpResponse(200,
+					Map.of("Thread", Thread.currentThread().getName()), ByteString.EMPTY, this));
 		}
 
 		@Override

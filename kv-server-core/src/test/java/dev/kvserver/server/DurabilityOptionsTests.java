@@ -28,7 +28,7 @@ import dev.kvserver.server.options.LeaseOptions;
 import dev.kvserver.server.options.LogOptions;
 import dev.kvserver.server.options.RestoreOptions;
 import dev.kvserver.server.options.SyncPolicy;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -102,7 +102,7 @@ class DurabilityOptionsTests {
 			.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build());
 	}
 
-	private static Sample sample(AuthServer server, String family, String label) {
+	private static MetricSample sample(AuthServer server, String family, String label) {
 		return requireNonNull(server.server().metric(family)).samples()
 			.stream()
 			.filter((sample) -> sample.toString().contains(label + ",") || sample.toString().contains(label + "]"))

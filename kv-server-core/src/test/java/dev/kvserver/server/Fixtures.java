@@ -9,7 +9,7 @@ import dev.kvserver.server.internal.service.watch.WatchOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccOptions;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.Storage;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -44,7 +44,7 @@ public final class Fixtures {
 			List<ServerInterceptor> interceptors) {
 		return new KvPort(options, routes, KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(PLAN, new MemoryBudget(PLAN.bytes(MemoryShare.RESPONSES))),
-				new Holdings(PLAN.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
+				new ClientMemoryLimiter(PLAN.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
 	}
 
 }

@@ -15,9 +15,9 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
@@ -231,9 +231,9 @@ class KvServerExtensionsTests {
 		}
 
 		@Override
-		public CompletionStage<HttpReply> handle(HttpQuery query) {
+		public CompletionStage<KvHttpResponse> handle(KvHttpRequest query) {
 			String text = this.prefix + query.path() + ' ' + query.body().toStringUtf8();
-			return CompletableFuture.completedFuture(HttpReply.text(200, text.strip()));
+			return CompletableFuture.completedFuture(KvHttpResponse.text(200, text.strip()));
 		}
 
 	}

@@ -37,7 +37,7 @@ import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.rpc.KvService;
-import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.service.rpc.SlowCallLogger;
 import dev.kvserver.server.internal.store.storage.FaultyDisk;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.FlushPolicy;
@@ -145,7 +145,7 @@ class OperationOptionsTests {
 				.isThrownBy(() -> KVGrpc.newBlockingStub(server.anonymous()).put(put("", "no key")))
 				.withMessageContaining("key is not provided");
 			assertThat(logged.callers).contains(KvService.class.getName() + ".put",
-					SlowCalls.class.getName() + "$Timed.close");
+					SlowCallLogger.class.getName() + "$Timed.close");
 		}
 	}
 

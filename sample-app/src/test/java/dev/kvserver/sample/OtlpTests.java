@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerMetricsAutoConfiguration;
@@ -74,7 +74,7 @@ class OtlpTests {
 
 	private static NavigableMap<Double, Double> buckets(KvServer server) {
 		NavigableMap<Double, Double> buckets = new TreeMap<>();
-		for (Sample sample : requireNonNull(server.metric("etcd_disk_wal_fsync_duration_seconds")).samples()) {
+		for (MetricSample sample : requireNonNull(server.metric("etcd_disk_wal_fsync_duration_seconds")).samples()) {
 			if (sample.suffix().equals("_bucket")) {
 				buckets.put(bound(sample.labels().get(1)), sample.value());
 			}

@@ -34,7 +34,7 @@ public interface BackupSource {
 	 * Returns the writes that this member has applied.
 	 * @return the history; {@code null} until the member serves
 	 */
-	@Nullable History history();
+	@Nullable EpochHistory history();
 
 	/**
 	 * Blocks until this member has all committed writes.
@@ -97,11 +97,11 @@ public interface BackupSource {
 	interface Changes extends AutoCloseable {
 
 		/**
-		 * Returns when the changes were made: about ten moments for each second with
+		 * Returns when the changes were made: about ten positions for each second with
 		 * changes.
-		 * @return the moments in order, at least one; the changes end at the last
+		 * @return the positions in order, at least one; the changes end at the last
 		 */
-		List<StoreMoment> moments();
+		List<TimedPosition> timedPositions();
 
 		/**
 		 * Reads the changes, once. Those of each table are in order. Blocks on the disk.

@@ -70,12 +70,12 @@ public final class RestoreRule {
 	 * @return what to do
 	 */
 	public Step decide(ByteString key, Instant now) {
-		ByteString owner = DescribedKey.ownerOf(key);
+		ByteString owner = KeyWithMetadata.ownerOf(key);
 		if (owner != null && (this.earlier.get(owner) != null || this.current.get(owner) != null)) {
 			return Nothing.COMPANION;
 		}
-		DescribedKey wanted = DescribedKey.read(this.earlier, key);
-		DescribedKey found = DescribedKey.read(this.current, key);
+		KeyWithMetadata wanted = KeyWithMetadata.read(this.earlier, key);
+		KeyWithMetadata found = KeyWithMetadata.read(this.current, key);
 		if (isContender(wanted.stored()) || isContender(found.stored())) {
 			return new Skip(SkipReason.LOCK);
 		}
@@ -112,7 +112,7 @@ public final class RestoreRule {
 		return lease != 0 && DeadlineLeases.deadline(lease) == null;
 	}
 
-	private boolean hasExpired(DescribedKey key, Instant now) {
+	private boolean hasExpired(KeyWithMetadata key, Instant now) {
 		Instant deadline = key.deadline();
 		if (deadline != null) {
 			return !now.isBefore(deadline);
@@ -128,7 +128,7 @@ public final class RestoreRule {
 			if (key.byteAt(end - 1) == '/') {
 				depth++;
 				ByteString directory = key.substring(0, end);
-				Instant expiration = DescribedKey.read(this.earlier, directory).expiration();
+				Instant expiration = KeyWithMetadata.read(this.earlier, directory).expiration();
 				if (expiration != null && !now.isBefore(expiration) && this.current.get(directory) == null) {
 					return true;
 				}

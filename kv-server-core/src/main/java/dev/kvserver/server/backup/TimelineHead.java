@@ -13,5 +13,5 @@ import java.time.Duration;
  * {@linkplain KvBackup#probe probe}; zero if it has stopped in order
  * @param damaged whether its manifest is lost. No server contains the history then
  */
-public record TimelineHead(String name, History history, long sequence, Duration responseTime, boolean damaged) {
+public record TimelineHead(String name, EpochHistory history, long sequence, Duration responseTime, boolean damaged) {
 }

@@ -11,9 +11,9 @@ public interface HttpHandler {
 	/**
 	 * Handles a request. The result can be completed later, on any thread. Only a
 	 * {@link KvHttpHandler} may block.
-	 * @param query the request
+	 * @param request the request
 	 * @return the response; a failure results in status 500
 	 */
-	CompletionStage<HttpReply> handle(HttpQuery query);
+	CompletionStage<KvHttpResponse> handle(KvHttpRequest request);
 
 }

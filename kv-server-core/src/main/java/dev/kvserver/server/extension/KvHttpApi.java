@@ -16,12 +16,12 @@ public interface KvHttpApi {
 
 	/**
 	 * Handles a request. May block; up to 512 requests are handled at a time.
-	 * @param query the request. Its body can be three times as large as the largest
+	 * @param request the request. Its body can be three times as large as the largest
 	 * request of the server; a larger one gets status 413
 	 * @param calls makes calls for the client of this request, until this method returns
 	 * @return the response, with no other stream than one of {@code calls}; an exception
 	 * results in status 500
 	 */
-	HttpReply handle(HttpQuery query, ServiceCalls calls);
+	KvHttpResponse handle(KvHttpRequest request, ServiceCalls calls);
 
 }

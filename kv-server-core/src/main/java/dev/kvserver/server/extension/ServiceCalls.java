@@ -60,7 +60,7 @@ public interface ServiceCalls {
 	 * must not block. It may refer to the request and to responses of {@link #call}
 	 * @return the response, which {@link KvHttpApi#handle} has to return
 	 */
-	HttpReply withBody(HttpReply head, Iterable<String> text);
+	KvHttpResponse withBody(KvHttpResponse head, Iterable<String> text);
 
 	/**
 	 * A part of a body.

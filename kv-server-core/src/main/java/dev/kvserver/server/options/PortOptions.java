@@ -84,7 +84,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @param address one of the addresses
 	 * @return {@code true} also if clients can choose
 	 */
-	public boolean speaksTls(PortAddress address) {
+	public boolean acceptsTls(PortAddress address) {
 		return this.tls != null && address.encryption() != Encryption.NONE;
 	}
 
@@ -93,7 +93,7 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @param address one of the addresses
 	 * @return {@code true} also if clients can choose
 	 */
-	public boolean speaksPlaintext(PortAddress address) {
+	public boolean acceptsPlaintext(PortAddress address) {
 		return this.tls == null || this.tls.plaintextToo() || address.encryption() != Encryption.DEFAULT;
 	}
 
@@ -103,14 +103,14 @@ public record PortOptions(List<PortAddress> listenAddresses, boolean http, HttpA
 	 * @return {@code false} if anyone is
 	 */
 	public boolean requiresCertificate(PortAddress address) {
-		return this.tls != null && this.tls.clientAuth() == ClientAuthentication.REQUIRE && !speaksPlaintext(address);
+		return this.tls != null && this.tls.clientAuth() == ClientAuthentication.REQUIRE && !acceptsPlaintext(address);
 	}
 
 	/**
 	 * Whether any address serves clients without a certificate, if only on this machine.
 	 * @return {@code false} if there is no address
 	 */
-	public boolean acceptsAnyone() {
+	public boolean acceptsClientsWithoutCertificate() {
 		return !this.listenAddresses.stream().allMatch(this::requiresCertificate);
 	}
 

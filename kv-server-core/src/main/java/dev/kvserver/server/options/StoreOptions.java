@@ -5,7 +5,7 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 
 /**
@@ -44,7 +44,7 @@ public record StoreOptions(@Nullable Path dataDirectory, @Nullable Path walDirec
 		Checks.require(restore == null || restore.backup() != null || dataDirectory != null, "restore", restore,
 				"only together with dataDirectory");
 		Checks.notNegative(blockCacheBytes, "blockCacheBytes");
-		Checks.require(discardedBranches.stream().allMatch(History.BRANCH.asMatchPredicate()), "discardedBranches",
+		Checks.require(discardedBranches.stream().allMatch(EpochHistory.BRANCH.asMatchPredicate()), "discardedBranches",
 				discardedBranches, "names from the log, such as 5f3a9c01d2e4b687-29");
 		discardedBranches = List.copyOf(discardedBranches);
 	}

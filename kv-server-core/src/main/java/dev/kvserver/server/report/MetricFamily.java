@@ -13,6 +13,6 @@ import java.util.List;
  * @param since when the server was opened or last reopened. The counters of the server
  * have then started at 0
  */
-public record MetricFamily(String name, MetricType type, String help, List<Sample> samples, Instant since) {
+public record MetricFamily(String name, MetricType type, String help, List<MetricSample> samples, Instant since) {
 
 }

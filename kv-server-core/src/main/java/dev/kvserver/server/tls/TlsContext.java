@@ -44,13 +44,14 @@ public final class TlsContext {
 	/** The types of keys that a server can have. */
 	private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA", "Ed25519", "RSASSA-PSS", "DSA");
 
-	private final Map<Inside, SslContext> contexts;
+	private final Map<Protocols, SslContext> contexts;
 
 	private final @Nullable ClientCertificates clients;
 
 	private final boolean clientAddress;
 
-	private TlsContext(Map<Inside, SslContext> contexts, @Nullable ClientCertificates clients, boolean clientAddress) {
+	private TlsContext(Map<Protocols, SslContext> contexts, @Nullable ClientCertificates clients,
+			boolean clientAddress) {
 		this.contexts = contexts;
 		this.clients = clients;
 		this.clientAddress = clientAddress;
@@ -70,15 +71,15 @@ public final class TlsContext {
 		if (clients != null && options.provider() == TlsProvider.OPENSSL) {
 			requireSigningUsage(material.clientKeys().getKeyManagers());
 		}
-		Map<Inside, SslContext> contexts = new EnumMap<>(Inside.class);
-		for (Inside inside : Inside.values()) {
+		Map<Protocols, SslContext> contexts = new EnumMap<>(Protocols.class);
+		for (Protocols inside : Protocols.values()) {
 			contexts.put(inside, open(options, material, clients, inside));
 		}
 		return new TlsContext(contexts, clients, options.clientAddress());
 	}
 
 	private static SslContext open(TlsOptions options, TlsMaterial material, @Nullable ClientCertificates clients,
-			Inside inside) {
+			Protocols inside) {
 		try {
 			SslContextBuilder builder = SslContextBuilder.forServer(material.keys())
 				.sslProvider(options.provider().netty())
@@ -187,7 +188,7 @@ public final class TlsContext {
 	}
 
 	/** As in etcd, HTTP/2 is preferred. */
-	private static ApplicationProtocolConfig protocols(Inside inside) {
+	private static ApplicationProtocolConfig protocols(Protocols inside) {
 		List<String> names = switch (inside) {
 			case GRPC_AND_HTTP -> List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
 			case GRPC -> List.of(ApplicationProtocolNames.HTTP_2);
@@ -216,7 +217,7 @@ public final class TlsContext {
 	 * @param inside the protocols to offer
 	 * @return Netty's context
 	 */
-	public SslContext netty(Inside inside) {
+	public SslContext netty(Protocols inside) {
 		return Objects.requireNonNull(this.contexts.get(inside));
 	}
 
@@ -258,7 +259,7 @@ public final class TlsContext {
 	}
 
 	/** The protocols that a listener offers. */
-	public enum Inside {
+	public enum Protocols {
 
 		/** HTTP/2 with gRPC, and HTTP/1. */
 		GRPC_AND_HTTP,

@@ -63,11 +63,11 @@ class MemoryPlanTests {
 			assertThat(watches.watchersBytesMax()).isLessThan(plan.bytes(MemoryShare.OPEN));
 			Http2Memory clients = Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES)));
 			long reserve = Stream.of(clients, Http2Memory.ofPeers(plan))
-				.mapToLong((port) -> port.budget().bytesMax() / 4 + port.strangerRequests().bytesMax())
+				.mapToLong((port) -> port.budget().bytesMax() / 4 + port.unauthenticatedRequests().bytesMax())
 				.sum();
 			assertThat(reserve).isLessThanOrEqualTo(plan.bytes(MemoryShare.RESERVE));
 			assertThat(LogLimits.DEFAULTS.within(plan).queueBytesMax())
-				.isGreaterThan(clients.requests().bytesMax() + clients.strangerRequests().bytesMax());
+				.isGreaterThan(clients.requests().bytesMax() + clients.unauthenticatedRequests().bytesMax());
 		}
 	}
 

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.History;
-import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.backup.TimelineHead;
 
 import static java.util.Objects.requireNonNull;
@@ -124,7 +124,7 @@ final class Archiver {
 	}
 
 	/** Only reads the location, for a member that does not serve. */
-	synchronized void look() {
+	synchronized void poll() {
 		readOthers(true);
 		this.foundRevision = this.known.values()
 			.stream()
@@ -133,7 +133,7 @@ final class Archiver {
 			.orElse(0);
 	}
 
-	/** Returns where the backups have ended at the last {@link #look()}, or 0. */
+	/** Returns where the backups have ended at the last {@link #poll()}, or 0. */
 	long foundRevision() {
 		return this.foundRevision;
 	}
@@ -156,7 +156,7 @@ final class Archiver {
 		run(true);
 	}
 
-	private History history() {
+	private EpochHistory history() {
 		return requireNonNull(this.source.history());
 	}
 
@@ -218,7 +218,7 @@ final class Archiver {
 					.rivals()
 					.stream()
 					.map(this.known::get)
-					.noneMatch((rival) -> rival != null && history().continues(rival.history()));
+					.noneMatch((competing) -> competing != null && history().continues(competing.history()));
 	}
 
 	/**
@@ -228,20 +228,20 @@ final class Archiver {
 	private String findConflict(boolean uploading) {
 		Manifest mine = this.current;
 		List<Manifest> heads = Manifest.heads(this.known.values());
-		Manifest rival = heads.stream()
+		Manifest competing = heads.stream()
 			.filter((each) -> mine == null || !each.name().equals(mine.name()))
 			.findFirst()
 			.orElse(null);
-		if (rival == null || (!uploading && (mine == null || heads.size() == 1))) {
+		if (competing == null || (!uploading && (mine == null || heads.size() == 1))) {
 			return "";
 		}
-		String remedy = history().contains(rival.history()) ? "delete that timeline"
+		String remedy = history().contains(competing.history()) ? "delete that timeline"
 				: "restart this server with 'kv.server.store.discard-history=%s' (etcd: --discard-history)"
-					.formatted(rival.history().branch(history()));
+					.formatted(competing.history().branch(history()));
 		return ("Another cluster has written to %s, or this one has lost data: it does not continue the "
 				+ "timeline %s. %s. If that is the right history, stop this server. Otherwise, stop the other one "
 				+ "or give it another location, and %s")
-			.formatted(this.repository.location(), rival.name(),
+			.formatted(this.repository.location(), competing.name(),
 					(mine != null) ? "An automatic restore does not choose between them" : "Nothing is archived",
 					remedy);
 	}
@@ -251,13 +251,13 @@ final class Archiver {
 			// The timeline can be ahead because another member leads now.
 			throw new CancellationException();
 		}
-		History history = history();
+		EpochHistory history = history();
 		Optional<String> continued = newest(
 				(each) -> !each.isBlank() ? history.continues(each) : each.id() == history.id());
 		String restored = (continued.isEmpty() && this.current == null) ? this.source.restoredFrom() : null;
 		String parent = (restored != null) ? restored : continued.or(() -> newest(history::contains)).orElse("");
 		StorePosition position = this.source.position();
-		StoreMoment now = BackupObject.inMillis(new StoreMoment(position, this.source.owner().clock().now()));
+		TimedPosition now = BackupObject.inMillis(new TimedPosition(position, this.source.owner().clock().now()));
 		// The timeline comes after all others, even if the clocks of their writers were
 		// ahead.
 		Instant start = this.known.values()
@@ -283,7 +283,7 @@ final class Archiver {
 		}
 	}
 
-	private Optional<String> newest(Predicate<History> filter) {
+	private Optional<String> newest(Predicate<EpochHistory> filter) {
 		return this.known.descendingMap()
 			.values()
 			.stream()
@@ -292,7 +292,7 @@ final class Archiver {
 			.findFirst();
 	}
 
-	private Manifest.Writer writer(History history, long sequence, Instant time) {
+	private Manifest.Writer writer(EpochHistory history, long sequence, Instant time) {
 		List<String> rivals = this.known.values()
 			.stream()
 			.filter((each) -> !history().contains(each.history()))
@@ -329,7 +329,8 @@ final class Archiver {
 			if (changes == null) {
 				return null;
 			}
-			StoreMoment end = BackupObject.inMillis(changes.moments().get(changes.moments().size() - 1));
+			TimedPosition end = BackupObject
+				.inMillis(changes.timedPositions().get(changes.timedPositions().size() - 1));
 			BackupObject segment = new BackupObject(manifest.name(), false, after.index(), end,
 					this.repository.keys().currentId(), "");
 			return this.repository.pack(segment, workspace, (out) -> SegmentFormat.write(changes, out));
@@ -373,8 +374,8 @@ final class Archiver {
 	}
 
 	/** Cancels the round if a recovery has replaced the member's history meanwhile. */
-	private History historyFor(Manifest manifest) {
-		History history = history();
+	private EpochHistory historyFor(Manifest manifest) {
+		EpochHistory history = history();
 		if (history.id() != manifest.history().id()) {
 			throw new CancellationException();
 		}

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.KvSnapshotFiles;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StateHash;
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.failure.StorageException;
 
 import static java.util.Objects.requireNonNull;
@@ -50,7 +50,7 @@ final class BackupChain {
 	private final List<Repository.Packed> segments = new ArrayList<>();
 
 	/** The newest state that was downloaded and is not after the target. */
-	private StoreMoment reached;
+	private TimedPosition reached;
 
 	/** Whether a later state was seen, so that nothing before the target is missing. */
 	private boolean passed;
@@ -107,9 +107,9 @@ final class BackupChain {
 		return chain;
 	}
 
-	private static boolean isAfter(StoreMoment moment, RestorePoint point) {
-		return (point.time() != null) ? moment.time().isAfter(point.time())
-				: point.revision() > 0 && moment.position().revision() > point.revision();
+	private static boolean isAfter(TimedPosition timedPosition, RestorePoint point) {
+		return (point.time() != null) ? timedPosition.time().isAfter(point.time())
+				: point.revision() > 0 && timedPosition.position().revision() > point.revision();
 	}
 
 	private void downloadSnapshot() throws IOException {
@@ -169,30 +169,31 @@ final class BackupChain {
 	}
 
 	private void add(Repository.Packed segment, RestorePoint point) {
-		List<StoreMoment> moments = read(segment, (change) -> this.contentBytes += change.key().length
+		List<TimedPosition> timedPositions = read(segment, (change) -> this.contentBytes += change.key().length
 				+ (long) ((change.value() != null) ? change.value().length : 0));
 		this.segments.add(segment);
-		for (StoreMoment moment : moments) {
-			if (moment.position().index() <= this.reached.position().index() || this.passed) {
+		for (TimedPosition timedPosition : timedPositions) {
+			if (timedPosition.position().index() <= this.reached.position().index() || this.passed) {
 				continue;
 			}
-			this.passed = isAfter(moment, point);
+			this.passed = isAfter(timedPosition, point);
 			if (!this.passed) {
-				this.reached = moment;
+				this.reached = timedPosition;
 			}
 			else if (point.revision() > 0) {
-				this.reached = new StoreMoment(new StorePosition(moment.position().index(), point.revision()),
-						moment.time());
+				this.reached = new TimedPosition(new StorePosition(timedPosition.position().index(), point.revision()),
+						timedPosition.time());
 			}
-			else if (!moment.exact() && moment.position().revision() > this.reached.position().revision()) {
+			else if (!timedPosition.exact()
+					&& timedPosition.position().revision() > this.reached.position().revision()) {
 				throw BackupException.invalid(("No backup has %s: the revisions after %d up to %d were archived late, "
 						+ "so their times are not known. Use --revision")
-					.formatted(point, this.reached.position().revision(), moment.position().revision()));
+					.formatted(point, this.reached.position().revision(), timedPosition.position().revision()));
 			}
 		}
 	}
 
-	private List<StoreMoment> read(Repository.Packed segment, Consumer<StoredChange> consumer) {
+	private List<TimedPosition> read(Repository.Packed segment, Consumer<StoredChange> consumer) {
 		try (InputStream in = this.repository.unpack(segment)) {
 			return SegmentFormat.read(in, consumer);
 		}
@@ -239,7 +240,7 @@ final class BackupChain {
 		}
 	}
 
-	StoreMoment reached() {
+	TimedPosition reached() {
 		return this.reached;
 	}
 
@@ -248,7 +249,7 @@ final class BackupChain {
 	 * @param position the state, from that of the snapshot up to {@link #reached()}
 	 * @param newRevision the revision of the file
 	 */
-	StateHash restore(StorePosition position, long newRevision, @Nullable History history, Path target)
+	StateHash restore(StorePosition position, long newRevision, @Nullable EpochHistory history, Path target)
 			throws IOException {
 		StorePosition start = this.snapshot.end().position();
 		long[] doneBytes = { 0 };

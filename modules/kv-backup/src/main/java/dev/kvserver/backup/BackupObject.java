@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimedPosition;
 
 /**
  * A snapshot or a segment of changes. Its name says all that is needed to plan a restore:
@@ -31,7 +31,7 @@ import dev.kvserver.server.backup.StorePosition;
  * @param keyId the id of its key
  * @param checksum the hash of its {@link #label()} and its stored bytes
  */
-record BackupObject(String timeline, boolean snapshot, long afterIndex, StoreMoment end, String keyId,
+record BackupObject(String timeline, boolean snapshot, long afterIndex, TimedPosition end, String keyId,
 		String checksum) {
 
 	static final Comparator<BackupObject> BY_INDEX = Comparator.comparingLong(BackupObject::index)
@@ -53,7 +53,7 @@ record BackupObject(String timeline, boolean snapshot, long afterIndex, StoreMom
 			StorePosition position = new StorePosition(Long.parseLong(parts.group(6)), Long.parseLong(parts.group(4)));
 			BackupObject object = new BackupObject(parts.group(1), parts.group(2).equals("snapshots"),
 					Long.parseLong(parts.group(5)),
-					new StoreMoment(position, TIME.parse(parts.group(3), Instant::from)), parts.group(7),
+					new TimedPosition(position, TIME.parse(parts.group(3), Instant::from)), parts.group(7),
 					parts.group(8));
 			return object.name().equals(name) ? object : null;
 		}
@@ -63,8 +63,9 @@ record BackupObject(String timeline, boolean snapshot, long afterIndex, StoreMom
 	}
 
 	/** Rounds up, so that a time is never before the changes that it stands for. */
-	static StoreMoment inMillis(StoreMoment moment) {
-		return new StoreMoment(moment.position(), moment.time().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS));
+	static TimedPosition inMillis(TimedPosition timedPosition) {
+		return new TimedPosition(timedPosition.position(),
+				timedPosition.time().plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS));
 	}
 
 	long index() {

@@ -15,8 +15,8 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimedPosition;
 
 /**
  * Lists, verifies and restores backups. Needs no server, and never writes to the
@@ -117,7 +117,7 @@ public final class Backups implements AutoCloseable {
 
 	private String describeNewest(Timeline timeline, Workspace workspace) throws IOException {
 		try {
-			StoreMoment state = BackupChain
+			TimedPosition state = BackupChain
 				.download(this.repository, timeline, RestorePoint.LATEST, workspace, this.progress)
 				.reached();
 			return "The newest state can still be restored: revision %d (%s)".formatted(state.position().revision(),

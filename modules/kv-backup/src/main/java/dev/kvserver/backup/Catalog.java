@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.backup.TimelineHead;
 
 import static java.util.Objects.requireNonNull;
@@ -54,13 +54,13 @@ final class Catalog {
 	long safeRevision(Instant now) {
 		long highest = 0;
 		for (Timeline timeline : this.timelines) {
-			StoreMoment end = timeline.end();
+			TimedPosition end = timeline.end();
 			if (end != null) {
 				long millis = Math.max(0, Duration.between(end.time(), now).toMillis());
 				highest = Math.max(highest, end.position().revision() + BUMP_PER_MILLI * millis);
 			}
 		}
-		return Math.max(highest + History.REVISION_MARGIN, History.safeRevision(0, now));
+		return Math.max(highest + EpochHistory.REVISION_MARGIN, EpochHistory.safeRevision(0, now));
 	}
 
 	/** Returns the timeline that a user means. */
@@ -103,8 +103,8 @@ final class Catalog {
 	/**
 	 * Returns the history of restored data, which takes the place of all that is here.
 	 */
-	History successor() {
-		return owners().stream().map(TimelineHead::history).reduce(History.BLANK, History::replacing);
+	EpochHistory successor() {
+		return owners().stream().map(TimelineHead::history).reduce(EpochHistory.BLANK, EpochHistory::replacing);
 	}
 
 	/** See {@link KvBackup#heads()}. Only lists all objects if a manifest may be lost. */
@@ -121,9 +121,9 @@ final class Catalog {
 		if (last == null || last.manifest() != null || last.snapshots().isEmpty()) {
 			return heads().stream().map(Manifest::asHead).toList();
 		}
-		History unknown = History.BLANK.then(last.name().hashCode(), requireNonNull(last.end()).position().revision(),
-				0);
-		History history = heads().stream().map(Manifest::history).reduce(unknown, History::replacing);
+		EpochHistory unknown = EpochHistory.BLANK.then(last.name().hashCode(),
+				requireNonNull(last.end()).position().revision(), 0);
+		EpochHistory history = heads().stream().map(Manifest::history).reduce(unknown, EpochHistory::replacing);
 		return List.of(new TimelineHead(last.name(), history, 0, Duration.ZERO, true));
 	}
 
@@ -134,16 +134,17 @@ final class Catalog {
 	/**
 	 * Returns the newest timeline for a server without data, {@code null} if there is no
 	 * backup.
-	 * @param heir the server if it is going to own the location, otherwise {@code null}
+	 * @param newOwner the server if it is going to own the location, otherwise
+	 * {@code null}
 	 */
-	@Nullable Timeline findFor(@Nullable BackupOwner heir) {
+	@Nullable Timeline findFor(@Nullable BackupOwner newOwner) {
 		Timeline newest = newest();
 		if (newest != null && newest.manifest() == null) {
 			throw refusal("%s%s is missing or damaged, so it is not known whose backup this is. Restore it by hand"
 				.formatted(Manifest.FOLDER, newest.name()));
 		}
 		Manifest head = head();
-		if (head != null && heir != null && !head.isBlank() && !head.writer().isConfiguredAs(heir)) {
+		if (head != null && newOwner != null && !head.isBlank() && !head.writer().isConfiguredAs(newOwner)) {
 			throw refusal(("The backups at %s belong to the cluster %x, which has other peer URLs, another name or "
 					+ "another " + "'kv.cluster.token' (etcd: --initial-cluster-token). To start with a copy, set "
 					+ "'kv.backup.restore=read-only' (etcd: --backup-restore). To take its place, restore by hand")

@@ -20,9 +20,9 @@ import com.google.common.hash.Hashing;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
-import dev.kvserver.server.backup.History;
-import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.options.ClusterOptions;
 
@@ -108,7 +108,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		return new TimelineHead(this.name, history(), this.writer.sequence, this.writer.responseTime, false);
 	}
 
-	History history() {
+	EpochHistory history() {
 		return this.writer.history;
 	}
 
@@ -183,11 +183,11 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 		while (lines.containsKey("snapshot." + snapshots.size())) {
 			snapshots.add(requireNonNull(BackupObject.parse(value.apply("snapshot." + snapshots.size()))));
 		}
-		StoreMoment end = new StoreMoment(
+		TimedPosition end = new TimedPosition(
 				new StorePosition(number.applyAsLong("index"), number.applyAsLong("revision")),
 				Instant.parse(value.apply("time")));
-		History history = lines.containsKey("epochs") ? History.decode(value.apply("epochs"))
-				: History.BLANK.then(0, end.position().revision(), 0);
+		EpochHistory history = lines.containsKey("epochs") ? EpochHistory.decode(value.apply("epochs"))
+				: EpochHistory.BLANK.then(0, end.position().revision(), 0);
 		return new Manifest(name, new Origin(value.apply("parent"), Boolean.parseBoolean(value.apply("restored"))),
 				new Writer(Long.parseUnsignedLong(value.apply("cluster"), 16), value.apply("token-hash"),
 						lines.getOrDefault("name-hash", ""), history,
@@ -227,7 +227,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * @param time the time of the write, but after the start of all timelines that the
 	 * writer has seen
 	 */
-	record Writer(long clusterId, String tokenHash, String nameHash, History history, List<String> rivals,
+	record Writer(long clusterId, String tokenHash, String nameHash, EpochHistory history, List<String> rivals,
 			Duration responseTime, long sequence, Instant time) {
 
 		static String hash(String token) {
@@ -256,7 +256,7 @@ record Manifest(String name, Origin origin, Writer writer, Head head, List<Backu
 	 * @param bytesUntilSnapshot how many more bytes of segments make a snapshot due,
 	 * which limits the time of a restore
 	 */
-	record Head(StoreMoment end, Instant complete, long bytesUntilSnapshot) {
+	record Head(TimedPosition end, Instant complete, long bytesUntilSnapshot) {
 
 		StorePosition position() {
 			return this.end.position();

@@ -14,7 +14,7 @@ import org.slf4j.event.Level;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StateHash;
-import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.failure.RestoreException;
 
 import static java.util.Objects.requireNonNull;
@@ -32,7 +32,7 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 	private static final Logger logger = LoggerFactory.getLogger(NewestBackup.class);
 
 	/** How long the start of a single server waits. A cluster tries again by itself. */
-	private static final Duration PATIENCE = Duration.ofMinutes(1);
+	private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
 	private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -48,7 +48,7 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 			catch (BackupException ex) {
 				if (ex.kind() != BackupException.Kind.UNAVAILABLE || !owner.single()
 						|| Thread.currentThread().isInterrupted()
-						|| owner.clock().nanoTime() - begin > PATIENCE.toNanos()) {
+						|| owner.clock().nanoTime() - begin > TIMEOUT.toNanos()) {
 					throw failure(options, String.valueOf(ex.getMessage()), ex);
 				}
 				if (!logged.equals(ex.getMessage())) {
@@ -88,7 +88,7 @@ record NewestBackup(Path file, String name, String state, Workspace workspace) i
 					new LoggedProgress());
 			Path file = workspace.newFile();
 			long revision = catalog.safeRevision(owner.clock().now());
-			StoreMoment state = chain.reached();
+			TimedPosition state = chain.reached();
 			StateHash content = chain.restore(state.position(), revision, catalog.successor(), file);
 			Manifest manifest = requireNonNull(timeline.manifest());
 			// After a graceful shutdown, the owner has archived all changes.

@@ -44,7 +44,7 @@ final class RunningBackups implements KvBackup.Running {
 
 	private final BackupLoop archiving;
 
-	private final BackupLoop keeping;
+	private final BackupLoop maintenanceLoop;
 
 	/** None until the thread has opened the location, which can take a while. */
 	private volatile @Nullable Parts parts;
@@ -73,7 +73,7 @@ final class RunningBackups implements KvBackup.Running {
 		this.started = source.owner().clock().now();
 		this.archiving = new BackupLoop("kv-backup", "Changes are not archived. ", tick, interval.dividedBy(2),
 				this::archive);
-		this.keeping = new BackupLoop("kv-backup-keeper", "Snapshots are not made or verified. ",
+		this.maintenanceLoop = new BackupLoop("kv-backup-maintenance", "Snapshots are not made or verified. ",
 				Collections.min(List.of(Duration.ofSeconds(1), interval.dividedBy(4))),
 				Collections.min(List.of(Duration.ofMinutes(10), options.snapshotInterval())), this::keep);
 	}
@@ -81,7 +81,7 @@ final class RunningBackups implements KvBackup.Running {
 	static RunningBackups start(BackupOptions options, BackupSource source) {
 		RunningBackups running = new RunningBackups(options, source);
 		running.archiving.start();
-		running.keeping.start();
+		running.maintenanceLoop.start();
 		return running;
 	}
 
@@ -91,7 +91,7 @@ final class RunningBackups implements KvBackup.Running {
 				this.roundNanos = System.nanoTime();
 				Parts waiting = open();
 				waiting.repository().store().prepare();
-				waiting.archiver().look();
+				waiting.archiver().poll();
 			}
 			return;
 		}
@@ -115,7 +115,7 @@ final class RunningBackups implements KvBackup.Running {
 		}
 		Manifest manifest = open.archiver().current();
 		if (last && uploading && manifest != null && manifest.newestSnapshot() == null) {
-			open.keeper().uploadSnapshot(manifest.name());
+			open.maintenance().uploadSnapshot(manifest.name());
 		}
 		this.finished = last;
 		if (last && uploading && this.source.owner().single()) {
@@ -136,7 +136,8 @@ final class RunningBackups implements KvBackup.Running {
 			Repository repository = new Repository(this.options.location(), this.options.keys());
 			Archiver archiver = new Archiver(repository, this.source,
 					probeInterval().multipliedBy(3).plus(PROBE_INTERVAL_MAX));
-			open = new Parts(repository, archiver, new Keeper(this.options, repository, this.source, archiver));
+			open = new Parts(repository, archiver,
+					new BackupMaintenance(this.options, repository, this.source, archiver));
 			this.parts = open;
 		}
 		return open;
@@ -159,7 +160,7 @@ final class RunningBackups implements KvBackup.Running {
 		Parts open = this.parts;
 		long term = this.source.leadingTerm();
 		if (open != null && !last && term != 0 && term == this.roundTerm) {
-			open.keeper().run();
+			open.maintenance().run();
 		}
 	}
 
@@ -170,7 +171,7 @@ final class RunningBackups implements KvBackup.Running {
 				.failedFuture(BackupException.invalid(this.closed ? STOPPING : "An earlier request is still running"));
 		}
 		this.requested = this.archiving.runNow((last, retry) -> archive(false, true))
-			.thenCompose((archived) -> this.keeping.runNow((last, retry) -> snapshotNow()))
+			.thenCompose((archived) -> this.maintenanceLoop.runNow((last, retry) -> snapshotNow()))
 			.thenApply((saved) -> status());
 		return this.requested.copy();
 	}
@@ -181,7 +182,7 @@ final class RunningBackups implements KvBackup.Running {
 		if (open == null || manifest == null) {
 			throw new CancellationException();
 		}
-		open.keeper().snapshotNow(manifest.name());
+		open.maintenance().snapshotNow(manifest.name());
 	}
 
 	private synchronized void endRequests() {
@@ -209,15 +210,15 @@ final class RunningBackups implements KvBackup.Running {
 						? Math.max(snapshot.revision(), manifest.head().position().revision())
 						: (open != null && manifest == null) ? open.archiver().foundRevision() : 0,
 				unarchived, (snapshot != null) ? snapshot.end().time() : null,
-				(open != null && manifest != null) ? open.keeper().lastVerified(manifest) : null,
-				this.archiving.failures() + this.keeping.failures(), problems(open, unarchived));
+				(open != null && manifest != null) ? open.maintenance().lastVerified(manifest) : null,
+				this.archiving.failures() + this.maintenanceLoop.failures(), problems(open, unarchived));
 	}
 
 	private List<String> problems(@Nullable Parts open, Duration unarchived) {
-		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.keeping.problem()));
+		List<String> problems = new ArrayList<>(List.of(this.archiving.problem(), this.maintenanceLoop.problem()));
 		if (open != null && this.source.leadingTerm() != 0
-				&& !this.keeping.problem().contains(open.keeper().damage())) {
-			problems.add(open.keeper().damage());
+				&& !this.maintenanceLoop.problem().contains(open.maintenance().damage())) {
+			problems.add(open.maintenance().damage());
 		}
 		problems.removeIf(String::isEmpty);
 		Duration late = Collections.max(List.of(Duration.ofSeconds(30), this.options.interval().multipliedBy(3)));
@@ -243,7 +244,7 @@ final class RunningBackups implements KvBackup.Running {
 	@Override
 	public void close() {
 		endRequests();
-		this.keeping.close(Duration.ZERO);
+		this.maintenanceLoop.close(Duration.ZERO);
 		// A single server waits longer, since no other member can upload its backlog.
 		this.archiving.close(this.source.owner().single()
 				? LAST_UPLOAD.plus(Collections.min(List.of(this.options.interval(), Duration.ofSeconds(10))))
@@ -259,7 +260,7 @@ final class RunningBackups implements KvBackup.Running {
 		}
 	}
 
-	private record Parts(Repository repository, Archiver archiver, Keeper keeper) {
+	private record Parts(Repository repository, Archiver archiver, BackupMaintenance maintenance) {
 
 	}
 

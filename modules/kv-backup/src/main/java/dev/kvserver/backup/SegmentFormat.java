@@ -13,23 +13,23 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.backup.TimedPosition;
 
 /**
  * The content of a segment, in protobuf's primitive encodings:
  *
  * <pre>
- *   version, number of moments
- *   for each moment: index, revision, milliseconds since 1970, whether that is exact
+ *   version, number of positions
+ *   for each position: index, revision, milliseconds since 1970, whether that is exact
  *   for each change: table, index, revision, key, whether there is a value, value
  *   0
  * </pre>
  */
 final class SegmentFormat {
 
-	/** In version 1, all moments count as exact. */
+	/** In version 1, all positions count as exact. */
 	private static final int VERSION = 2;
 
 	private SegmentFormat() {
@@ -38,12 +38,12 @@ final class SegmentFormat {
 	static void write(BackupSource.Changes changes, OutputStream target) throws IOException {
 		CodedOutputStream out = CodedOutputStream.newInstance(target);
 		out.writeInt32NoTag(VERSION);
-		out.writeInt32NoTag(changes.moments().size());
-		for (StoreMoment moment : changes.moments()) {
-			out.writeInt64NoTag(moment.position().index());
-			out.writeInt64NoTag(moment.position().revision());
-			out.writeInt64NoTag(BackupObject.inMillis(moment).time().toEpochMilli());
-			out.writeBoolNoTag(moment.exact());
+		out.writeInt32NoTag(changes.timedPositions().size());
+		for (TimedPosition timedPosition : changes.timedPositions()) {
+			out.writeInt64NoTag(timedPosition.position().index());
+			out.writeInt64NoTag(timedPosition.position().revision());
+			out.writeInt64NoTag(BackupObject.inMillis(timedPosition).time().toEpochMilli());
+			out.writeBoolNoTag(timedPosition.exact());
 		}
 		try {
 			changes.forEach((change) -> write(change, out));
@@ -71,16 +71,16 @@ final class SegmentFormat {
 		}
 	}
 
-	/** Reads a whole segment, and returns its moments. */
-	static List<StoreMoment> read(InputStream source, Consumer<StoredChange> consumer) throws IOException {
+	/** Reads a whole segment, and returns its positions. */
+	static List<TimedPosition> read(InputStream source, Consumer<StoredChange> consumer) throws IOException {
 		CodedInputStream in = CodedInputStream.newInstance(source);
 		int version = in.readInt32();
 		if (version < 1 || version > VERSION) {
 			throw new IOException("it was written by a later version of the server");
 		}
-		List<StoreMoment> moments = new ArrayList<>();
+		List<TimedPosition> timedPositions = new ArrayList<>();
 		for (int count = in.readInt32(); count > 0; count--) {
-			moments.add(new StoreMoment(new StorePosition(in.readInt64(), in.readInt64()),
+			timedPositions.add(new TimedPosition(new StorePosition(in.readInt64(), in.readInt64()),
 					Instant.ofEpochMilli(in.readInt64()), version == 1 || in.readBool()));
 		}
 		for (int code = in.readInt32(); code != 0; code = in.readInt32()) {
@@ -92,7 +92,7 @@ final class SegmentFormat {
 					in.readBool() ? in.readByteArray() : null));
 			in.resetSizeCounter();
 		}
-		return moments;
+		return timedPositions;
 	}
 
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.backup.StoreMoment;
+import dev.kvserver.server.backup.TimedPosition;
 
 /**
  * A timeline as it was found at the location. Immutable.
@@ -154,7 +154,7 @@ final class Timeline {
 	/**
 	 * Returns the newest state that should be there, {@code null} if nothing is known.
 	 */
-	@Nullable StoreMoment end() {
+	@Nullable TimedPosition end() {
 		return Stream
 			.concat(Stream.ofNullable(this.manifest).map((each) -> each.head().end()),
 					Stream.concat(this.snapshots.stream(), this.segments.stream()).map(BackupObject::end))

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.backup.History;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 import dev.kvserver.server.options.RestoreOptions;
@@ -109,13 +109,14 @@ abstract class BackupFixture {
 
 	/** Returns the branch that a message advises to discard. */
 	static String branchIn(Object advice) {
-		return History.BRANCH.matcher(advice.toString()).results().findFirst().orElseThrow().group();
+		return EpochHistory.BRANCH.matcher(advice.toString()).results().findFirst().orElseThrow().group();
 	}
 
 	/** Starts a server that is refused, and again with the option that this advises. */
 	KvServer startDiscarding(Supplier<KvServerOptions.Builder> server) {
 		String branch = branchIn(
-				assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start(server.get())).actual());
+				assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start(server.get()))
+					.actual());
 		return start(discarding(server.get(), List.of(branch)));
 	}
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.RestoreException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,7 +108,7 @@ class IfEmptyTests extends BackupFixture {
 	void aNewcomerDoesNotStopTheOwnerAndCanStartWithACopy() {
 		KvServer production = startVerified("production");
 		archive(production, "a", "1");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("staging"))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("staging"))
 			.withMessageContainingAll("is running", "'kv.backup.restore=read-only'");
 		production.close();
 		this.location.written.clear();
@@ -158,7 +158,7 @@ class IfEmptyTests extends BackupFixture {
 		KvServer first = startVerified("first");
 		KvServer second = startVerified("second");
 		this.location.awaitRounds(6);
-		long rival = archive(second, "owner", "second");
+		long competing = archive(second, "owner", "second");
 		awaitStatus(second, (status) -> status.problems().toString().contains("Another cluster"));
 		String branch = branchIn(
 				awaitStatus(first, (status) -> status.problems().toString().contains("Another cluster")));
@@ -169,7 +169,7 @@ class IfEmptyTests extends BackupFixture {
 		second.close();
 		assertThatThrownBy(() -> start((String) null)).hasMessageContaining("Two clusters have written");
 		start(discarding(server("first", this.options), List.of(branch))).close();
-		assertThatThrownBy(() -> restored(RestorePoint.at(rival))).hasMessageContaining("needs --timeline");
+		assertThatThrownBy(() -> restored(RestorePoint.at(competing))).hasMessageContaining("needs --timeline");
 		assertThat(get(start((String) null), "owner")).isEqualTo("first");
 	}
 

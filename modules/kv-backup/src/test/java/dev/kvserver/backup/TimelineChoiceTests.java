@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.options.ClusterOptions;
 import dev.kvserver.server.options.RestoreOptions;
 
@@ -33,7 +33,7 @@ class TimelineChoiceTests extends BackupFixture {
 	@ValueSource(strings = "data")
 	void aStartWithoutDataIsRefusedUntilItMayRestore(@Nullable String name) {
 		write(startVerified(null), "old");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start(name))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start(name))
 			.withMessageContainingAll("has no data", "'kv.backup.restore=if-empty'");
 		assertThat(get(restoring(name), "k")).isEqualTo("old");
 	}
@@ -43,7 +43,7 @@ class TimelineChoiceTests extends BackupFixture {
 		write(startVerified("data"), "old");
 		copy("data", "copy");
 		write(start("data"), "new");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> restoring("copy"))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> restoring("copy"))
 			.withMessageContaining("ends at revision 3, and the data here at revision 2");
 		long revision;
 		try (KvServer copy = startDiscarding(() -> server("copy", this.options))) {
@@ -64,12 +64,12 @@ class TimelineChoiceTests extends BackupFixture {
 		try (KvServer server = start("data")) {
 			StoreContent.addUser(server, "alice");
 		}
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("copy"));
 		copy("data", "later");
 		try (KvServer server = start("data")) {
 			grant(server, 7);
 		}
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("later"));
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("later"));
 	}
 
 	@Test
@@ -111,7 +111,7 @@ class TimelineChoiceTests extends BackupFixture {
 	@Tag("integration")
 	void aDrillWithARestoredFileIsRefusedWhileTheOwnerRuns() {
 		archive(startVerified(null), "k", "old");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> restoredByHand(RestorePoint.LATEST))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> restoredByHand(RestorePoint.LATEST))
 			.withMessageContaining("is running");
 	}
 
@@ -141,7 +141,7 @@ class TimelineChoiceTests extends BackupFixture {
 		copy("data", "copy");
 		write(start("data"), "new");
 		Files.writeString(bucket().resolve(Manifest.FOLDER + backups().list().get(0).name()), "damaged");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("copy"))
 			.withMessageContaining("damaged");
 		startDiscarding(() -> server("data", this.options)).close();
 		assertThat(get(restoring(null), "k")).isEqualTo("new");
@@ -153,7 +153,7 @@ class TimelineChoiceTests extends BackupFixture {
 		write(startVerified("data"), "old");
 		copy("data", "copy");
 		archive(start("data"), "k", "new");
-		assertThatExceptionOfType(HistoryException.class).isThrownBy(() -> start("copy"))
+		assertThatExceptionOfType(HistoryConflictException.class).isThrownBy(() -> start("copy"))
 			.withMessageContaining("is running");
 	}
 

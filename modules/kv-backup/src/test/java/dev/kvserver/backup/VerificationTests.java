@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.backup.TimedPosition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -116,11 +116,11 @@ class VerificationTests extends BackupFixture {
 		assertThat(restored(RestorePoint.LATEST).leases()).containsOnly(7L);
 	}
 
-	private static BackupSource.Changes nothing(StoreMoment end) {
+	private static BackupSource.Changes nothing(TimedPosition end) {
 		return new BackupSource.Changes() {
 
 			@Override
-			public List<StoreMoment> moments() {
+			public List<TimedPosition> timedPositions() {
 				return List.of(end);
 			}
 

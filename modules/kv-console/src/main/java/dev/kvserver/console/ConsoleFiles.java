@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
@@ -45,7 +45,7 @@ final class ConsoleFiles implements KvHttpHandler {
 	private final boolean readOnly;
 
 	/** Only has the names of files that exist. */
-	private final Map<String, HttpReply> loaded = new ConcurrentHashMap<>();
+	private final Map<String, KvHttpResponse> loaded = new ConcurrentHashMap<>();
 
 	ConsoleFiles(boolean readOnly) {
 		this.readOnly = readOnly;
@@ -62,21 +62,21 @@ final class ConsoleFiles implements KvHttpHandler {
 	}
 
 	@Override
-	public CompletionStage<HttpReply> handle(HttpQuery query) {
-		String name = query.path().substring(KvConsole.PATH.length());
-		return CompletableFuture.completedFuture(reply(name.isEmpty() ? PAGE : name, query.header("if-none-match")));
+	public CompletionStage<KvHttpResponse> handle(KvHttpRequest request) {
+		String name = request.path().substring(KvConsole.PATH.length());
+		return CompletableFuture.completedFuture(reply(name.isEmpty() ? PAGE : name, request.header("if-none-match")));
 	}
 
-	private HttpReply reply(String name, String knownTags) {
-		HttpReply file = this.loaded.computeIfAbsent(name, this::load);
+	private KvHttpResponse reply(String name, String knownTags) {
+		KvHttpResponse file = this.loaded.computeIfAbsent(name, this::load);
 		if (file == null) {
-			return HttpReply.error(404, "404 page not found");
+			return KvHttpResponse.error(404, "404 page not found");
 		}
 		boolean known = knownTags.contains(requireNonNull(file.headers().get("ETag")));
-		return known ? new HttpReply(304, file.headers(), ByteString.EMPTY) : file;
+		return known ? new KvHttpResponse(304, file.headers(), ByteString.EMPTY) : file;
 	}
 
-	private @Nullable HttpReply load(String name) {
+	private @Nullable KvHttpResponse load(String name) {
 		String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
 		ByteString file = (type != null && NAME.matcher(name).matches()) ? read(name) : null;
 		if (type == null || file == null) {
@@ -89,7 +89,7 @@ final class ConsoleFiles implements KvHttpHandler {
 		Map<String, String> headers = Map.of("Content-Type", type, "ETag", tag, "Cache-Control", "no-cache",
 				"Content-Security-Policy", POLICY.formatted(sha256(ByteString.copyFromUtf8(imports))),
 				"Cross-Origin-Resource-Policy", "same-origin", "Referrer-Policy", "same-origin");
-		return new HttpReply(200, headers, body);
+		return new KvHttpResponse(200, headers, body);
 	}
 
 	/** Browsers only accept an import map that is a part of the page. */

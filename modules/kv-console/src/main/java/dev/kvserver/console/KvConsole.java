@@ -99,7 +99,7 @@ public record KvConsole(boolean readOnly) {
 		boolean everywhere = !network.isUnresolved() && network.getAddress().isAnyLocalAddress();
 		String host = everywhere ? "localhost" : network.getHostString();
 		int number = ((first.serves() == Serves.HTTP) ? server.httpAddresses() : server.addresses()).get(0).getPort();
-		return (port.speaksTls(first) ? "https://" : "http://") + (host.contains(":") ? '[' + host + ']' : host) + ':'
+		return (port.acceptsTls(first) ? "https://" : "http://") + (host.contains(":") ? '[' + host + ']' : host) + ':'
 				+ number + PATH;
 	}
 

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.kvserver.console.ConsoleServer.Reply;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -166,8 +166,8 @@ class ConsoleFilesTests {
 	private record Handler(String path) implements KvHttpHandler {
 
 		@Override
-		public CompletionStage<HttpReply> handle(HttpQuery query) {
-			return CompletableFuture.completedFuture(HttpReply.text(200, "application"));
+		public CompletionStage<KvHttpResponse> handle(KvHttpRequest request) {
+			return CompletableFuture.completedFuture(KvHttpResponse.text(200, "application"));
 		}
 
 	}

@@ -162,14 +162,14 @@ final class ClusterFlags {
 	 * @param values the flags
 	 * @throws FlagException if they contain other members
 	 */
-	static void requireAlone(FlagValues values) throws FlagException {
+	static void requireStandalone(FlagValues values) throws FlagException {
 		String members = values.text(EtcdFlag.INITIAL_CLUSTER);
 		if (!members.isEmpty()) {
-			requireAlone(EtcdUrl.parseMembers(members));
+			requireStandalone(EtcdUrl.parseMembers(members));
 		}
 	}
 
-	private static void requireAlone(SortedMap<String, List<String>> members) throws FlagException {
+	private static void requireStandalone(SortedMap<String, List<String>> members) throws FlagException {
 		if (members.size() > 1) {
 			throw new FlagException(
 					"--initial-cluster names " + members.size() + " members, but this server is a cluster of one");

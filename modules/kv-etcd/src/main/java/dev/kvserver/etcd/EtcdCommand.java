@@ -33,7 +33,7 @@ final class EtcdCommand {
 
 	static final int FAILED = 1;
 
-	static final int MISUSED = 2;
+	static final int USAGE_ERROR = 2;
 
 	private final List<String> arguments;
 
@@ -81,7 +81,7 @@ final class EtcdCommand {
 		}
 		catch (UsageException ex) {
 			print(this.err, ex.getMessage() + "\n" + HelpText.usage() + "\n");
-			return MISUSED;
+			return USAGE_ERROR;
 		}
 		if (line.help()) {
 			print(this.err, HelpText.usage() + "\n");
@@ -124,7 +124,7 @@ final class EtcdCommand {
 			}
 			if (String.valueOf(ex.getMessage()).startsWith(LogOutputs.WRONG_LEVEL)) {
 				print(this.err, "panic: " + ex.getMessage() + "\n");
-				return MISUSED;
+				return USAGE_ERROR;
 			}
 			logArguments();
 			logger.atWarn().addKeyValue("error", ex.getMessage()).log("failed to verify flags");
@@ -169,7 +169,7 @@ final class EtcdCommand {
 		FlagValues values;
 		if (file.isEmpty()) {
 			values = line.values();
-			Variables.read(this.environment, values);
+			EnvironmentVariables.read(this.environment, values);
 		}
 		else {
 			values = FileSettings.read(file);

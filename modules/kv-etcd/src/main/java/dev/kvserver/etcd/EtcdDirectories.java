@@ -180,7 +180,7 @@ record EtcdDirectories(Path directory, @Nullable Path log) {
 	 * @throws FatalException if other members would continue without this one, or if
 	 * there is also data of this server
 	 */
-	void requireAlone(boolean forced) throws FatalException {
+	void requireStandalone(boolean forced) throws FatalException {
 		Path database = member().resolve(DATABASE);
 		if (Files.exists(member().resolve(COMPLETE))) {
 			throw new FatalException("the directory has data of this server and of an etcd", "error",

@@ -16,7 +16,7 @@ import dev.kvserver.etcd.flags.FeatureGates;
 import dev.kvserver.etcd.flags.FlagEffect;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.server.KvDataDirectory;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
 import dev.kvserver.server.flags.GoDuration;
@@ -151,7 +151,7 @@ final class ServerOptions {
 		}
 		PortOptions port = peerPort();
 		// Without autopilot, the command behaves like etcd, and only warns.
-		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsAnyone();
+		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
 		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
 				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), port, peers)
 			.withAuthAllowed(authAllowed)
@@ -163,7 +163,7 @@ final class ServerOptions {
 		List<String> names = Splitter.on(',')
 			.omitEmptyStrings()
 			.splitToList(this.values.text(EtcdFlag.DISCARD_HISTORY));
-		if (!names.stream().allMatch(History.BRANCH.asMatchPredicate())) {
+		if (!names.stream().allMatch(EpochHistory.BRANCH.asMatchPredicate())) {
 			throw new FlagException("--discard-history must have names from the log, such as 5f3a9c01d2e4b687-29");
 		}
 		return names;

@@ -22,11 +22,11 @@ import dev.kvserver.console.KvConsole;
 import dev.kvserver.etcd.flags.EtcdFlag;
 import dev.kvserver.etcd.flags.FlagValues;
 import dev.kvserver.etcd.log.GoFiles;
-import dev.kvserver.etcd.systemd.ReadyNotice;
+import dev.kvserver.etcd.systemd.SystemdNotifier;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvHttpApi;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.flags.FlagException;
@@ -154,8 +154,8 @@ final class ServerProcess {
 			ClusterFlags.check(this.values);
 		}
 		else if (directories.isOfEtcd() && (forced || !directories.isOfRestoredCluster())) {
-			ClusterFlags.requireAlone(this.values);
-			directories.requireAlone(forced);
+			ClusterFlags.requireStandalone(this.values);
+			directories.requireStandalone(forced);
 		}
 	}
 
@@ -165,7 +165,7 @@ final class ServerProcess {
 	 */
 	private static FatalException failure(Exception reason, String withoutFile) {
 		for (Throwable cause : Throwables.getCausalChain(reason)) {
-			if (cause instanceof HistoryException) {
+			if (cause instanceof HistoryConflictException) {
 				return new FatalException("conflict with the backups", "error", String.valueOf(reason.getMessage()));
 			}
 			if (cause instanceof RestoreException) {
@@ -261,10 +261,10 @@ final class ServerProcess {
 	}
 
 	private void notifySystemd() {
-		String socket = this.environment.get(ReadyNotice.VARIABLE);
+		String socket = this.environment.get(SystemdNotifier.VARIABLE);
 		if (socket != null) {
 			try {
-				ReadyNotice.send(socket);
+				SystemdNotifier.send(socket);
 				logger.info("successfully notified init daemon");
 			}
 			catch (IOException ex) {
@@ -274,7 +274,7 @@ final class ServerProcess {
 	}
 
 	private static void stop(KvServer server) {
-		String signal = ProcessEnd.signal();
+		String signal = ProcessExit.signal();
 		if (signal != null) {
 			logger.atInfo().addKeyValue("signal", signal).log("received signal; shutting down");
 		}
@@ -287,7 +287,7 @@ final class ServerProcess {
 		server.close();
 		logger.info("closed etcd server");
 		if (signal != null) {
-			ProcessEnd.endBy(signal);
+			ProcessExit.endBy(signal);
 		}
 	}
 

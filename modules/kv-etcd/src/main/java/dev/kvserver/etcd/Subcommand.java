@@ -36,7 +36,7 @@ record Subcommand(String name, String help) {
 		}
 		catch (UsageException ex) {
 			err.println("Error: " + ex.getMessage() + "\nSee 'etcd " + this.name + " --help'.");
-			return EtcdCommand.MISUSED;
+			return EtcdCommand.USAGE_ERROR;
 		}
 		catch (FlagException | RuntimeException ex) {
 			err.println("Error: "

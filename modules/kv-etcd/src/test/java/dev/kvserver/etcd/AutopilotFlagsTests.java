@@ -142,7 +142,7 @@ class AutopilotFlagsTests {
 
 	private KvServerOptions options(String arguments, Map<String, String> environment) throws Exception {
 		FlagValues values = CommandArguments.parse(List.of(arguments.split(" ")), environment).values();
-		Variables.read(environment, values);
+		EnvironmentVariables.read(environment, values);
 		return options(values);
 	}
 

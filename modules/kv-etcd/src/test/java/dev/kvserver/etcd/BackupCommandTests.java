@@ -54,7 +54,7 @@ class BackupCommandTests {
 		variables = Map.of("ETCD_BACKUP_LOCATION", "file:" + source.resolve("backups"), "ETCD_BACKUP_KEY_FILE",
 				Files.writeString(source.resolve("keys"), BackupFlagsTests.KEY).toString());
 		FlagValues flags = MemberFlags.of(source, "source", 0);
-		Variables.read(variables, flags);
+		EnvironmentVariables.read(variables, flags);
 		flags.set(EtcdFlag.BACKUP_INTERVAL, "50ms");
 		try (KvServer server = new ServerProcess(flags, Map.of()).start()) {
 			await().until(() -> requireNonNull(server.backupStatus()).archivedRevision() == 1);

@@ -103,7 +103,7 @@ class BackupProcessTests {
 
 	private FlagValues flags(String name, int port) throws Exception {
 		FlagValues flags = MemberFlags.of(this.directory, name, port);
-		Variables.read(variables(), flags);
+		EnvironmentVariables.read(variables(), flags);
 		flags.set(EtcdFlag.INITIAL_CLUSTER, name + "=http://127.0.0.1:" + port);
 		flags.set(EtcdFlag.BACKUP_INTERVAL, "50ms");
 		flags.set(EtcdFlag.BACKUP_RESTORE, "if-empty");

@@ -93,7 +93,8 @@ class DistributionIT {
 	private static Set<String> usedJars(URLClassLoader classPath) throws IOException {
 		Set<String> jars = new TreeSet<>();
 		Set<String> seen = new HashSet<>();
-		Deque<String> names = new ArrayDeque<>(List.of(Main.class.getName(), Training.class.getName(), WEB_IDENTITY));
+		Deque<String> names = new ArrayDeque<>(
+				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), WEB_IDENTITY));
 		while (!names.isEmpty()) {
 			String name = names.pop().replace('/', '.');
 			URL file = (seen.add(name) && !AWS_MESSAGE.matcher(name).find())

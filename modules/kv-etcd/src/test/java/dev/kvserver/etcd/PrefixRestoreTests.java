@@ -62,7 +62,7 @@ class PrefixRestoreTests {
 	void start() throws Exception {
 		this.variables = Map.of("ETCD_BACKUP_LOCATION", "file:" + this.directory.resolve("backups"));
 		FlagValues flags = MemberFlags.of(this.directory, "data", 0);
-		Variables.read(this.variables, flags);
+		EnvironmentVariables.read(this.variables, flags);
 		flags.set(EtcdFlag.BACKUP_INTERVAL, "50ms");
 		flags.set(EtcdFlag.ENABLE_V2, "true");
 		flags.set(EtcdFlag.MAX_REQUEST_BYTES, Integer.toString(REQUEST_BYTES));

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.raft.log.RaftLog;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
@@ -37,8 +37,8 @@ import dev.kvserver.server.internal.store.storage.MemberProgress.LogIdentity;
  * <ul>
  * <li>rejects the requests of another {@link LogIdentity}, which they contain in place of
  * SOFAJRaft's group. If they come from a leader, it stops;
- * <li>does the same if the {@link History} of a candidate or of a leader has parted from
- * its own. After a rollback of volumes, other entries can have the same indexes and
+ * <li>does the same if the {@link EpochHistory} of a candidate or of a leader has parted
+ * from its own. After a rollback of volumes, other entries can have the same indexes and
  * terms, so Raft would mix the two logs;
  * <li>stops if a leader would replace an entry that is known to be committed;
  * <li>votes for no member whose log lacks an entry that this one has acknowledged,
@@ -55,11 +55,11 @@ final class HistoryGuard implements RaftServerService {
 
 	private final RaftServerService node;
 
-	private final ProgressKeeper keeper;
+	private final ProgressRecorder progressRecorder;
 
 	private final RaftLog log;
 
-	private final Supplier<History> history;
+	private final Supplier<EpochHistory> history;
 
 	private final Leadership leadership;
 
@@ -81,20 +81,20 @@ final class HistoryGuard implements RaftServerService {
 	 * @param leadership the current leader
 	 * @param leave called if this member must stop, possibly repeatedly; must not block
 	 */
-	HistoryGuard(RaftServerService node, MemberFiles files, Supplier<History> history, Leadership leadership,
+	HistoryGuard(RaftServerService node, MemberFiles files, Supplier<EpochHistory> history, Leadership leadership,
 			Consumer<MembershipException> leave) {
 		this.node = node;
 		this.history = history;
-		this.keeper = files.progress();
+		this.progressRecorder = files.progress();
 		this.log = files.log();
 		this.leadership = leadership;
 		this.leave = leave;
-		this.own = Named.of(this.keeper.history());
+		this.own = Named.of(this.progressRecorder.history());
 	}
 
 	private String ownName() {
 		Named named = this.own;
-		LogIdentity current = this.keeper.history();
+		LogIdentity current = this.progressRecorder.history();
 		if (!named.history.equals(current)) {
 			named = Named.of(current);
 			this.own = named;
@@ -126,12 +126,12 @@ final class HistoryGuard implements RaftServerService {
 	}
 
 	/** Whether the histories have diverged. A member that only lags has not. */
-	private boolean hasParted(String group) {
-		return this.history.get().hasPartedFrom(Named.parseHistory(group));
+	private boolean hasForked(String group) {
+		return this.history.get().hasForkedFrom(Named.parseHistory(group));
 	}
 
 	private boolean isComplete(RequestVoteRequest candidate) {
-		return !this.keeper.progress().isAfter(candidate.getLastLogIndex(), candidate.getLastLogTerm());
+		return !this.progressRecorder.progress().isAfter(candidate.getLastLogIndex(), candidate.getLastLogTerm());
 	}
 
 	@Override
@@ -148,7 +148,7 @@ final class HistoryGuard implements RaftServerService {
 
 	private @Nullable Message refusal(RequestVoteRequest request) {
 		LogIdentity other = Named.parse(request.getGroupId());
-		if (other != null && isSame(other) && hasParted(request.getGroupId())) {
+		if (other != null && isSame(other) && hasForked(request.getGroupId())) {
 			return error(DIFFERENT);
 		}
 		return (other == null || isSame(other) || mayAdopt(other)) ? null : reject(request.getServerId(), other);
@@ -186,11 +186,11 @@ final class HistoryGuard implements RaftServerService {
 
 	/** Returns the first committed entry that a request would replace, 0 for none. */
 	private long firstReplaced(AppendEntriesRequest request) {
-		if (request.getTerm() < this.keeper.progress().term()) {
+		if (request.getTerm() < this.progressRecorder.progress().term()) {
 			return 0;
 		}
 		long known = Math.min(request.getEntriesCount(),
-				this.keeper.progress().committedIndex() - request.getPrevLogIndex());
+				this.progressRecorder.progress().committedIndex() - request.getPrevLogIndex());
 		for (int i = 0; i < known; i++) {
 			long index = request.getPrevLogIndex() + 1 + i;
 			long term = this.log.termOf(index);
@@ -209,12 +209,12 @@ final class HistoryGuard implements RaftServerService {
 			return refusal;
 		}
 		// Terms never decrease along a log.
-		MemberProgress progress = this.keeper.progress();
+		MemberProgress progress = this.progressRecorder.progress();
 		long index = Math.min(progress.committedIndex(), request.getMeta().getLastIncludedIndex());
 		if (request.getTerm() >= progress.term() && this.log.termOf(index) > request.getMeta().getLastIncludedTerm()) {
 			return keep(index, request.getServerId());
 		}
-		this.keeper.storeHistory();
+		this.progressRecorder.storeHistory();
 		return this.node.handleInstallSnapshot(request, done);
 	}
 
@@ -229,7 +229,7 @@ final class HistoryGuard implements RaftServerService {
 			adopt(LogIdentity.UNNAMED, term);
 			return null;
 		}
-		if (isSame(other) && hasParted(group)) {
+		if (isSame(other) && hasForked(group)) {
 			this.leave.accept(MembershipException
 				.ofOtherHistory("the leader %s lacks committed writes of this member".formatted(id(leader))));
 			return error(DIFFERENT);
@@ -247,21 +247,21 @@ final class HistoryGuard implements RaftServerService {
 	}
 
 	private boolean isSame(LogIdentity other) {
-		LogIdentity current = this.keeper.history();
+		LogIdentity current = this.progressRecorder.history();
 		return other.origin() == current.origin() && other.id() == current.id();
 	}
 
 	private boolean mayAdopt(LogIdentity other) {
-		LogIdentity current = this.keeper.history();
+		LogIdentity current = this.progressRecorder.history();
 		return !current.confirmed() && (!current.isRestored() || current.origin() == other.origin());
 	}
 
 	private synchronized boolean adopt(LogIdentity other, long term) {
-		if (!mayAdopt(other) || term < Math.max(this.adoptedTerm, this.keeper.progress().term())) {
+		if (!mayAdopt(other) || term < Math.max(this.adoptedTerm, this.progressRecorder.progress().term())) {
 			return false;
 		}
 		this.adoptedTerm = term;
-		return this.keeper.adopt(other);
+		return this.progressRecorder.adopt(other);
 	}
 
 	private Message reject(String member, LogIdentity other) {
@@ -274,7 +274,8 @@ final class HistoryGuard implements RaftServerService {
 	}
 
 	private String difference(LogIdentity other) {
-		return (other.origin() != this.keeper.history().origin()) ? "they were not restored from the same snapshot"
+		return (other.origin() != this.progressRecorder.history().origin())
+				? "they were not restored from the same snapshot"
 				: "the cluster was formed twice with the same options";
 	}
 
@@ -306,9 +307,9 @@ final class HistoryGuard implements RaftServerService {
 		}
 
 		/** Returns a blank history if there is none after the name. */
-		static History parseHistory(String name) {
+		static EpochHistory parseHistory(String name) {
 			String[] parts = name.split(" ", -1);
-			return (parts.length > 4) ? History.decode(parts[4]) : History.BLANK;
+			return (parts.length > 4) ? EpochHistory.decode(parts[4]) : EpochHistory.BLANK;
 		}
 
 		/** Returns {@code null} for the name of a group. */

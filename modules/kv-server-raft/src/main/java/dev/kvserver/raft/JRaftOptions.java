@@ -31,7 +31,7 @@ final class JRaftOptions {
 	 * The number of messages with entries that may wait for a response in a fast network.
 	 * Further entries form larger batches.
 	 */
-	private static final int MESSAGES_UNDER_WAY = 16;
+	private static final int MESSAGES_IN_FLIGHT = 16;
 
 	/**
 	 * A member that is further behind does not confirm the leader for reads, and does not
@@ -89,7 +89,7 @@ final class JRaftOptions {
 		raft.setMaxEntriesSize(MESSAGE_ENTRIES);
 		// Disable SOFAJRaft's limit, since this module limits the memory of entries.
 		raft.setMaxLogsInMemoryBytes(-1);
-		raft.setMaxReplicatorInflightMsgs(MESSAGES_UNDER_WAY);
+		raft.setMaxReplicatorInflightMsgs(MESSAGES_IN_FLIGHT);
 		return raft;
 	}
 

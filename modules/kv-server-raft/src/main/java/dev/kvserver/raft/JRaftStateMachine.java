@@ -23,7 +23,7 @@ import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.replication.log.PendingProposals;
-import dev.kvserver.server.internal.support.loop.Progress;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final Peers peers;
 
-	private final ProgressKeeper progress;
+	private final ProgressRecorder progress;
 
 	private final int batchBytesMax;
 
@@ -57,7 +57,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
 	private final Executor executor;
 
-	private final Progress applying = new Progress("applying entries");
+	private final StallDetector applying = new StallDetector("applying entries");
 
 	private volatile boolean broken;
 
@@ -76,7 +76,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	 * @param executor runs blocking work
 	 */
 	JRaftStateMachine(StateMachine state, PendingProposals proposals, long incarnation, Leadership leadership,
-			Peers peers, ProgressKeeper progress, int batchBytesMax, EntryMemory memory, Executor executor) {
+			Peers peers, ProgressRecorder progress, int batchBytesMax, EntryMemory memory, Executor executor) {
 		this.state = state;
 		this.proposals = proposals;
 		this.incarnation = incarnation;
@@ -148,7 +148,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 	}
 
 	/** The progress of the thread that applies entries. */
-	Progress progress() {
+	StallDetector progress() {
 		return this.applying;
 	}
 

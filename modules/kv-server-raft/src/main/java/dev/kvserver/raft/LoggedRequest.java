@@ -12,7 +12,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.replication.log.Nesting;
+import dev.kvserver.server.internal.replication.log.NestingLimit;
 
 /**
  * The format of an entry: a random number that the proposing member has chosen at its
@@ -97,7 +97,7 @@ final class LoggedRequest {
 	static InternalRaftRequest request(ByteBuffer entry) throws InvalidProtocolBufferException {
 		CodedInputStream in = CodedInputStream
 			.newInstance(entry.slice(entry.position() + HEAD_BYTES, entry.remaining() - HEAD_BYTES));
-		in.setRecursionLimit(Nesting.LEVELS_MAX + Nesting.LEVELS_OF_LOG);
+		in.setRecursionLimit(NestingLimit.LEVELS_MAX + NestingLimit.LEVELS_OF_LOG);
 		return InternalRaftRequest.parser().parseFrom(in);
 	}
 

@@ -17,7 +17,7 @@ import dev.kvserver.raft.snapshot.SnapshotStore;
 import dev.kvserver.raft.snapshot.SnapshotUpload;
 import dev.kvserver.server.internal.replication.consensus.ClusterMember;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * @param progress what this member has promised to the others
  */
 record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, VoteFile votes,
-		ProgressKeeper progress) {
+		ProgressRecorder progress) {
 
 	private static final Logger logger = LoggerFactory.getLogger(MemberFiles.class);
 
@@ -75,7 +75,7 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 			member.progress().create(progress);
 		}
 		else if (fresh && state.appliedIndex() > 0 && others(state, memberId).stream().anyMatch(MemberFiles::hasRun)) {
-			throw Damage.ofMember(vote(directory) + " is missing, although the store belongs to a cluster");
+			throw CorruptionErrors.ofMember(vote(directory) + " is missing, although the store belongs to a cluster");
 		}
 		Disk disk = new FileDisk();
 		disk.createDirectories(log(directory));
@@ -136,17 +136,17 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 			}
 			SnapshotStore snapshots = new SnapshotStore(directory, member.disk(), memberId, peers, state, blocking);
 			if (snapshots.index() < log.getFirstLogIndex() - 1) {
-				throw Damage.ofMember("the log starts at entry %d, but %s only reaches to entry %d"
+				throw CorruptionErrors.ofMember("the log starts at entry %d, but %s only reaches to entry %d"
 					.formatted(log.getFirstLogIndex(), directory, snapshots.index()));
 			}
 			snapshots.moveTo(state.appliedIndex(), state.appliedTerm(), log);
 			if (snapshots.index() > state.appliedIndex()) {
-				throw Damage.ofMember("the store ends at entry %d, but according to %s it has had entry %d"
+				throw CorruptionErrors.ofMember("the store ends at entry %d, but according to %s it has had entry %d"
 					.formatted(state.appliedIndex(), directory, snapshots.index()));
 			}
 			VoteFile votes = VoteFile.open(vote(member.directory()));
 			return new MemberFiles(log, snapshots, new SnapshotUpload(snapshots, directory, state, member.clock()),
-					votes, keeper(member, log, votes, snapshots));
+					votes, progressRecorder(member, log, votes, snapshots));
 		}
 		catch (Throwable ex) {
 			if (log != null) {
@@ -159,7 +159,8 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 	}
 
 	/** Checks the log and the vote against the progress, and connects them with it. */
-	private static ProgressKeeper keeper(ClusterMember member, RaftLog log, VoteFile votes, SnapshotStore snapshots) {
+	private static ProgressRecorder progressRecorder(ClusterMember member, RaftLog log, VoteFile votes,
+			SnapshotStore snapshots) {
 		LogId last = new LogId(log.getLastLogIndex(), log.termOf(log.getLastLogIndex()));
 		MemberProgress progress = member.progress().read();
 		if (progress == null) {
@@ -170,20 +171,20 @@ record MemberFiles(RaftLog log, SnapshotStore snapshots, SnapshotUpload upload, 
 		}
 		boolean forced = member.peers().forceNewCluster();
 		if (!log.claim(progress.owner())) {
-			throw Damage.ofMember(log(member.directory()) + " belongs to another data directory");
+			throw CorruptionErrors.ofMember(log(member.directory()) + " belongs to another data directory");
 		}
 		progress = votes.verify(forced ? progress.forced() : progress, last.getTerm());
-		ProgressKeeper keeper = new ProgressKeeper(member.identity().memberId(), member.progress(), progress, log,
-				(last.compareTo(snapshots.id()) > 0) ? last : snapshots.id());
-		if (keeper.isLogBehind()) {
+		ProgressRecorder progressRecorder = new ProgressRecorder(member.identity().memberId(), member.progress(),
+				progress, log, (last.compareTo(snapshots.id()) > 0) ? last : snapshots.id());
+		if (progressRecorder.isLogBehind()) {
 			logger.warn(
 					"The log ends at entry {}, but this member has acknowledged entry {}. It only votes for members "
 							+ "that have it, and receives it again from the leader",
 					last.getIndex(), progress.lastIndex());
 		}
-		log.onChange(keeper);
-		votes.reportTo(keeper);
-		return keeper;
+		log.onChange(progressRecorder);
+		votes.reportTo(progressRecorder);
+		return progressRecorder;
 	}
 
 }

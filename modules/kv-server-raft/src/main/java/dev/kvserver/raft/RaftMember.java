@@ -36,9 +36,9 @@ import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
 import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.Progress;
-import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
@@ -79,11 +79,11 @@ final class RaftMember implements Consensus {
 
 	private final JRaftNode node;
 
-	private final ReadRounds reads;
+	private final ReadIndexBatcher reads;
 
 	private final Voters voters;
 
-	private final Transfers transfers;
+	private final LeadershipTransfers transfers;
 
 	private final PeerReceiver receiver;
 
@@ -99,7 +99,7 @@ final class RaftMember implements Consensus {
 
 	private final RaftLog log;
 
-	private final ProgressKeeper progress;
+	private final ProgressRecorder progress;
 
 	private final FirstStart firstStart;
 
@@ -109,7 +109,7 @@ final class RaftMember implements Consensus {
 
 	private final StallCheck stalls;
 
-	private final Progress voting;
+	private final StallDetector voting;
 
 	/**
 	 * Opens the member. Blocks on the disk.
@@ -151,10 +151,10 @@ final class RaftMember implements Consensus {
 						this.options.existing() ? List.of() : MemberFiles.voters(state)),
 				files, memory, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
 		NodeImpl jraft = this.node.jraft();
-		this.reads = new ReadRounds(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(), timeoutNanos,
-				ELECTIONS * electionNanos, this.metrics);
+		this.reads = new ReadIndexBatcher(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(),
+				timeoutNanos, ELECTIONS * electionNanos, this.metrics);
 		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers, this::membersChanged);
-		this.transfers = new Transfers(jraft, this.leadership, member.clock(), timeoutNanos);
+		this.transfers = new LeadershipTransfers(jraft, this.leadership, member.clock(), timeoutNanos);
 		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
 				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
 				files.upload(), this.peers);
@@ -191,7 +191,7 @@ final class RaftMember implements Consensus {
 	private static Agent agents(Agent first, Agent... others) {
 		Agent all = new RetryingAgent(first);
 		for (Agent other : others) {
-			all = new TurnAgent(all, new RetryingAgent(other));
+			all = new CompositeAgent(all, new RetryingAgent(other));
 		}
 		return all;
 	}
@@ -425,8 +425,8 @@ final class RaftMember implements Consensus {
 	}
 
 	@Override
-	public String hang() {
-		return this.stalls.hang();
+	public String stallReason() {
+		return this.stalls.stallReason();
 	}
 
 	@Override
@@ -460,7 +460,7 @@ final class RaftMember implements Consensus {
 	public void close() {
 		this.voters.awaitRemoval();
 		if (this.leadership.isLeading()) {
-			new HandOver(this.node, this.peers, this.memberId, this.options.electionTimeout())
+			new ShutdownTransfer(this.node, this.peers, this.memberId, this.options.electionTimeout())
 				.run(this.leadership.term());
 		}
 		this.stalls.close();
@@ -521,8 +521,8 @@ final class RaftMember implements Consensus {
 
 		@Override
 		public void handle(LeaderCall call, Message request, Completion response) {
-			if (call == LeaderCall.WORKS_WELL) {
-				response.done(BoolValue.of(RaftMember.this.stalls.worksWell()));
+			if (call == LeaderCall.IS_HEALTHY) {
+				response.done(BoolValue.of(RaftMember.this.stalls.isHealthy()));
 			}
 			else if (RaftMember.this.leadership.isLeading()) {
 				RaftMember.this.state.handle(call, request, response);

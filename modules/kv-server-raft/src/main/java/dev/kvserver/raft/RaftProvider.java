@@ -76,7 +76,7 @@ public final class RaftProvider implements ConsensusProvider {
 	@Override
 	public void replay(Path directory, @Nullable MemberProgress progress, long appliedIndex, long appliedTerm,
 			CommitSink sink) {
-		try (StoppedLog log = new StoppedLog(MemberFiles.log(directory))) {
+		try (OfflineLog log = new OfflineLog(MemberFiles.log(directory))) {
 			log.replay(progress, appliedIndex, appliedTerm, sink);
 		}
 	}

@@ -20,7 +20,7 @@ import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.Progress;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,7 @@ final class StallCheck implements Agent, AutoCloseable {
 
 	private final Peers peers;
 
-	private final List<Progress> work;
+	private final List<StallDetector> work;
 
 	private final Executor blocking;
 
@@ -75,9 +75,9 @@ final class StallCheck implements Agent, AutoCloseable {
 
 	private long askedNanos;
 
-	private boolean givingWay;
+	private boolean steppingDown;
 
-	private long givingWayNanos;
+	private long steppingDownNanos;
 
 	/**
 	 * Creates it without starting its thread.
@@ -85,7 +85,7 @@ final class StallCheck implements Agent, AutoCloseable {
 	 * @param blocking runs blocking work
 	 */
 	StallCheck(long memberId, JRaftNode node, StateMachine state, Leadership leadership, Peers peers,
-			List<Progress> work, Executor blocking, Duration electionTimeout) {
+			List<StallDetector> work, Executor blocking, Duration electionTimeout) {
 		this.memberId = memberId;
 		this.node = node;
 		this.state = state;
@@ -109,14 +109,18 @@ final class StallCheck implements Agent, AutoCloseable {
 	}
 
 	/** Whether this member could take over from a stalled one. Any thread. */
-	boolean worksWell() {
+	boolean isHealthy() {
 		return this.node.running() != null && !isSlow()
 				&& System.nanoTime() - this.slowNanos >= RECOVERY * this.electionNanos;
 	}
 
 	/** Describes the work that hangs; empty if there is none. Any thread. */
-	String hang() {
-		return this.work.stream().map(Progress::hang).filter((reason) -> !reason.isEmpty()).findFirst().orElse("");
+	String stallReason() {
+		return this.work.stream()
+			.map(StallDetector::stallReason)
+			.filter((reason) -> !reason.isEmpty())
+			.findFirst()
+			.orElse("");
 	}
 
 	private boolean isSlow() {
@@ -136,14 +140,14 @@ final class StallCheck implements Agent, AutoCloseable {
 		boolean stalled = takes(this.electionNanos) && this.node.running() != null;
 		List<Long> successors = stalled ? successors(now) : List.of();
 		if (successors.isEmpty()) {
-			this.givingWay = false;
+			this.steppingDown = false;
 		}
-		else if (!this.givingWay) {
-			this.givingWay = true;
-			this.givingWayNanos = now;
+		else if (!this.steppingDown) {
+			this.steppingDown = true;
+			this.steppingDownNanos = now;
 			this.blocking.execute(() -> handOver(successors));
 		}
-		this.node.requests().mute(this.givingWay && now - this.givingWayNanos >= this.electionNanos / 2);
+		this.node.requests().mute(this.steppingDown && now - this.steppingDownNanos >= this.electionNanos / 2);
 		// The apply thread would report this, but it can be the one that hangs.
 		long term = this.leadership.leadingTerm();
 		if (stalled && term != 0 && this.node.jraft().getNodeState() == State.STATE_FOLLOWER) {
@@ -169,12 +173,12 @@ final class StallCheck implements Agent, AutoCloseable {
 			voters.stream().filter((id) -> id != this.memberId).forEach((id) -> ask(id, now));
 		}
 		this.working.values().removeIf((asked) -> now - asked > 2 * this.electionNanos);
-		List<Long> well = voters.stream().filter(this.working::containsKey).toList();
-		return (well.size() > voters.size() / 2) ? well : List.of();
+		List<Long> healthy = voters.stream().filter(this.working::containsKey).toList();
+		return (healthy.size() > voters.size() / 2) ? healthy : List.of();
 	}
 
 	private void ask(long id, long now) {
-		this.peers.call(id, LeaderCall.WORKS_WELL, Empty.getDefaultInstance(), Completion.of((response) -> {
+		this.peers.call(id, LeaderCall.IS_HEALTHY, Empty.getDefaultInstance(), Completion.of((response) -> {
 			if (((BoolValue) response).getValue()) {
 				this.working.put(id, now);
 				this.thread.wakeUp();

@@ -15,12 +15,12 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.kvserver.raft.peer.MemberNames;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Checksums;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberProgress;
-import dev.kvserver.server.internal.support.loop.Progress;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	private final Path file;
 
-	private final Progress writing = new Progress("writing the vote");
+	private final StallDetector writing = new StallDetector("writing the vote");
 
 	private long term;
 
@@ -51,7 +51,7 @@ final class VoteFile implements RaftMetaStorage {
 
 	private @Nullable NodeImpl node;
 
-	private @Nullable ProgressKeeper keeper;
+	private @Nullable ProgressRecorder progressRecorder;
 
 	private VoteFile(Path file, long term, long votedFor) {
 		this.file = file;
@@ -74,7 +74,7 @@ final class VoteFile implements RaftMetaStorage {
 			throw new StorageException("reading " + file + " failed: " + ex.getMessage(), ex);
 		}
 		if (content.limit() != BYTES || content.getInt(2 * Long.BYTES) != Checksums.crc32c(content, 2 * Long.BYTES)) {
-			throw Damage.ofMember(file + " is damaged, so the vote of this member is unknown");
+			throw CorruptionErrors.ofMember(file + " is damaged, so the vote of this member is unknown");
 		}
 		return new VoteFile(file, content.getLong(0), content.getLong(Long.BYTES));
 	}
@@ -88,14 +88,14 @@ final class VoteFile implements RaftMetaStorage {
 	MemberProgress verify(MemberProgress progress, long lastTerm) {
 		if (this.term < Math.max(progress.term(), lastTerm)
 				|| (this.term == progress.term() && progress.votedFor() != 0 && this.votedFor != progress.votedFor())) {
-			throw Damage.ofMember(this.file + " does not have the last vote of this member");
+			throw CorruptionErrors.ofMember(this.file + " does not have the last vote of this member");
 		}
 		return progress.withVote(this.term, this.votedFor);
 	}
 
 	/** Reports all later votes. Called before the node starts. */
-	void reportTo(ProgressKeeper value) {
-		this.keeper = value;
+	void reportTo(ProgressRecorder value) {
+		this.progressRecorder = value;
 	}
 
 	private ByteBuffer content() {
@@ -104,7 +104,7 @@ final class VoteFile implements RaftMetaStorage {
 	}
 
 	/** SOFAJRaft holds the lock of its node while the file is written. */
-	Progress progress() {
+	StallDetector progress() {
 		return this.writing;
 	}
 
@@ -166,8 +166,8 @@ final class VoteFile implements RaftMetaStorage {
 		this.writing.begin();
 		try {
 			write();
-			if (this.keeper != null) {
-				this.keeper.voted(value, member);
+			if (this.progressRecorder != null) {
+				this.progressRecorder.voted(value, member);
 			}
 			this.storedTerm = value;
 			return true;

@@ -52,7 +52,7 @@ final class Voters implements Agent {
 
 	private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
 	private final JRaftNode node;
 
@@ -146,7 +146,7 @@ final class Voters implements Agent {
 		while (this.state.isRemoved(this.memberId) && this.leadership.hasLeader()
 				&& !ids(this.jraft.getCurrentConf().getLearners()).contains(this.memberId)
 				&& System.nanoTime() - begin < REMOVAL_NANOS && !Thread.currentThread().isInterrupted()) {
-			LockSupport.parkNanos(LOOK_NANOS);
+			LockSupport.parkNanos(POLL_NANOS);
 		}
 	}
 
@@ -167,7 +167,7 @@ final class Voters implements Agent {
 
 	@Override
 	public long idleNanos() {
-		return (this.changes.isEmpty() && this.waiting.isEmpty()) ? Long.MAX_VALUE : LOOK_NANOS;
+		return (this.changes.isEmpty() && this.waiting.isEmpty()) ? Long.MAX_VALUE : POLL_NANOS;
 	}
 
 	private void returnChanges(boolean all) {

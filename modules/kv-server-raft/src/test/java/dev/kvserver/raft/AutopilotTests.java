@@ -114,7 +114,7 @@ class AutopilotTests {
 
 	@Test
 	@SuppressWarnings("try") // the connection is only held
-	void aNewReplicaStartsAlthoughItsFirstSurveyHasMissedTheCluster() throws IOException {
+	void aNewReplicaStartsAlthoughItsFirstPollHasMissedTheCluster() throws IOException {
 		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 2)) {
 			cluster.start(3, 2, 1, 0);
 			cluster.put(0, "key");
@@ -122,11 +122,11 @@ class AutopilotTests {
 			cluster.stop(3, 2, 1, 0);
 			cluster.size = 4;
 			CompletableFuture<?> started;
-			// The survey waits for this port, while the members return.
+			// The poll waits for this port, while the members return.
 			try (ServerSocket silent = new ServerSocket()) {
 				silent.bind(cluster.peerAddress(3));
 				started = CompletableFuture.runAsync(() -> cluster.start(2), (task) -> new Thread(task).start());
-				try (Socket survey = silent.accept()) {
+				try (Socket clusterView = silent.accept()) {
 					cluster.start(0, 1);
 				}
 			}

@@ -130,7 +130,7 @@ class ClusterSafetyTests {
 				Map.of("m0", List.of(this.cluster.url(0)), "m1", List.of(this.cluster.url(1))));
 		members.put("missing", List.of("http://missing.invalid:2380"));
 		customize(members);
-		awaitLog("dev.kvserver.server.internal.engine.supervision.MissingLeader", "m1 at " + this.cluster.url(1),
+		awaitLog("dev.kvserver.server.internal.engine.supervision.NoLeaderWarning", "m1 at " + this.cluster.url(1),
 				() -> this.cluster.start(0));
 		this.cluster.stop(0);
 		members.remove("missing");
@@ -185,7 +185,7 @@ class ClusterSafetyTests {
 		this.cluster.stop(0);
 		this.cluster.start(1);
 		this.cluster.start(2);
-		awaitLog("dev.kvserver.server.internal.engine.supervision.MissingLeader", "(cluster ID mismatch",
+		awaitLog("dev.kvserver.server.internal.engine.supervision.NoLeaderWarning", "(cluster ID mismatch",
 				() -> this.cluster.start(0));
 		assertThat(this.cluster.get(1).status().leaderId()).isZero();
 		assertThat(this.cluster.get(2).status().leaderId()).isZero();

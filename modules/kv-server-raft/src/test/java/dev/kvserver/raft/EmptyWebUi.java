@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.server.KvInterceptors;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvWebUi;
 
 /** A read-only web UI without files. */
@@ -46,8 +46,8 @@ final class EmptyWebUi implements KvHttpHandler {
 	}
 
 	@Override
-	public CompletionStage<HttpReply> handle(HttpQuery query) {
-		return CompletableFuture.completedFuture(HttpReply.error(404, "none"));
+	public CompletionStage<KvHttpResponse> handle(KvHttpRequest query) {
+		return CompletableFuture.completedFuture(KvHttpResponse.error(404, "none"));
 	}
 
 }

@@ -93,13 +93,13 @@ import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
+import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.KvGrpcServices;
 import dev.kvserver.server.KvInterceptors;
-import dev.kvserver.server.KvAdmin;
 import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvServerExtensions;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.AuthOptions;
 import dev.kvserver.server.options.DeclaredRole;
@@ -145,7 +145,7 @@ class ForwardingTests {
 	private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	/** Those of the calls with the header {@link #COUNTED}. */
-	private final List<Holding> holdings = new CopyOnWriteArrayList<>();
+	private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
 
 	/** Applied between the next decision of the guard and its request. */
 	private final AtomicReference<@Nullable PutRequest> afterGuard = new AtomicReference<>();
@@ -191,7 +191,7 @@ class ForwardingTests {
 
 	private @Nullable String user(Metadata headers) {
 		if (headers.containsKey(COUNTED)) {
-			this.holdings.add(ResponseHolder.CURRENT.get().holding());
+			this.accounts.add(CallMemoryTracker.CURRENT.get().account());
 		}
 		return headers.get(KNOWN);
 	}
@@ -229,7 +229,7 @@ class ForwardingTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, CLIENT })
-	void overviewHasTheSurveyOfTheAutopilot(int replica) {
+	void overviewHasTheClusterViewOfTheAutopilot(int replica) {
 		await().untilAsserted(() -> assertThat(overview(replica)).contains("\"failures_tolerated\":1", "\"leader_id\"")
 			.containsPattern("(\"lag\":\"\\d+\",\"healthy\":true.*){3}"));
 	}
@@ -401,12 +401,12 @@ class ForwardingTests {
 		HttpRequest range = request(CLIENT, "/v3/kv/range", "{\"key\":\"Zw==\"}")
 			.header("Grpc-Metadata-counted", "true")
 			.build();
-		Holding connection;
+		MemoryAccount connection;
 		do {
 			this.http.send(range, HttpResponse.BodyHandlers.discarding());
-			connection = this.holdings.get(this.holdings.size() - 1);
+			connection = this.accounts.get(this.accounts.size() - 1);
 		}
-		while (Collections.frequency(this.holdings, connection) < 50);
+		while (Collections.frequency(this.accounts, connection) < 50);
 
 		// Each call counts 4 KB while it runs.
 		assertThat(connection).extracting("keptBytes", InstanceOfAssertFactories.LONG).isBetween(0L, 100_000L);

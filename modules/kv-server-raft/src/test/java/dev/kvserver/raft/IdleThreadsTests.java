@@ -55,7 +55,7 @@ class IdleThreadsTests {
 		Thread.getAllStackTraces().forEach((thread, stack) -> {
 			String name = thread.getName().replaceAll("-<.*|[-0-9]+$", "");
 			if (!before.contains(thread) && name.matches("(kv|JRaft|Append|ReadOnlyService)-.*")
-					&& !endsByItself(stack)) {
+					&& !isShortLived(stack)) {
 				counts.merge(name, 1, Integer::sum);
 			}
 		});
@@ -63,7 +63,7 @@ class IdleThreadsTests {
 	}
 
 	/** A thread of a pool waits with {@code poll} if it ends without another task. */
-	private static boolean endsByItself(StackTraceElement[] stack) {
+	private static boolean isShortLived(StackTraceElement[] stack) {
 		List<String> methods = Stream.of(stack).map(StackTraceElement::getMethodName).toList();
 		return Collections.indexOfSubList(methods, List.of("poll", "getTask")) >= 0;
 	}

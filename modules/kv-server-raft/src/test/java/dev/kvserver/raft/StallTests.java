@@ -122,7 +122,7 @@ class StallTests {
 		ToyMember leader = this.cluster.leader();
 		this.cluster.running().forEach((member) -> member.state().applyAfter(this.resumed));
 		stall(leader);
-		await("a long stall").until(() -> !leader.consensus().hang().isEmpty());
+		await("a long stall").until(() -> !leader.consensus().stallReason().isEmpty());
 		assertThat(this.cluster.running()).noneMatch((member) -> member.node().requests().isMuted());
 	}
 

@@ -25,7 +25,7 @@ import dev.kvserver.server.internal.replication.log.LogLimits;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
 import dev.kvserver.server.internal.store.storage.ProgressFiles;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -245,7 +245,7 @@ final class ToyMember implements AutoCloseable {
 		return new KvPort(options, new HttpRoutes(List.of(), List.of(), () -> false, null), services,
 				new CallMetrics(false),
 				Http2Memory.ofClients(plan, new MemoryBudget(plan.bytes(MemoryShare.RESPONSES))),
-				new Holdings(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
+				new ClientMemoryLimiter(plan.bytes(MemoryShare.OPEN), options.limits().maxConnections(), () -> false));
 	}
 
 	@Override

@@ -25,8 +25,8 @@ import dev.kvserver.proto.etcdserverpb.MemberRemoveRequest;
 import dev.kvserver.proto.etcdserverpb.MemberUpdateRequest;
 import dev.kvserver.proto.etcdserverpb.StatusRequest;
 import dev.kvserver.proto.etcdserverpb.StatusResponse;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /** The members, and the statistics that name the leader. */
 final class ClusterEndpoint {
@@ -39,43 +39,43 @@ final class ClusterEndpoint {
 	private static final Map<String, Object> FOLLOWER = Map.of("counts", Map.of("success", 0, "fail", 0), "latency",
 			Map.of("current", 0, "average", 0, "standardDeviation", 0, "minimum", 0, "maximum", 0));
 
-	private final HttpQuery query;
+	private final KvHttpRequest request;
 
 	private final UserCalls caller;
 
-	ClusterEndpoint(HttpQuery query, UserCalls caller) {
-		this.query = query;
+	ClusterEndpoint(KvHttpRequest request, UserCalls caller) {
+		this.request = request;
 		this.caller = caller;
 	}
 
-	HttpReply machines() {
-		Replies.requireMethod(this.query, "GET", "HEAD");
-		return HttpReply.text(200,
+	KvHttpResponse machines() {
+		Replies.requireMethod(this.request, "GET", "HEAD");
+		return KvHttpResponse.text(200,
 				list().flatMap((member) -> member.getClientURLsList().stream())
 					.sorted()
 					.collect(Collectors.joining(", ")));
 	}
 
-	HttpReply members(String name) {
-		Replies.requireMethod(this.query, "GET", "POST", "DELETE", "PUT");
-		if (this.query.method().equals("GET")) {
+	KvHttpResponse members(String name) {
+		Replies.requireMethod(this.request, "GET", "POST", "DELETE", "PUT");
+		if (this.request.method().equals("GET")) {
 			return switch (name) {
 				case "" -> json(200, Map.of("members", list().map(ClusterEndpoint::fields).toList()));
 				case "leader" -> json(200, fields(find(status().getLeader())));
 				default -> throw error(404, "Not found");
 			};
 		}
-		if (this.query.method().equals("POST")) {
+		if (this.request.method().equals("POST")) {
 			MemberAddRequest add = MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls()).build();
 			return json(201, fields(this.caller.call(ClusterGrpc.getMemberAddMethod(), add).getMember()));
 		}
-		return name.isEmpty() ? HttpReply.error(405, "Method Not Allowed") : change(name);
+		return name.isEmpty() ? KvHttpResponse.error(405, "Method Not Allowed") : change(name);
 	}
 
-	private HttpReply change(String name) {
+	private KvHttpResponse change(String name) {
 		try {
 			long id = Long.parseUnsignedLong(name, 16);
-			if (this.query.method().equals("PUT")) {
+			if (this.request.method().equals("PUT")) {
 				this.caller.call(ClusterGrpc.getMemberUpdateMethod(),
 						MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls()).build());
 			}
@@ -83,7 +83,7 @@ final class ClusterEndpoint {
 				this.caller.call(ClusterGrpc.getMemberRemoveMethod(),
 						MemberRemoveRequest.newBuilder().setID(id).build());
 			}
-			return new HttpReply(204, Map.of(), ByteString.EMPTY);
+			return new KvHttpResponse(204, Map.of(), ByteString.EMPTY);
 		}
 		catch (NumberFormatException | StatusRuntimeException ex) {
 			if (ex instanceof StatusRuntimeException failure) {
@@ -93,8 +93,8 @@ final class ClusterEndpoint {
 		}
 	}
 
-	HttpReply selfStats(Instant start, Instant leaderStart, Instant now) {
-		Replies.requireMethod(this.query, "GET");
+	KvHttpResponse selfStats(Instant start, Instant leaderStart, Instant now) {
+		Replies.requireMethod(this.request, "GET");
 		StatusResponse status = status();
 		long id = status.getHeader().getMemberId();
 		long millis = Math.max(0, Duration.between(leaderStart, now).toMillis());
@@ -107,8 +107,8 @@ final class ClusterEndpoint {
 						"leaderInfo", leader, "recvAppendRequestCnt", 0, "sendAppendRequestCnt", 0));
 	}
 
-	HttpReply leaderStats() {
-		Replies.requireMethod(this.query, "GET");
+	KvHttpResponse leaderStats() {
+		Replies.requireMethod(this.request, "GET");
 		StatusResponse status = status();
 		if (status.getHeader().getMemberId() != status.getLeader()) {
 			throw error(403, "not current leader");
@@ -119,14 +119,14 @@ final class ClusterEndpoint {
 	}
 
 	private List<String> peerUrls() {
-		if (!Form.type(this.query).equals("application/json")) {
-			throw error(415, "Bad Content-Type " + Form.type(this.query) + ", accept application/json");
+		if (!Form.type(this.request).equals("application/json")) {
+			throw error(415, "Bad Content-Type " + Form.type(this.request) + ", accept application/json");
 		}
-		if (this.query.body().size() > BODY_BYTES_MAX) {
+		if (this.request.body().size() > BODY_BYTES_MAX) {
 			throw error(413, "Request Entity Too Large");
 		}
 		try {
-			JsonObject body = GSON.fromJson(this.query.body().toStringUtf8(), JsonObject.class);
+			JsonObject body = GSON.fromJson(this.request.body().toStringUtf8(), JsonObject.class);
 			List<String> urls = body.getAsJsonArray("peerURLs")
 				.asList()
 				.stream()
@@ -164,7 +164,7 @@ final class ClusterEndpoint {
 	}
 
 	/** The error for a call that has failed. */
-	static Refusal error(StatusRuntimeException failure) {
+	static V2Exception error(StatusRuntimeException failure) {
 		if (UserCalls.isDenied(failure)) {
 			return error(401, "Insufficient credentials");
 		}
@@ -175,11 +175,11 @@ final class ClusterEndpoint {
 				UserCalls.text(failure));
 	}
 
-	private static Refusal error(int status, String message) {
-		return new Refusal(json(status, Map.of("message", message)));
+	private static V2Exception error(int status, String message) {
+		return new V2Exception(json(status, Map.of("message", message)));
 	}
 
-	private static HttpReply json(int status, Map<String, ?> fields) {
+	private static KvHttpResponse json(int status, Map<String, ?> fields) {
 		return Replies.json(status, GSON.toJsonTree(new TreeMap<>(fields)));
 	}
 

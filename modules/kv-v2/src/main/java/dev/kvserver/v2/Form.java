@@ -13,7 +13,7 @@ import com.google.common.base.Splitter;
 import com.google.common.primitives.UnsignedLongs;
 import com.google.gson.JsonPrimitive;
 
-import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.KvHttpRequest;
 
 /**
  * The parameters of a request, as Go's {@code ParseForm} reads them. The first value of a
@@ -28,17 +28,17 @@ final class Form {
 
 	private final Map<String, String> values = new HashMap<>();
 
-	Form(HttpQuery query) {
-		if (List.of("PUT", "POST").contains(query.method())
-				&& type(query).equals("application/x-www-form-urlencoded")) {
-			add(Layout.text(query.body()));
+	Form(KvHttpRequest request) {
+		if (List.of("PUT", "POST").contains(request.method())
+				&& type(request).equals("application/x-www-form-urlencoded")) {
+			add(KeyLayout.text(request.body()));
 		}
-		int mark = query.target().indexOf('?');
-		add((mark >= 0) ? query.target().substring(mark + 1) : "");
+		int mark = request.target().indexOf('?');
+		add((mark >= 0) ? request.target().substring(mark + 1) : "");
 	}
 
-	static String type(HttpQuery query) {
-		return query.header("content-type").split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+	static String type(KvHttpRequest request) {
+		return request.header("content-type").split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
 	}
 
 	private void add(String pairs) {

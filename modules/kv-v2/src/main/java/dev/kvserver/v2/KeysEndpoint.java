@@ -15,9 +15,9 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.proto.etcdserverpb.ClusterGrpc;
 import dev.kvserver.proto.etcdserverpb.MemberListRequest;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.ServiceCalls;
 
 /** {@code /v2/keys}, and its counters in {@code /v2/stats/store}. Thread-safe. */
@@ -25,9 +25,9 @@ final class KeysEndpoint {
 
 	private static final int TURN_SECONDS = 5;
 
-	private final Layout layout;
+	private final KeyLayout layout;
 
-	private final Upkeep upkeep;
+	private final PrivilegedCalls privileged;
 
 	private final Clock clock;
 
@@ -38,18 +38,19 @@ final class KeysEndpoint {
 
 	private final AtomicLongMap<Action> failures = AtomicLongMap.create();
 
-	KeysEndpoint(Layout layout, Upkeep upkeep, Clock clock) {
+	KeysEndpoint(KeyLayout layout, PrivilegedCalls privileged, Clock clock) {
 		this.layout = layout;
-		this.upkeep = upkeep;
+		this.privileged = privileged;
 		this.clock = clock;
 	}
 
-	HttpReply handle(HttpQuery query, UserCalls caller, ServiceCalls calls) {
+	KvHttpResponse handle(KvHttpRequest query, UserCalls caller, ServiceCalls calls) {
 		Replies.requireMethod(query, "HEAD", "GET", "PUT", "POST", "DELETE");
 		KeysRequest request = new KeysRequest(query);
 		try {
 			if (request.wait) {
-				HttpStream body = new Wait(this.layout, this.upkeep, request, this.clock).start(caller, calls);
+				HttpStream body = new WaitRequest(this.layout, this.privileged, request, this.clock).start(caller,
+						calls);
 				return Replies.keys(200, caller.header(), body);
 			}
 			return counted(request, caller, calls);
@@ -62,21 +63,21 @@ final class KeysEndpoint {
 		}
 	}
 
-	private HttpReply counted(KeysRequest request, UserCalls caller, ServiceCalls calls) {
+	private KvHttpResponse counted(KeysRequest request, UserCalls caller, ServiceCalls calls) {
 		try {
-			HttpReply reply = (request.action == Action.GET) ? get(request, caller, calls)
+			KvHttpResponse reply = (request.action == Action.GET) ? get(request, caller, calls)
 					: write(request, caller, calls);
 			this.successes.incrementAndGet(request.action);
 			return reply;
 		}
-		catch (Refusal ex) {
+		catch (V2Exception ex) {
 			this.failures.incrementAndGet(request.action);
 			throw ex;
 		}
 	}
 
-	private HttpReply get(KeysRequest request, UserCalls caller, ServiceCalls calls) {
-		Lookup lookup = new Lookup(this.layout, caller, request.path, request.quorum);
+	private KvHttpResponse get(KeysRequest request, UserCalls caller, ServiceCalls calls) {
+		NodeReader lookup = new NodeReader(this.layout, caller, request.path, request.quorum);
 		Tree tree = lookup.list(request.recursive, true);
 		Node node = tree.node(request.path);
 		if (node == null) {
@@ -86,17 +87,17 @@ final class KeysEndpoint {
 				NodeJson.of(node, tree, request.recursive, this.clock.now()));
 	}
 
-	private HttpReply write(KeysRequest request, UserCalls caller, ServiceCalls calls) {
-		NodeWrite write = new NodeWrite(this.layout, this.upkeep, caller, request, this.clock.now());
+	private KvHttpResponse write(KeysRequest request, UserCalls caller, ServiceCalls calls) {
+		NodeWrite write = new NodeWrite(this.layout, this.privileged, caller, request, this.clock.now());
 		NodeChange change = request.ordered ? inTurn(write, request.path, caller) : write.run();
-		this.upkeep.shorten(write.lease(), request.ttl);
+		this.privileged.shorten(write.lease(), request.ttl);
 		return calls.withBody(Replies.keys((change.previous() == null) ? 201 : 200, caller.header(), null),
 				NodeJson.of(change, !request.noValueOnSuccess || request.action.deletes()));
 	}
 
 	private NodeChange inTurn(NodeWrite write, String path, UserCalls caller) {
 		// Trigger any login before locking, so that other requests do not wait for it.
-		new Lookup(this.layout, caller, path, false).read(false);
+		new NodeReader(this.layout, caller, path, false).read(false);
 		Lock turn = this.turns.get(path);
 		if (!Uninterruptibles.tryLockUninterruptibly(turn, TURN_SECONDS, TimeUnit.SECONDS)) {
 			throw V2Error.INTERNAL.of(EtcdError.TIMEOUT.text(), 0);
@@ -109,7 +110,7 @@ final class KeysEndpoint {
 		}
 	}
 
-	HttpReply stats(HttpQuery query, UserCalls caller) {
+	KvHttpResponse stats(KvHttpRequest query, UserCalls caller) {
 		Replies.requireMethod(query, "GET");
 		// Checks the login.
 		caller.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());

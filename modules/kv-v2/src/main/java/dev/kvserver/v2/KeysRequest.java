@@ -3,7 +3,7 @@ package dev.kvserver.v2;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.UnsignedLongs;
 
-import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.KvHttpRequest;
 
 /** A valid request of the keys API. Its parameters are checked in etcd's order. */
 final class KeysRequest {
@@ -49,8 +49,8 @@ final class KeysRequest {
 
 	final boolean refresh;
 
-	KeysRequest(HttpQuery query) {
-		Form form = new Form(query);
+	KeysRequest(KvHttpRequest request) {
+		Form form = new Form(request);
 		this.prevIndex = form.number("prevIndex", V2Error.INVALID_INDEX);
 		this.waitIndex = UnsignedLongs.min(form.number("waitIndex", V2Error.INVALID_INDEX), Long.MAX_VALUE);
 		this.recursive = form.flag("recursive");
@@ -60,7 +60,7 @@ final class KeysRequest {
 		this.dir = form.flag("dir");
 		this.quorum = form.flag("quorum");
 		this.stream = form.flag("stream");
-		if (this.wait && !query.method().equals("GET")) {
+		if (this.wait && !request.method().equals("GET")) {
 			throw V2Error.INVALID_FIELD.of("\"wait\" can only be used with GET requests", 0);
 		}
 		this.prevValue = form.text("prevValue");
@@ -70,7 +70,7 @@ final class KeysRequest {
 		this.noValueOnSuccess = form.flag("noValueOnSuccess");
 		this.ttl = form.text("ttl").isEmpty() ? -1
 				: UnsignedLongs.min(form.number("ttl", V2Error.INVALID_TTL), TTL_MAX);
-		this.action = action(query.method(), form, this.prevIndex != 0 || !this.prevValue.isEmpty());
+		this.action = action(request.method(), form, this.prevIndex != 0 || !this.prevValue.isEmpty());
 		this.value = form.text("value");
 		boolean refreshes = form.flag("refresh", "refresh");
 		if (refreshes && !this.value.isEmpty()) {
@@ -80,8 +80,8 @@ final class KeysRequest {
 			throw V2Error.REFRESH_WITHOUT_TTL.of("No TTL value set", 0);
 		}
 		this.refresh = refreshes && this.action != Action.CREATE;
-		this.ordered = query.method().equals("POST");
-		this.path = path(query.target(), this.ordered);
+		this.ordered = request.method().equals("POST");
+		this.path = path(request.target(), this.ordered);
 	}
 
 	private static Action action(String method, Form form, boolean compares) {
@@ -108,9 +108,9 @@ final class KeysRequest {
 				path.append('/').append(name);
 			}
 		}
-		if (path.length() > PATH_BYTES_MAX || !Layout.isPath(path + (ordered ? "/0" : ""))) {
+		if (path.length() > PATH_BYTES_MAX || !KeyLayout.isPath(path + (ordered ? "/0" : ""))) {
 			throw V2Error.INVALID_FIELD.of("a key has at most %s bytes and %s levels, and no null byte"
-				.formatted(PATH_BYTES_MAX, Layout.DEPTH_MAX), 0);
+				.formatted(PATH_BYTES_MAX, KeyLayout.DEPTH_MAX), 0);
 		}
 		return path.toString();
 	}

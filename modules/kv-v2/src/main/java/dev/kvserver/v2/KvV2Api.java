@@ -6,9 +6,9 @@ import java.util.List;
 import io.grpc.StatusRuntimeException;
 
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.ServiceCalls;
 import dev.kvserver.server.report.KvClusterStatus;
 
@@ -27,7 +27,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 
 	private final KvServer server;
 
-	private final Upkeep upkeep;
+	private final PrivilegedCalls privileged;
 
 	private final KeysEndpoint keys;
 
@@ -40,10 +40,10 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 
 	private final Runnable removeListener;
 
-	private KvV2Api(KvServer server, Layout layout) {
+	private KvV2Api(KvServer server, KeyLayout layout) {
 		this.server = server;
-		this.upkeep = new Upkeep(layout, server.store());
-		this.keys = new KeysEndpoint(layout, this.upkeep, server.options().clock());
+		this.privileged = new PrivilegedCalls(layout, server.store());
+		this.keys = new KeysEndpoint(layout, this.privileged, server.options().clock());
 		this.start = server.options().clock().now();
 		this.leaderStart = this.start;
 		this.removeListener = server.onLeaderChange(() -> this.leaderStart = server.options().clock().now());
@@ -67,8 +67,8 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 		if (server.options().port().httpAddresses().isEmpty()) {
 			throw new IllegalStateException("The v2 API needs an address that serves HTTP");
 		}
-		KvV2Api api = new KvV2Api(server, new Layout(prefix));
-		api.upkeep.start();
+		KvV2Api api = new KvV2Api(server, new KeyLayout(prefix));
+		api.privileged.start();
 		return api;
 	}
 
@@ -78,13 +78,13 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 	}
 
 	@Override
-	public HttpReply handle(HttpQuery query, ServiceCalls calls) {
-		UserCalls caller = new UserCalls(query, calls, this.logins);
-		HttpReply reply;
+	public KvHttpResponse handle(KvHttpRequest request, ServiceCalls calls) {
+		UserCalls caller = new UserCalls(request, calls, this.logins);
+		KvHttpResponse reply;
 		try {
-			reply = route(query, caller, calls);
+			reply = route(request, caller, calls);
 		}
-		catch (Refusal ex) {
+		catch (V2Exception ex) {
 			reply = ex.reply();
 		}
 		catch (StatusRuntimeException ex) {
@@ -94,18 +94,18 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 		return (id != 0 && reply.status() != 405) ? reply.with("X-Etcd-Cluster-ID", Long.toHexString(id)) : reply;
 	}
 
-	private HttpReply route(HttpQuery query, UserCalls caller, ServiceCalls calls) {
-		String path = query.path().substring(path().length());
+	private KvHttpResponse route(KvHttpRequest request, UserCalls caller, ServiceCalls calls) {
+		String path = request.path().substring(path().length());
 		String[] parts = path.split("/", 2);
-		ClusterEndpoint cluster = new ClusterEndpoint(query, caller);
+		ClusterEndpoint cluster = new ClusterEndpoint(request, caller);
 		return switch (List.of("keys", "members").contains(parts[0]) ? parts[0] : path) {
-			case "keys" -> this.keys.handle(query, caller, calls);
+			case "keys" -> this.keys.handle(request, caller, calls);
 			case "members" -> cluster.members((parts.length > 1) ? parts[1] : "");
 			case "machines" -> cluster.machines();
 			case "stats/self" -> cluster.selfStats(this.start, this.leaderStart, this.server.options().clock().now());
 			case "stats/leader" -> cluster.leaderStats();
-			case "stats/store" -> this.keys.stats(query, caller);
-			default -> HttpReply.error(404, "404 page not found");
+			case "stats/store" -> this.keys.stats(request, caller);
+			default -> KvHttpResponse.error(404, "404 page not found");
 		};
 	}
 
@@ -124,7 +124,7 @@ public final class KvV2Api implements KvHttpApi, AutoCloseable {
 	@Override
 	public void close() {
 		this.removeListener.run();
-		this.upkeep.close();
+		this.privileged.close();
 	}
 
 }

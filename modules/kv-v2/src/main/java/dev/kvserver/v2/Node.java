@@ -15,7 +15,7 @@ import dev.kvserver.proto.mvccpb.KeyValue;
  * @param meta describes its last change, {@code null} for a plain set
  * @param lease the lease of the file, or of the timer of the directory; 0 for none
  */
-record Node(String path, boolean dir, KeyValue stored, @Nullable Meta meta, long lease) {
+record Node(String path, boolean dir, KeyValue stored, @Nullable NodeMetadata meta, long lease) {
 
 	String key() {
 		return this.dir ? this.path + '/' : this.path;

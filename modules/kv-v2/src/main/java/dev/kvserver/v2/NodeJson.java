@@ -53,7 +53,7 @@ final class NodeJson {
 
 	private static Iterable<String> begin(String before, Node node, boolean withContent, Instant now) {
 		Iterable<String> fields = node.path().isEmpty() ? List.of("\"dir\":true")
-				: between("\"key\":\"", escaped(Layout.bytes(node.path())), node.dir() ? "\",\"dir\":true" : "\"");
+				: between("\"key\":\"", escaped(KeyLayout.bytes(node.path())), node.dir() ? "\",\"dir\":true" : "\"");
 		if (withContent && !node.dir()) {
 			fields = Iterables.concat(fields, between(",\"value\":\"", escaped(node.stored().getValue()), "\""));
 		}

@@ -43,9 +43,9 @@ final class NodeWrite {
 	/** The TTL of a deleted file's metadata in seconds; longer than a write takes. */
 	private static final int DELETED_TTL = 10;
 
-	private final Layout layout;
+	private final KeyLayout layout;
 
-	private final Upkeep upkeep;
+	private final PrivilegedCalls privileged;
 
 	private final UserCalls caller;
 
@@ -70,8 +70,8 @@ final class NodeWrite {
 	/** Whether a write to a parent directory was left out. */
 	private boolean leftOut;
 
-	NodeWrite(Layout layout, Upkeep upkeep, UserCalls caller, KeysRequest request, Instant now) {
-		this.upkeep = upkeep;
+	NodeWrite(KeyLayout layout, PrivilegedCalls privileged, UserCalls caller, KeysRequest request, Instant now) {
+		this.privileged = privileged;
 		this.layout = layout;
 		this.caller = caller;
 		this.request = request;
@@ -92,7 +92,7 @@ final class NodeWrite {
 			}
 			throw V2Error.INTERNAL.of(EtcdError.TOO_MANY_REQUESTS.text(), 0);
 		}
-		catch (Refusal | StatusRuntimeException ex) {
+		catch (V2Exception | StatusRuntimeException ex) {
 			// Only revoke the lease if the write was certainly not applied.
 			if (!(ex instanceof StatusRuntimeException failure) || UserCalls.isDenied(failure)
 					|| UserCalls.isTooLarge(failure) || UserCalls.httpStatus(failure) == 400) {
@@ -111,9 +111,9 @@ final class NodeWrite {
 	 * so each retry skips more numbers to get ahead of concurrent writers.
 	 */
 	private String nextInOrder(int attempt) {
-		String key = this.request.path + Layout.LAST;
-		KeyValue last = new Lookup(this.layout, this.caller, this.request.path, true).read(false).get(key);
-		Long number = (last != null) ? Longs.tryParse(Layout.text(last.getValue())) : null;
+		String key = this.request.path + KeyLayout.LAST;
+		KeyValue last = new NodeReader(this.layout, this.caller, this.request.path, true).read(false).get(key);
+		Long number = (last != null) ? Longs.tryParse(KeyLayout.text(last.getValue())) : null;
 		long next = Math.max(this.caller.header().getRevision(), (number != null) ? number : 0) + 1
 				+ (long) attempt * attempt;
 		String name = Strings.padStart(Long.toString(next), 20, '0');
@@ -125,7 +125,7 @@ final class NodeWrite {
 
 	/** Returns {@code null} after a conflict. */
 	private @Nullable NodeChange attempt(String path, boolean exact) {
-		Lookup lookup = new Lookup(this.layout, this.caller, path, true);
+		NodeReader lookup = new NodeReader(this.layout, this.caller, path, true);
 		Tree tree = (this.action == Action.DELETE && this.request.dir && !this.request.recursive)
 				? lookup.list(false, false) : lookup.read(!this.request.prevValue.isEmpty());
 		Node old = tree.node(path);
@@ -140,11 +140,11 @@ final class NodeWrite {
 			expect(old, exact);
 		}
 		// Existing metadata is always rewritten, so that watchers see its previous value.
-		boolean described = tree.get(path + Layout.META) != null;
+		boolean described = tree.get(path + KeyLayout.META) != null;
 		if (!described && lookup.mayBeFile()) {
-			this.txn.addCompare(this.layout.createdAt(path + Layout.META, 0));
+			this.txn.addCompare(this.layout.createdAt(path + KeyLayout.META, 0));
 		}
-		Meta meta = new Meta(this.action, this.time, this.request.ttl,
+		NodeMetadata meta = new NodeMetadata(this.action, this.time, this.request.ttl,
 				(old == null || this.action.creates()) ? 0 : old.createdIndex(), this.request.refresh);
 		boolean dir = (old == null || this.action.creates()) ? this.request.dir : old.dir();
 		if (this.action.deletes()) {
@@ -163,28 +163,29 @@ final class NodeWrite {
 		Node replaced = Tree.of(this.layout, response).stored(path);
 		NodeChange change = finish(path, dir, meta, (replaced != null) ? replaced : old);
 		if (old == null && (this.leftOut || lookup.isPartial())) {
-			this.upkeep.createParents(change.node());
+			this.privileged.createParents(change.node());
 		}
 		return change;
 	}
 
-	private void expectNothing(Lookup lookup, String path) {
+	private void expectNothing(NodeReader lookup, String path) {
 		if (!this.action.creates() || this.request.refresh) {
 			throw lookup.notFound();
 		}
 		lookup.missingParents(this.txn::addCompare)
 			.forEach((parent) -> this.above.add(this.layout.put(parent + '/', "", 0)));
-		String file = lookup.isPartial() ? this.upkeep.file(lookup.mayBeFile() ? Layout.parent(path) : path) : "";
+		String file = lookup.isPartial() ? this.privileged.file(lookup.mayBeFile() ? KeyLayout.parent(path) : path)
+				: "";
 		if (!file.isEmpty()) {
 			throw lookup.error(V2Error.NOT_A_DIRECTORY, file);
 		}
-		this.txn.addCompare(this.layout.unchangedSince(path + '/', path + Layout.END, 0));
+		this.txn.addCompare(this.layout.unchangedSince(path + '/', path + KeyLayout.END, 0));
 		if (lookup.mayBeFile()) {
 			this.txn.addCompare(this.layout.createdAt(path, 0));
 		}
 	}
 
-	private void check(Lookup lookup, Node old, Tree tree) {
+	private void check(NodeReader lookup, Node old, Tree tree) {
 		if (old.path().isEmpty() && this.action != Action.COMPARE_AND_DELETE) {
 			throw lookup.error(V2Error.ROOT_READ_ONLY, "/");
 		}
@@ -201,9 +202,9 @@ final class NodeWrite {
 		}
 		StringJoiner differences = new StringJoiner(" ");
 		if (!this.request.prevValue.isEmpty()
-				&& !Layout.bytes(this.request.prevValue).equals(old.stored().getValue())) {
+				&& !KeyLayout.bytes(this.request.prevValue).equals(old.stored().getValue())) {
 			ByteString value = old.stored().getValue();
-			String quoted = Layout.text(value.substring(0, Math.min(value.size(), V2Error.CAUSE_BYTES_MAX)));
+			String quoted = KeyLayout.text(value.substring(0, Math.min(value.size(), V2Error.CAUSE_BYTES_MAX)));
 			differences.add("[" + this.request.prevValue + " != " + quoted + "]");
 		}
 		if (this.request.prevIndex != 0 && this.request.prevIndex != old.modifiedIndex()) {
@@ -225,28 +226,28 @@ final class NodeWrite {
 		}
 	}
 
-	private void delete(Node old, Meta meta, boolean described) {
-		String end = old.path() + (old.dir() ? Layout.END : "\0");
+	private void delete(Node old, NodeMetadata meta, boolean described) {
+		String end = old.path() + (old.dir() ? KeyLayout.END : "\0");
 		this.txn.addSuccess(this.layout.delete(old.key(), end));
 		if (old.dir() && !this.request.recursive) {
-			this.txn.addCompare(
-					this.layout.unchangedSince(old.path() + Layout.CHILDREN, end, this.caller.header().getRevision()));
+			this.txn.addCompare(this.layout.unchangedSince(old.path() + KeyLayout.CHILDREN, end,
+					this.caller.header().getRevision()));
 		}
 		if (!old.dir() && (described || this.action != Action.DELETE)) {
 			TxnRequest.Builder move = TxnRequest.newBuilder()
 				.addSuccess(this.layout.delete(end, old.path() + '\1'))
-				.addSuccess(this.layout.put(Layout.parent(old.path()) + Layout.DELETED, meta.json(), 0));
+				.addSuccess(this.layout.put(KeyLayout.parent(old.path()) + KeyLayout.DELETED, meta.json(), 0));
 			this.above.add(RequestOp.newBuilder().setRequestTxn(move).build());
 		}
 	}
 
-	private void putDirectory(String path, @Nullable Node old, Meta meta) {
+	private void putDirectory(String path, @Nullable Node old, NodeMetadata meta) {
 		if (old != null && !old.dir()) {
 			this.txn.addSuccess(this.layout.delete(path, path + '\1'));
 		}
 		this.txn.addSuccess(this.layout.put(path + '/', "", 0));
-		this.txn.addSuccess(this.layout.put(path + '/' + Layout.META, meta.json(), 0));
-		String timer = path + Layout.TIMER;
+		this.txn.addSuccess(this.layout.put(path + '/' + KeyLayout.META, meta.json(), 0));
+		String timer = path + KeyLayout.TIMER;
 		if (meta.ttl() >= 0) {
 			this.txn.addSuccess(this.layout.put(timer, "", grant(meta.ttl())));
 		}
@@ -255,16 +256,16 @@ final class NodeWrite {
 		}
 	}
 
-	private void putFile(String path, Meta meta, boolean described) {
+	private void putFile(String path, NodeMetadata meta, boolean described) {
 		RequestOp.Builder put = this.layout.put(path, this.request.value, grant(meta.ttl())).toBuilder();
 		put.getRequestPutBuilder().setIgnoreValue(this.request.refresh);
 		this.txn.addSuccess(put);
 		if (described || this.action != Action.SET || meta.ttl() >= 0) {
-			this.txn.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(meta.ttl())));
+			this.txn.addSuccess(this.layout.put(path + KeyLayout.META, meta.json(), grant(meta.ttl())));
 		}
 	}
 
-	private TxnResponse commit(TxnRequest.Builder required, String path, Meta meta) {
+	private TxnResponse commit(TxnRequest.Builder required, String path, NodeMetadata meta) {
 		for (int count = this.above.size(); count > 0; count--) {
 			try {
 				return this.caller.txn(required.clone().addAllSuccess(this.above.subList(0, count)).build());
@@ -276,12 +277,12 @@ final class NodeWrite {
 		}
 		if (this.action.deletes() && !this.above.isEmpty()) {
 			// The user may not write to the parent, so the metadata gets a short TTL.
-			required.addSuccess(this.layout.put(path + Layout.META, meta.json(), grant(DELETED_TTL)));
+			required.addSuccess(this.layout.put(path + KeyLayout.META, meta.json(), grant(DELETED_TTL)));
 		}
 		return this.caller.txn(required.build());
 	}
 
-	private NodeChange finish(String path, boolean dir, Meta meta, @Nullable Node previous) {
+	private NodeChange finish(String path, boolean dir, NodeMetadata meta, @Nullable Node previous) {
 		long index = this.caller.header().getRevision();
 		if (previous != null && previous.expiration() != null) {
 			revoke(previous.lease());
@@ -290,7 +291,7 @@ final class NodeWrite {
 			return new NodeChange(this.action, index, requireNonNull(previous), previous, this.time);
 		}
 		ByteString value = this.request.refresh ? requireNonNull(previous).stored().getValue()
-				: Layout.bytes(this.request.value);
+				: KeyLayout.bytes(this.request.value);
 		KeyValue stored = KeyValue.newBuilder().setValue(value).setModRevision(index).build();
 		return new NodeChange(this.action, index, new Node(path, dir, stored, meta, this.lease.getID()), previous,
 				this.time);

@@ -8,9 +8,9 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /** What the responses of all endpoints share. */
 final class Replies {
@@ -22,21 +22,22 @@ final class Replies {
 	private Replies() {
 	}
 
-	static HttpReply json(int status, JsonElement body) {
-		return new HttpReply(status, JSON, ByteString.copyFromUtf8(body + "\n"));
+	static KvHttpResponse json(int status, JsonElement body) {
+		return new KvHttpResponse(status, JSON, ByteString.copyFromUtf8(body + "\n"));
 	}
 
 	/** A successful response of the keys API. */
-	static HttpReply keys(int status, ResponseHeader header, @Nullable HttpStream stream) {
+	static KvHttpResponse keys(int status, ResponseHeader header, @Nullable HttpStream stream) {
 		String index = Long.toString(header.getRevision());
-		return new HttpReply(status, JSON, ByteString.EMPTY, stream).with(INDEX, index)
+		return new KvHttpResponse(status, JSON, ByteString.EMPTY, stream).with(INDEX, index)
 			.with("X-Raft-Index", index)
 			.with("X-Raft-Term", Long.toString(header.getRaftTerm()));
 	}
 
-	static void requireMethod(HttpQuery query, String... methods) {
-		if (!List.of(methods).contains(query.method())) {
-			throw new Refusal(HttpReply.error(405, "Method Not Allowed").with("Allow", String.join(",", methods)));
+	static void requireMethod(KvHttpRequest request, String... methods) {
+		if (!List.of(methods).contains(request.method())) {
+			throw new V2Exception(
+					KvHttpResponse.error(405, "Method Not Allowed").with("Allow", String.join(",", methods)));
 		}
 	}
 

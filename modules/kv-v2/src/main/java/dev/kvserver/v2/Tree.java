@@ -16,12 +16,12 @@ final class Tree {
 
 	private final NavigableMap<String, KeyValue> keys = new TreeMap<>();
 
-	Tree(Layout layout, Stream<KeyValue> stored) {
+	Tree(KeyLayout layout, Stream<KeyValue> stored) {
 		stored.forEach((each) -> this.keys.put(layout.key(each), each));
 	}
 
 	/** The keys that a transaction has read. */
-	static Tree of(Layout layout, TxnResponse response) {
+	static Tree of(KeyLayout layout, TxnResponse response) {
 		return new Tree(layout,
 				response.getResponsesList().stream().flatMap((op) -> op.getResponseRange().getKvsList().stream()));
 	}
@@ -38,8 +38,8 @@ final class Tree {
 		if (stored == null) {
 			return null;
 		}
-		KeyValue leased = dir ? get(path + Layout.TIMER) : stored;
-		return new Node(path, dir, stored, Meta.read(get(key + Layout.META), stored.getModRevision()),
+		KeyValue leased = dir ? get(path + KeyLayout.TIMER) : stored;
+		return new Node(path, dir, stored, NodeMetadata.read(get(key + KeyLayout.META), stored.getModRevision()),
 				(leased != null) ? leased.getLease() : 0);
 	}
 
@@ -52,19 +52,19 @@ final class Tree {
 
 	/** Hidden children count, but the metadata of a deleted file does not. */
 	boolean hasChildren(String path) {
-		return below(path, Layout.CHILDREN).stream().anyMatch((key) -> !key.endsWith(Layout.META));
+		return below(path, KeyLayout.CHILDREN).stream().anyMatch((key) -> !key.endsWith(KeyLayout.META));
 	}
 
 	boolean hasKeysBelow(String path) {
-		return !below(path, Layout.CHILDREN).isEmpty();
+		return !below(path, KeyLayout.CHILDREN).isEmpty();
 	}
 
 	/** The paths of the children that are not hidden, sorted by name. */
 	List<String> children(String path) {
-		return below(path, Layout.CHILDREN).stream()
+		return below(path, KeyLayout.CHILDREN).stream()
 			.map((key) -> child(path, key))
 			.distinct()
-			.filter((child) -> Layout.isPath(child) && child.charAt(path.length() + 1) != '_')
+			.filter((child) -> KeyLayout.isPath(child) && child.charAt(path.length() + 1) != '_')
 			.sorted()
 			.toList();
 	}
@@ -76,7 +76,7 @@ final class Tree {
 	}
 
 	private Set<String> below(String path, String start) {
-		return this.keys.subMap(path + start, path + Layout.END).keySet();
+		return this.keys.subMap(path + start, path + KeyLayout.END).keySet();
 	}
 
 }

@@ -16,7 +16,7 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
-import dev.kvserver.server.extension.HttpQuery;
+import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.ServiceCalls;
 
 /** Makes calls as the user of a request. It only logs in when the server asks for it. */
@@ -34,7 +34,7 @@ final class UserCalls {
 
 	private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
-	UserCalls(HttpQuery query, ServiceCalls calls, BasicLogins logins) {
+	UserCalls(KvHttpRequest query, ServiceCalls calls, BasicLogins logins) {
 		this.calls = calls;
 		this.logins = logins;
 		this.address = (query.client() instanceof InetSocketAddress client) ? client.getAddress().getHostAddress() : "";

@@ -60,7 +60,7 @@ enum V2Error {
 	}
 
 	/** The error for a call that has failed. */
-	static Refusal of(StatusRuntimeException failure) {
+	static V2Exception of(StatusRuntimeException failure) {
 		if (UserCalls.isDenied(failure)) {
 			return UNAUTHORIZED.of("Insufficient credentials", 0);
 		}
@@ -69,20 +69,20 @@ enum V2Error {
 			case 429 -> TOO_MANY_REQUESTS;
 			default -> UserCalls.isTooLarge(failure) ? INVALID_FORM : INTERNAL;
 		};
-		return error.of(Layout.text(ByteString.copyFromUtf8(UserCalls.text(failure))), 0);
+		return error.of(KeyLayout.text(ByteString.copyFromUtf8(UserCalls.text(failure))), 0);
 	}
 
 	/** The index is that of the store, or 0 if it was not read. */
-	Refusal of(String cause, long index) {
+	V2Exception of(String cause, long index) {
 		JsonObject json = new JsonObject();
 		json.addProperty("errorCode", this.code);
 		json.addProperty("message", this.message);
 		if (!cause.isEmpty()) {
 			json.addProperty("cause",
-					Layout.bytes(cause.substring(0, Math.min(cause.length(), CAUSE_BYTES_MAX))).toStringUtf8());
+					KeyLayout.bytes(cause.substring(0, Math.min(cause.length(), CAUSE_BYTES_MAX))).toStringUtf8());
 		}
 		json.addProperty("index", index);
-		return new Refusal(Replies.json(this.status, json).with(Replies.INDEX, Long.toString(index)));
+		return new V2Exception(Replies.json(this.status, json).with(Replies.INDEX, Long.toString(index)));
 	}
 
 }

@@ -107,8 +107,8 @@ class OperationTests {
 
 	@Test
 	void onlyRootSeesTheBackupsAndTheirProblems(@TempDir Path directory) throws IOException {
-		Path obstacle = Files.createFile(directory.resolve("vault"));
-		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + obstacle))
+		Path blocker = Files.createFile(directory.resolve("vault"));
+		BackupOptions backup = BackupOptions.of(BackupLocation.of("file:" + blocker))
 			.withInterval(Duration.ofMillis(100));
 		try (ConsoleServer kv = new ConsoleServer(
 				ConsoleServer.withUsers().store(StoreOptions.DEFAULTS.withBackup(backup)), false);
@@ -119,9 +119,9 @@ class OperationTests {
 			expect(editor.logIn("editor").main()).containsText("Keys you may read");
 			expect(editor.main()).not().containsText("vault");
 
-			Files.delete(obstacle);
+			Files.delete(blocker);
 			expect(root.show("maintenance").find("dt:text('Last verified') + dd")).containsText("s ago");
-			expect(root.find(".facts")).containsText("file:" + obstacle);
+			expect(root.find(".facts")).containsText("file:" + blocker);
 			expect(root.find(".notice")).hasCount(0);
 		}
 	}

@@ -77,7 +77,7 @@ final class DeclaredAuth implements Agent {
 
 	private boolean awaitingMajority;
 
-	private String loggedObstacle = "";
+	private String loggedBlocker = "";
 
 	DeclaredAuth(AuthOptions options, ReplicatedState state, Consensus consensus) {
 		this.steps = new DeclarationSteps(options, state.membership().memberId());
@@ -106,7 +106,7 @@ final class DeclaredAuth implements Agent {
 	synchronized void beforeClients() {
 		if (!this.active) {
 			this.active = true;
-			if (this.consensus.leadership().isAlone()) {
+			if (this.consensus.leadership().isStandalone()) {
 				complete();
 			}
 			this.wakeUp.run();
@@ -123,7 +123,7 @@ final class DeclaredAuth implements Agent {
 	/** A linearizable read that also waits for the last step. Any thread. */
 	void catchUp(Reader reader) {
 		this.consensus.readIndex(Reader.of(() -> {
-			if (this.steps.concerns(this.state.auth().state())) {
+			if (this.steps.hasWork(this.state.auth().state())) {
 				this.caughtUp = true;
 				this.waiting.add(reader);
 				this.wakeUp.run();
@@ -185,7 +185,7 @@ final class DeclaredAuth implements Agent {
 		if (step == null) {
 			this.awaitingMajority = early && this.steps.lacksMajority(before, members);
 			if (!this.awaitingMajority) {
-				log(this.steps.obstacle(before, members));
+				log(this.steps.blocker(before, members));
 			}
 			return false;
 		}
@@ -216,16 +216,16 @@ final class DeclaredAuth implements Agent {
 		}
 	}
 
-	private void log(String obstacle) {
+	private void log(String blocker) {
 		this.changed.remove("");
 		if (!this.changed.isEmpty()) {
 			logger.info("Changed as declared: {}", String.join(", ", this.changed));
 			this.changed.clear();
 		}
-		if (!obstacle.isEmpty() && !obstacle.equals(this.loggedObstacle)) {
-			logger.warn("{}", obstacle);
+		if (!blocker.isEmpty() && !blocker.equals(this.loggedBlocker)) {
+			logger.warn("{}", blocker);
 		}
-		this.loggedObstacle = obstacle;
+		this.loggedBlocker = blocker;
 	}
 
 }

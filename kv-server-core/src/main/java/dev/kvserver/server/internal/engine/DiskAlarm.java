@@ -24,7 +24,7 @@ public final class DiskAlarm {
 
 	private final Runnable outOfSpace;
 
-	private final boolean piloted;
+	private final boolean hasAutopilot;
 
 	private boolean raised;
 
@@ -35,14 +35,14 @@ public final class DiskAlarm {
 	 * log segments can be deleted
 	 * @param quota rejects requests while the alarm is active
 	 * @param outOfSpace called repeatedly while the disk or the memory is almost full
-	 * @param piloted whether the cluster has an autopilot
+	 * @param hasAutopilot whether the cluster has an autopilot
 	 */
-	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean piloted) {
+	DiskAlarm(FreeSpace freeSpace, long bytesMin, SpaceQuota quota, Runnable outOfSpace, boolean hasAutopilot) {
 		this.freeSpace = freeSpace;
 		this.bytesMin = bytesMin;
 		this.quota = quota;
 		this.outOfSpace = outOfSpace;
-		this.piloted = piloted;
+		this.hasAutopilot = hasAutopilot;
 	}
 
 	/** Checks the free space, and raises or ends the alarm. */
@@ -64,7 +64,7 @@ public final class DiskAlarm {
 			logger.warn(
 					"The disk with the data has less than {} MB of free space. Writes that need space are rejected "
 							+ "until there is more{}",
-					this.bytesMin >> 20, this.piloted ? ", unless a majority of the members has space" : "");
+					this.bytesMin >> 20, this.hasAutopilot ? ", unless a majority of the members has space" : "");
 		}
 		else {
 			logger.info("The disk with the data has enough free space again. Writes are accepted");
@@ -84,7 +84,7 @@ public final class DiskAlarm {
 	 * the other members keep accepting writes while this disk fills up.
 	 */
 	public boolean expectsFailure() {
-		return this.piloted && !hasSpaceToOpen();
+		return this.hasAutopilot && !hasSpaceToOpen();
 	}
 
 	public boolean hasSpaceToOpen() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.embedded.EmbeddedKvStore;
@@ -28,12 +28,12 @@ import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.Authorizer;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.KvRequests;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.LeaseTimes;
-import dev.kvserver.server.internal.service.rpc.MaintenanceParts;
+import dev.kvserver.server.internal.service.rpc.MaintenanceComponents;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
 import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
 import dev.kvserver.server.internal.service.watch.WatchLoop;
@@ -83,7 +83,7 @@ public final class Engine implements AutoCloseable {
 
 	private final AgentRunner timesWriter;
 
-	private final AuthParts auth;
+	private final AuthComponents auth;
 
 	private final ResponseHeaders headers;
 
@@ -118,14 +118,14 @@ public final class Engine implements AutoCloseable {
 		this.revisionTimes = loadTimes(options, this.data, store);
 		this.timesWriter = resources.scheduler().blocking("kv-revision-times", this.revisionTimes);
 		this.timesWriter.start();
-		this.auth = new AuthParts(options.auth(), options.cluster(), this.state.auth(), resources.closer());
+		this.auth = new AuthComponents(options.auth(), options.cluster(), this.state.auth(), resources.closer());
 		this.headers = new ResponseHeaders(this.data.clusterId(), this.data.memberId(), () -> store.view().revision(),
 				consensus.leadership()::term);
 		this.leaseTimes = new LeaseTimes(this.state.lessor(), options.clock(), consensus);
 		this.watches = startWatches(options, store, this.headers, this.data.memberId(), resources);
 		this.space = SpaceLimits.of(options, this.data, opener.segmentBytes(), this.state, consensus, resources.heap());
 		this.requests = new KvRequests(store, consensus.proposer(), this.replication.barrier(), this.headers, options,
-				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.access());
+				this.space.quota(), resources.workers().readers(), resources.memory(), this.auth.authorizer());
 
 		this.embedded = storeOf(Credentials.EMBEDDER, WatchAuthorizer.ALLOW_ALL);
 		this.metrics = new EngineMetrics(this, options, this.replication.applyMetrics());
@@ -234,7 +234,7 @@ public final class Engine implements AutoCloseable {
 	}
 
 	/** Returns the writes that this engine has applied. */
-	public History history() {
+	public EpochHistory history() {
 		return this.state.epochs().published().history();
 	}
 
@@ -253,11 +253,11 @@ public final class Engine implements AutoCloseable {
 	 * contain it. Blocks.
 	 * @throws CompletionException if there is no majority
 	 */
-	public void recover(History other, StartAdmission.Recovery recovery) {
-		Recoveries.catchUp(consensus());
-		History own = history();
+	public void recover(EpochHistory other, StartAdmission.Recovery recovery) {
+		RecoveryProposer.catchUp(consensus());
+		EpochHistory own = history();
 		if (!own.contains(other)) {
-			Recoveries.propose(own, recovery, false, this.state, consensus(), clock());
+			RecoveryProposer.propose(own, recovery, false, this.state, consensus(), clock());
 		}
 	}
 
@@ -269,8 +269,9 @@ public final class Engine implements AutoCloseable {
 		return this.state.membership();
 	}
 
-	public MaintenanceParts maintenanceParts() {
-		return new MaintenanceParts(store(), this.data.storage(), consensus(), alarms(), membership(), quota(), gate());
+	public MaintenanceComponents maintenanceParts() {
+		return new MaintenanceComponents(store(), this.data.storage(), consensus(), alarms(), membership(), quota(),
+				gate());
 	}
 
 	/** Returns the description of this member for a snapshot. */
@@ -300,7 +301,7 @@ public final class Engine implements AutoCloseable {
 		return this.state.lessor();
 	}
 
-	public AuthParts auth() {
+	public AuthComponents auth() {
 		return this.auth;
 	}
 
@@ -368,13 +369,14 @@ public final class Engine implements AutoCloseable {
 
 	/** Returns a store with the permissions of the current gRPC call. */
 	public KvStore callerStore() {
-		Access access = this.auth.access();
-		return storeOf(access.ofCall(), CallWatchAuthorizer.of(access).get());
+		Authorizer authorizer = this.auth.authorizer();
+		return storeOf(authorizer.ofCall(), CallWatchAuthorizer.of(authorizer).get());
 	}
 
 	private EmbeddedKvStore storeOf(Credentials caller, WatchAuthorizer authorizer) {
-		return new EmbeddedKvStore(this.requests.as(caller), new EmbeddedLeases(lessor(), this.leaseTimes, proposer(),
-				this.headers, quota(), this.auth.access(), caller, barrier()),
+		return new EmbeddedKvStore(
+				this.requests.as(caller), new EmbeddedLeases(lessor(), this.leaseTimes, proposer(), this.headers,
+						quota(), this.auth.authorizer(), caller, barrier()),
 				new EmbeddedWatches(this.watches, authorizer));
 	}
 

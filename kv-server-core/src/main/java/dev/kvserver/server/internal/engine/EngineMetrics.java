@@ -12,7 +12,7 @@ import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
-import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.service.rpc.SlowCallLogger;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
@@ -59,7 +59,7 @@ public final class EngineMetrics {
 
 	private final CallMetrics calls;
 
-	private final SlowCalls slowCalls;
+	private final SlowCallLogger slowCalls;
 
 	private final ApplyMetrics apply;
 
@@ -73,7 +73,7 @@ public final class EngineMetrics {
 		PeerOptions peers = options.cluster().peers();
 		this.initialCorruptCheck = peers != null && peers.initialCorruptCheck();
 		this.calls = new CallMetrics(options.endpoints().metricsLevel() == MetricsLevel.EXTENSIVE);
-		this.slowCalls = new SlowCalls(options.requestLog().slowCall());
+		this.slowCalls = new SlowCallLogger(options.requestLog().slowCall());
 		this.apply = apply;
 		new ServerMetrics(engine.store().metrics(), engine.consensus().logMetrics(), engine.consensus().proposals(),
 				engine.consensus().clusterMetrics(), apply, engine.lessor().metrics(), engine.watches().metrics(),
@@ -259,7 +259,7 @@ public final class EngineMetrics {
 	}
 
 	/** Returns the interceptor for all ports of the engine. */
-	public SlowCalls slowCalls() {
+	public SlowCallLogger slowCalls() {
 		return this.slowCalls;
 	}
 

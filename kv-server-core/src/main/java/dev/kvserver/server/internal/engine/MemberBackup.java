@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
@@ -95,20 +95,20 @@ final class MemberBackup implements AutoCloseable {
 
 		@Override
 		public @Nullable String restoredFrom() {
-			RestoreOptions restore = MemberBackup.this.data.launch().restore();
+			RestoreOptions restore = MemberBackup.this.data.startParameters().restore();
 			return (restore != null) ? restore.backup() : null;
 		}
 
 		@Override
-		public @Nullable History history() {
-			History history = this.engine.history();
+		public @Nullable EpochHistory history() {
+			EpochHistory history = this.engine.history();
 			return (this.engine.hasCaughtUp() && history.id() != 0) ? history : null;
 		}
 
 		@Override
 		public void catchUp() {
 			try {
-				Recoveries.catchUp(this.engine.consensus());
+				RecoveryProposer.catchUp(this.engine.consensus());
 			}
 			catch (CompletionException ex) {
 				throw new CancellationException(ex.getMessage());

@@ -13,8 +13,8 @@ import com.google.common.io.RecursiveDeleteOption;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.engine.startup.Launch;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
+import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
@@ -23,7 +23,7 @@ import dev.kvserver.server.internal.replication.log.SegmentLog;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
@@ -31,9 +31,9 @@ import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import dev.kvserver.server.internal.store.storage.OfflineFiles;
 import dev.kvserver.server.internal.store.storage.RocksOptions;
 import dev.kvserver.server.internal.store.storage.RocksStorage;
-import dev.kvserver.server.internal.store.storage.StoppedFiles;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.UnsyncedDisk;
 import dev.kvserver.server.internal.support.loop.Closer;
@@ -62,7 +62,7 @@ public final class OfflineSnapshot {
 	 * @return its revision
 	 * @throws StorageException if the files are in use, incomplete or damaged
 	 */
-	public static long save(StoppedFiles source, Path target) throws IOException {
+	public static long save(OfflineFiles source, Path target) throws IOException {
 		MissingLibraryException.requireRocksDb();
 		if (Files.exists(target)) {
 			throw new FileAlreadyExistsException(target.toString(), null, "file exists");
@@ -74,7 +74,7 @@ public final class OfflineSnapshot {
 			return saveCopy(copy, target);
 		}
 		catch (StorageException ex) {
-			String problem = Damage.problem(ex)
+			String problem = CorruptionErrors.problem(ex)
 				.replace(DataFile.LOG.in(copy).toString(), source.logDirectory().toString())
 				.replace(copy.toString(), source.directory().toString());
 			throw new StorageException("No snapshot can be made of " + source.directory() + ": " + problem, ex);
@@ -114,7 +114,7 @@ public final class OfflineSnapshot {
 		Log log = files.read().isOfMember() ? null : closer.add(SegmentLog.open(disk, directory.logDirectory(),
 				SegmentLog.SEGMENT_BYTES_DEFAULT, false, false, AppliedIndex.read(storage)));
 		return new OpenedData(storage, log, directory.identity(), null, null, files,
-				closer.add(directory.progress(false)), null, Launch.restoring(null));
+				closer.add(directory.progress(false)), null, StartParameters.restoring(null));
 	}
 
 	private static void replay(OpenedData data, ReplicatedState state) {

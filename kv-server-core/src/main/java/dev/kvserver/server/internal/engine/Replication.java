@@ -7,13 +7,13 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.engine.membership.CorruptionCheck;
-import dev.kvserver.server.internal.engine.membership.LeaderDuties;
+import dev.kvserver.server.internal.engine.membership.LeaderTasks;
 import dev.kvserver.server.internal.engine.startup.ConsensusOpener;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.OpenedData;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
 import dev.kvserver.server.internal.replication.apply.CommitListener;
-import dev.kvserver.server.internal.replication.apply.CompactionPace;
+import dev.kvserver.server.internal.replication.apply.CompactionThrottle;
 import dev.kvserver.server.internal.replication.apply.EventSink;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.compact.AutoCompactor;
@@ -29,7 +29,7 @@ import dev.kvserver.server.internal.service.rpc.LeaderCalls;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
-import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.memory.HeapQuota;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.options.ClusterOptions;
@@ -75,7 +75,7 @@ final class Replication {
 
 	private final LeaderInterceptor leaderInterceptor;
 
-	private final LeaderDuties duties;
+	private final LeaderTasks leaderTasks;
 
 	private final AgentRunner dutiesRunner;
 
@@ -97,7 +97,7 @@ final class Replication {
 		if (journal != null) {
 			this.apply.reportTo(journal);
 		}
-		this.apply.compactAt(new CompactionPace(options.compaction().pause(), options.clock()));
+		this.apply.compactAt(new CompactionThrottle(options.compaction().pause(), options.clock()));
 		HeapQuota heap = resources.heap();
 		// Writes that were admitted together can exceed the limit a little.
 		this.apply.compactFirstWhile(() -> heap.bytes() - heap.bytesMax() > heap.bytesMax() / 16);
@@ -107,9 +107,9 @@ final class Replication {
 					(cause) -> resources.failure().report("kv-consensus", cause)));
 		this.barrier = new ReadBarrier(this.consensus::readIndex);
 		this.declared = new DeclaredAuth(options.auth(), state, this.consensus);
-		this.declaredRunner = this.consensus.leadership().isAlone() ? null
+		this.declaredRunner = this.consensus.leadership().isStandalone() ? null
 				: resources.scheduler().blocking("kv-auth", this.declared);
-		this.check = new StartCheck(options, source, data.launch(), state, this.consensus);
+		this.check = new StartCheck(options, source, data.startParameters(), state, this.consensus);
 		this.gate = new StartGate(this.consensus.leadership(), this.check.before(this.declared::catchUp));
 		this.embeddedGate = options.auth().requiresAuth()
 				? new StartGate(this.consensus.leadership(), this.check.before(this.consensus::readIndex)) : this.gate;
@@ -119,8 +119,8 @@ final class Replication {
 				options.clock());
 		this.leaderInterceptor = new LeaderInterceptor(this.consensus.leadership(), state.membership(), options.clock(),
 				cluster.electionTimeout().toNanos());
-		this.duties = new LeaderDuties(options, this.consensus, state, this.leaderInterceptor);
-		this.dutiesRunner = resources.scheduler().shared(this.duties);
+		this.leaderTasks = new LeaderTasks(options, this.consensus, state, this.leaderInterceptor);
+		this.dutiesRunner = resources.scheduler().shared(this.leaderTasks);
 	}
 
 	/** Breaks the circular dependency between the consensus and its call handler. */
@@ -144,7 +144,7 @@ final class Replication {
 		this.apply.publishTo(events);
 		this.apply.onSpaceUsed(space.quota()::stored);
 		AgentRunner spaceRunner = this.options.compaction().early() ? compactEarly(events, sentRevision, space) : null;
-		LeaderDuties.wake(this.dutiesRunner::wakeUp, this.consensus, this.state);
+		LeaderTasks.wake(this.dutiesRunner::wakeUp, this.consensus, this.state);
 		if (this.declaredRunner != null) {
 			this.declared.onWork(this.declaredRunner::wakeUp);
 			this.declaredRunner.start();
@@ -152,7 +152,7 @@ final class Replication {
 		this.opener.start(this.consensus);
 		// Closed before everything that receives entries and events.
 		this.resources.closer().add(this.consensus);
-		if (this.consensus.leadership().isAlone()) {
+		if (this.consensus.leadership().isStandalone()) {
 			this.check.complete();
 		}
 		else if (!this.check.hasPassed()) {
@@ -179,10 +179,10 @@ final class Replication {
 				new EarlyCompactor.Limits(space.quota().bytesMax(), heap.bytesMax(), heap::free),
 				this.consensus.proposer(), this.consensus.leadership()::isLeading, this.options.clock());
 		AgentRunner runner = this.resources.scheduler()
-			.shared(new TurnAgent(compactor,
+			.shared(new CompositeAgent(compactor,
 					new SpaceRecovery(store, this.data.storage(), space, this.resources.workers().maintenance())));
 		compactor.waitFor(sentRevision);
-		this.apply.hurryWhile(compactor::isUrgent);
+		this.apply.unthrottleWhile(compactor::isUrgent);
 		this.apply.publishTo((view, batches) -> {
 			events.published(view, batches);
 			if (compactor.hasWork()) {
@@ -218,7 +218,7 @@ final class Replication {
 	}
 
 	void advertise(List<String> clientUrls) {
-		this.duties.advertise(clientUrls);
+		this.leaderTasks.advertise(clientUrls);
 		this.dutiesRunner.wakeUp();
 	}
 

@@ -34,19 +34,21 @@ record SpaceLimits(SpaceQuota quota, QuotaAlarm alarm, @Nullable DiskAlarm diskA
 		AlarmStore alarms = state.alarms();
 		QuotaAlarm alarm = new QuotaAlarm(alarms, consensus.proposer(), data.memberId(), early);
 		LongSupplier size = early ? () -> state.store().historySize().liveBytes() : data.storage()::sizeBytes;
-		boolean alone = consensus.leadership().isAlone();
-		boolean piloted = options.cluster().autopilot() != null;
+		boolean alone = consensus.leadership().isStandalone();
+		boolean hasAutopilot = options.cluster().autopilot() != null;
 		Runnable noAlarm = () -> {
 		};
-		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, piloted ? noAlarm : alarm, heap);
-		BooleanSupplier reported = piloted ? () -> !quota.shortage().isEmpty() : () -> alone && quota.isOutOfSpace();
+		SpaceQuota quota = new SpaceQuota(options.store().quotaBytes(), size, hasAutopilot ? noAlarm : alarm, heap);
+		BooleanSupplier reported = hasAutopilot ? () -> !quota.shortage().isEmpty()
+				: () -> alone && quota.isOutOfSpace();
 		alarms.setTemporary(() -> reported.getAsBoolean() ? alarm.member() : null);
 		FreeSpace freeSpace = data.freeSpace();
 		if (freeSpace == null) {
 			return new SpaceLimits(quota, alarm, null);
 		}
-		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || piloted) ? noAlarm : alarm, piloted);
-		if (piloted) {
+		DiskAlarm disk = new DiskAlarm(freeSpace, segmentBytes, quota, (alone || hasAutopilot) ? noAlarm : alarm,
+				hasAutopilot);
+		if (hasAutopilot) {
 			// Check now, so that a full disk is never reported to the leader as free.
 			disk.check();
 		}

@@ -63,7 +63,7 @@ final class SpaceRecovery implements Agent {
 	private void defragmentLater(long compactRevision) {
 		this.defragmenting = true;
 		try {
-			this.maintenance.execute(this::defragmentIfWorthIt);
+			this.maintenance.execute(this::defragmentIfNeeded);
 			this.checkedRevision = compactRevision;
 		}
 		catch (RejectedExecutionException ex) {
@@ -72,7 +72,7 @@ final class SpaceRecovery implements Agent {
 		}
 	}
 
-	private void defragmentIfWorthIt() {
+	private void defragmentIfNeeded() {
 		try {
 			if (this.storage.sizeBytes() - this.store.sizeInUseBytes() > this.quota.reportedBytes() / 4) {
 				this.store.metrics().maintenance().defragment(this.storage::defragment);

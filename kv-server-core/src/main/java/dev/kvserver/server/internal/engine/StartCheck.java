@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
+import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.BackupLocationView;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
-import dev.kvserver.server.internal.engine.startup.Launch;
-import dev.kvserver.server.internal.engine.startup.LocationReader;
-import dev.kvserver.server.internal.engine.startup.LocationView;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
@@ -48,7 +48,7 @@ final class StartCheck implements Agent {
 
 	private final Consensus consensus;
 
-	private final LocationReader location;
+	private final BackupLocationReader location;
 
 	private final Set<ReadBarrier.Reader> waiting = ConcurrentHashMap.newKeySet();
 
@@ -62,16 +62,17 @@ final class StartCheck implements Agent {
 
 	private volatile boolean refused;
 
-	StartCheck(KvServerOptions options, DataOpener opener, Launch launch, ReplicatedState state, Consensus consensus) {
+	StartCheck(KvServerOptions options, DataOpener opener, StartParameters startParameters, ReplicatedState state,
+			Consensus consensus) {
 		this.options = options;
 		this.opener = opener;
 		this.state = state;
 		this.consensus = consensus;
 		this.location = opener.location(options);
 		// Without the autopilot, a forced cluster keeps its revision, as in etcd.
-		this.forced = launch.force() && options.cluster().autopilot() != null;
+		this.forced = startParameters.force() && options.cluster().autopilot() != null;
 		this.location.forget();
-		this.passed = launch.admitted()
+		this.passed = startParameters.admitted()
 				|| decide(state.epochs().published(), this.location.view()) instanceof StartAdmission.Granted;
 	}
 
@@ -121,7 +122,7 @@ final class StartCheck implements Agent {
 
 	/**
 	 * Checks a single server. Blocks.
-	 * @throws HistoryException if its data is refused
+	 * @throws HistoryConflictException if its data is refused
 	 */
 	void complete() {
 		while (!this.passed) {
@@ -132,15 +133,15 @@ final class StartCheck implements Agent {
 
 	@Override
 	public int doWork() {
-		if (this.passed || !this.caughtUp || !this.state.membership().isFounded()
+		if (this.passed || !this.caughtUp || !this.state.membership().isBootstrapped()
 				|| !this.state.membership().abandoned().isEmpty()) {
 			return 0;
 		}
 		try {
 			// The member must be at least as current as the view of the location.
-			LocationView view = this.location.view();
+			BackupLocationView view = this.location.view();
 			if (!view.pending()) {
-				Recoveries.catchUp(this.consensus);
+				RecoveryProposer.catchUp(this.consensus);
 			}
 			EpochPosition position = this.state.epochs().published();
 			take(position, decide(position, view));
@@ -156,7 +157,7 @@ final class StartCheck implements Agent {
 		return this.passed ? Long.MAX_VALUE : this.refused ? TimeUnit.SECONDS.toNanos(1) : INTERVAL_NANOS;
 	}
 
-	private StartAdmission decide(EpochPosition position, LocationView view) {
+	private StartAdmission decide(EpochPosition position, BackupLocationView view) {
 		return StartAdmission.of(position.history(), this.forced || position.state().getRecoveryDue(),
 				this.options.store().discardedBranches(), view);
 	}
@@ -174,8 +175,8 @@ final class StartCheck implements Agent {
 			this.reason = pending.reason();
 			this.location.refresh();
 		}
-		else if (!(admission instanceof StartAdmission.Recovery recovery) || Recoveries.propose(position.history(),
-				recovery, this.forced, this.state, this.consensus, this.options.clock())) {
+		else if (!(admission instanceof StartAdmission.Recovery recovery) || RecoveryProposer
+			.propose(position.history(), recovery, this.forced, this.state, this.consensus, this.options.clock())) {
 			this.opener.admitted(this.options);
 			this.reason = "";
 			this.passed = true;

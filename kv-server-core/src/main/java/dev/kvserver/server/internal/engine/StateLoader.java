@@ -57,7 +57,7 @@ final class StateLoader {
 				store.close();
 			}
 		});
-		this.resources.heap().count(new CountedStore(store, this.resources.heap().bytesMax()));
+		this.resources.heap().count(new StoreHeapUsage(store, this.resources.heap().bytesMax()));
 		store.limitValues(this.resources.heap()::free);
 		store.metrics().slowReads().limit(this.options.requestLog().slowApply());
 		return store;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
-import dev.kvserver.server.internal.service.rpc.Snapshots;
+import dev.kvserver.server.internal.service.rpc.SnapshotStreams;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
@@ -37,7 +37,7 @@ public final class Workers implements AutoCloseable {
 
 	private final WorkerPool maintenance = new WorkerPool("kv-maintenance", 1, JOBS_WAITING_MAX);
 
-	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, Snapshots.CALLS_MAX);
+	private final WorkerPool snapshots = new WorkerPool("kv-snapshot", 1, SnapshotStreams.CALLS_MAX);
 
 	private final WorkerPool inspection = new WorkerPool("kv-inspect", THREADS, INSPECTIONS_WAITING_MAX);
 

@@ -24,7 +24,7 @@ public interface LogListener {
 	}
 
 	/** Called before entries are removed from the end of the log. */
-	default void cutting() {
+	default void beforeTruncate() {
 	}
 
 }

@@ -20,9 +20,9 @@ import com.google.protobuf.Any;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.RecordReader;
 import dev.kvserver.server.internal.replication.log.SegmentLog;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
-import dev.kvserver.server.internal.support.loop.Progress;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ public final class RaftLog implements LogStorage {
 
 	private final AtomicBoolean preparing = new AtomicBoolean();
 
-	private final Progress progress = new Progress("writing the log");
+	private final StallDetector progress = new StallDetector("writing the log");
 
 	/** Guarded by this. */
 	private final LogPositions positions = new LogPositions();
@@ -120,7 +120,7 @@ public final class RaftLog implements LogStorage {
 			return SegmentLog.open(disk, directory, SegmentLog.SEGMENT_BYTES_DEFAULT, fresh);
 		}
 		catch (StorageException ex) {
-			throw Damage.inMember(ex);
+			throw CorruptionErrors.inMember(ex);
 		}
 	}
 
@@ -201,7 +201,7 @@ public final class RaftLog implements LogStorage {
 	 * The progress of the thread that appends.
 	 * @return the progress
 	 */
-	public Progress progress() {
+	public StallDetector progress() {
 		return this.progress;
 	}
 
@@ -353,7 +353,7 @@ public final class RaftLog implements LogStorage {
 	}
 
 	private boolean cut(String kind, long index) {
-		return write(this.listener::cutting) && append(mark(kind, index));
+		return write(this.listener::beforeTruncate) && append(mark(kind, index));
 	}
 
 	private List<RaftRecord> mark(String kind, long number) {

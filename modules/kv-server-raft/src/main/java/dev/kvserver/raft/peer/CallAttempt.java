@@ -62,7 +62,7 @@ final class CallAttempt {
 				failed(Status.UNAVAILABLE.withDescription(PeerRoute.NO_ADDRESS));
 				return;
 			}
-			if (this.route.callers().isPreferred()) {
+			if (this.route.inbound().isPreferred()) {
 				advance(System.nanoTime());
 			}
 			this.socket.run();
@@ -101,17 +101,17 @@ final class CallAttempt {
 		if (this.decided) {
 			return null;
 		}
-		Callers callers = this.route.callers();
-		PeerInbox caller = callers.current(nowNanos);
+		InboundConnections inbound = this.route.inbound();
+		PeerInbox caller = inbound.current(nowNanos);
 		long limit = this.route.timeout().nanos();
 		long waited = nowNanos - this.sinceNanos;
 		if (this.failure != null && (caller == null || PeerService.REMOVED.equals(this.failure.getDescription()))) {
 			return this.failure;
 		}
 		if (caller != null && caller != this.asked
-				&& (this.failure != null || callers.isPreferred() || waited > limit / 2)) {
-			callers.remove(this.number);
-			this.number = callers.expect(this);
+				&& (this.failure != null || inbound.isPreferred() || waited > limit / 2)) {
+			inbound.remove(this.number);
+			this.number = inbound.expect(this);
 			this.asked = caller;
 			this.sinceNanos = nowNanos;
 			caller.send(this.request, this.number, Empty.getDefaultInstance());
@@ -123,7 +123,7 @@ final class CallAttempt {
 		}
 		this.route.timeout().needed(limit, nowNanos);
 		if (caller != null && this.failure != null) {
-			callers.ignored(caller, nowNanos);
+			inbound.ignored(caller, nowNanos);
 		}
 		return (this.failure != null) ? this.failure : Status.UNAVAILABLE.withDescription(PeerRoute.NO_RESPONSE);
 	}
@@ -144,13 +144,13 @@ final class CallAttempt {
 	 * @return the listener for its call; {@code null} if that is not needed any more
 	 */
 	ServerCall.@Nullable Listener<byte[]> calledBack(ServerCall<byte[], byte[]> incoming, Metadata headers) {
-		ReturnedCall returned;
+		ReverseCall returned;
 		synchronized (this) {
 			PeerInbox caller = this.asked;
 			if (caller == null || !caller.process().equals(headers.get(PeerMethods.PROCESS))) {
 				return null;
 			}
-			returned = new ReturnedCall(incoming, caller, this.route, this.listener);
+			returned = new ReverseCall(incoming, caller, this.route, this.listener);
 			if (!decide(returned)) {
 				return null;
 			}
@@ -169,11 +169,11 @@ final class CallAttempt {
 		}
 		this.decided = true;
 		this.call = open;
-		this.route.callers().remove(this.number);
+		this.route.inbound().remove(this.number);
 		if (open != null) {
 			long now = System.nanoTime();
 			this.route.timeout().opened(now - this.sinceNanos, now);
-			this.route.callers().reached(open != this.socket);
+			this.route.inbound().reached(open != this.socket);
 		}
 		return true;
 	}

@@ -15,9 +15,9 @@ import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to another member, with a stream for each used lane. It is never repaired:
- * when a stream fails, the whole connection is closed, and the next message opens a new
- * one.
+ * A connection to another member, with a stream for each type that is used. It is never
+ * repaired: when a stream fails, the whole connection is closed, and the next message
+ * opens a new one.
  */
 final class PeerConnection {
 
@@ -39,12 +39,12 @@ final class PeerConnection {
 	private final ClusterMetrics.Peer metrics;
 
 	/** Guarded by itself. */
-	private final Map<Lane, PeerStream> streams = new EnumMap<>(Lane.class);
+	private final Map<StreamType, PeerStream> streams = new EnumMap<>(StreamType.class);
 
 	private final Map<Long, Call> calls = new ConcurrentHashMap<>();
 
 	/** The connections that were opened for the other member; guarded by the streams. */
-	private final List<CallBack> callBacks = new ArrayList<>();
+	private final List<ReverseConnection> callBacks = new ArrayList<>();
 
 	private final AtomicLong lastId = new AtomicLong();
 
@@ -74,12 +74,12 @@ final class PeerConnection {
 	}
 
 	/** Sends a request. */
-	void call(Lane lane, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
+	void call(StreamType streamType, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
 		long id = this.lastId.incrementAndGet();
 		byte[] message = PeerMessage.encode(kind, id, request);
 		long before = this.bytes.getAndAdd(message.length);
 		// The last message may exceed the limit, or a large one could never be sent.
-		if (lane == Lane.ENTRIES && before > this.peer.bytesMax().getAsLong()) {
+		if (streamType == StreamType.ENTRIES && before > this.peer.bytesMax().getAsLong()) {
 			this.bytes.addAndGet(-message.length);
 			this.metrics.sendFailures().increment();
 			callback.failed(PeerException.unreachable("too many requests are pending"));
@@ -88,7 +88,7 @@ final class PeerConnection {
 		long now = System.nanoTime();
 		PeerStream stream;
 		try {
-			stream = stream(lane);
+			stream = stream(streamType);
 		}
 		catch (Throwable ex) {
 			// There may be no memory for another thread.
@@ -96,9 +96,9 @@ final class PeerConnection {
 			callback.failed(PeerException.unreachable(ex.toString()));
 			return;
 		}
-		boolean prompt = lane == Lane.CONTROL && (kind == MessageKind.PROBE || kind == MessageKind.APPEND)
+		boolean prompt = streamType == StreamType.CONTROL && (kind == MessageKind.PROBE || kind == MessageKind.APPEND)
 				&& stream.isAccepted();
-		this.calls.put(id, new Call(callback, stream, lane, prompt, message.length, now, timeoutNanos));
+		this.calls.put(id, new Call(callback, stream, streamType, prompt, message.length, now, timeoutNanos));
 		stream.send(message, before + message.length <= DIRECT_BYTES_MAX);
 		PeerException ended = this.end;
 		if (ended != null) {
@@ -114,19 +114,19 @@ final class PeerConnection {
 	 */
 	void propose(long id, byte[] entry, boolean single) {
 		byte[] message = PeerMessage.encode(MessageKind.PROPOSAL, id, entry);
-		stream(Lane.PROPOSALS).send(message, single && message.length <= DIRECT_BYTES_MAX);
+		stream(StreamType.PROPOSALS).send(message, single && message.length <= DIRECT_BYTES_MAX);
 	}
 
 	/** Sends a message without a response. */
 	void notify(MessageKind kind, MessageLite message) {
 		byte[] encoded = PeerMessage.encode(kind, 0, message);
-		stream(Lane.CONTROL).send(encoded, this.bytes.get() + encoded.length <= DIRECT_BYTES_MAX);
+		stream(StreamType.CONTROL).send(encoded, this.bytes.get() + encoded.length <= DIRECT_BYTES_MAX);
 	}
 
-	private PeerStream stream(Lane lane) {
+	private PeerStream stream(StreamType streamType) {
 		PeerStream stream;
 		synchronized (this.streams) {
-			stream = this.streams.computeIfAbsent(lane,
+			stream = this.streams.computeIfAbsent(streamType,
 					(any) -> new PeerStream(this, this.route, this.peer.notTaken()));
 		}
 		if (this.end != null) {
@@ -171,7 +171,7 @@ final class PeerConnection {
 
 	/** Whether the other member has accepted a stream. Opens one if there is none. */
 	boolean reach() {
-		stream(Lane.CONTROL);
+		stream(StreamType.CONTROL);
 		return isOpen();
 	}
 
@@ -208,7 +208,7 @@ final class PeerConnection {
 		if (target == null || !this.peer.allowsCallBacks()) {
 			return;
 		}
-		CallBack callBack = new CallBack(target, request, this.peer);
+		ReverseConnection callBack = new ReverseConnection(target, request, this.peer);
 		synchronized (this.streams) {
 			if (this.end == null) {
 				this.callBacks.add(callBack);
@@ -221,7 +221,7 @@ final class PeerConnection {
 		Call call = this.calls.remove(PeerMessage.id(message));
 		if (call != null) {
 			this.bytes.addAndGet(-call.bytes);
-			if (call.lane == Lane.CONTROL) {
+			if (call.streamType == StreamType.CONTROL) {
 				this.metrics.roundTrips().end(call.sinceNanos);
 			}
 			if (call.prompt) {
@@ -254,7 +254,7 @@ final class PeerConnection {
 		for (Map.Entry<Long, Call> entry : this.calls.entrySet()) {
 			Call call = entry.getValue();
 			long silentNanos = call.stream.silentNanos(call.sinceNanos, nowNanos);
-			if (call.lane == Lane.ENTRIES) {
+			if (call.streamType == StreamType.ENTRIES) {
 				silent |= silentNanos > Math.max(call.timeoutNanos, limit);
 			}
 			else if (call.callback == this.probe) {
@@ -280,10 +280,10 @@ final class PeerConnection {
 
 	/** If the silent member's probes still arrive, prefers call backs from now on. */
 	private boolean isBrokenOneWay(long sinceNanos) {
-		Callers callers = this.route.callers();
-		boolean running = callers.hasProbed(callers.current(sinceNanos), sinceNanos);
+		InboundConnections inbound = this.route.inbound();
+		boolean running = inbound.hasProbed(inbound.current(sinceNanos), sinceNanos);
 		if (running) {
-			callers.prefer();
+			inbound.prefer();
 		}
 		return running;
 	}
@@ -298,7 +298,7 @@ final class PeerConnection {
 			}
 			this.end = failure;
 			last = List.copyOf(this.streams.values());
-			this.callBacks.forEach(CallBack::close);
+			this.callBacks.forEach(ReverseConnection::close);
 			if (this.process != null) {
 				this.metrics.disconnected().increment();
 			}
@@ -325,7 +325,7 @@ final class PeerConnection {
 		void send(long nowNanos) {
 			this.answered = false;
 			this.sentNanos = nowNanos;
-			call(Lane.CONTROL, MessageKind.PROBE, Empty.getDefaultInstance(), Long.MAX_VALUE, this);
+			call(StreamType.CONTROL, MessageKind.PROBE, Empty.getDefaultInstance(), Long.MAX_VALUE, this);
 		}
 
 		@Override
@@ -356,8 +356,8 @@ final class PeerConnection {
 	 *
 	 * @param prompt whether the time until the response is a round trip
 	 */
-	private record Call(PeerCallback callback, PeerStream stream, Lane lane, boolean prompt, int bytes, long sinceNanos,
-			long timeoutNanos) {
+	private record Call(PeerCallback callback, PeerStream stream, StreamType streamType, boolean prompt, int bytes,
+			long sinceNanos, long timeoutNanos) {
 	}
 
 }

@@ -37,7 +37,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 	private long memberNanos = System.nanoTime();
 
 	/** The sender's inbound connections; this stream joins with its first probe. */
-	private volatile @Nullable Callers callers;
+	private volatile @Nullable InboundConnections inbound;
 
 	/** Only changed while this is locked. */
 	private volatile boolean closed;
@@ -87,8 +87,8 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 					close(Status.UNAVAILABLE.withDescription("the member was removed"));
 					return;
 				}
-				Callers known = receiver.peers().link(this.sender).callers();
-				this.callers = known;
+				InboundConnections known = receiver.peers().link(this.sender).inbound();
+				this.inbound = known;
 				known.probed(this, System.nanoTime());
 			}
 			receiver.handle(this.sender, message, this);
@@ -149,7 +149,7 @@ final class PeerInbox extends ServerCall.Listener<byte[]> implements PeerReplies
 			open = !this.closed;
 			this.closed = true;
 		}
-		Callers known = this.callers;
+		InboundConnections known = this.inbound;
 		if (known != null) {
 			known.closed(this);
 		}

@@ -41,7 +41,7 @@ final class PeerLink implements PeerConnection.Listener {
 
 	private final Settings peer;
 
-	private final Callers callers;
+	private final InboundConnections inbound;
 
 	private final PeerTimeout timeout;
 
@@ -99,7 +99,7 @@ final class PeerLink implements PeerConnection.Listener {
 
 	PeerLink(Settings peer) {
 		this.peer = peer;
-		this.callers = new Callers(peer::allowsCallBacks, 2 * peer.electionNanos());
+		this.inbound = new InboundConnections(peer::allowsCallBacks, 2 * peer.electionNanos());
 		this.timeout = new PeerTimeout(2 * peer.electionNanos());
 	}
 
@@ -107,15 +107,15 @@ final class PeerLink implements PeerConnection.Listener {
 	 * Sends a request. Its timeout is at least an election timeout, and is longer in a
 	 * slow network: SOFAJRaft would drop each response to a heartbeat there.
 	 */
-	void call(Lane lane, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
+	void call(StreamType streamType, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
 		PeerConnection current = connection();
 		if (current == null) {
 			callback.failed(
 					PeerException.unreachable(this.peer.urls().get().isEmpty() ? PeerRoute.NO_ADDRESS : this.failure));
 			return;
 		}
-		current.call(lane, kind, request, Math.max(timeoutNanos, this.peer.electionNanos()) + 2 * roundTripNanos(),
-				callback);
+		current.call(streamType, kind, request,
+				Math.max(timeoutNanos, this.peer.electionNanos()) + 2 * roundTripNanos(), callback);
 	}
 
 	void propose(long id, byte[] entry, boolean single) {
@@ -136,7 +136,7 @@ final class PeerLink implements PeerConnection.Listener {
 	private synchronized @Nullable PeerConnection connection() {
 		if (this.connection == null && !this.closed && System.nanoTime() - this.retryNanos >= 0) {
 			URI url = url();
-			if (url != null || this.callers.current(System.nanoTime()) != null) {
+			if (url != null || this.inbound.current(System.nanoTime()) != null) {
 				this.connectingNanos = System.nanoTime();
 				this.connection = connect(url);
 			}
@@ -172,7 +172,7 @@ final class PeerLink implements PeerConnection.Listener {
 	private PeerConnection connect(@Nullable URI url) {
 		PeerSocket.Target target = (url != null) ? new PeerSocket.Target(url, this.peer.headers(),
 				this.peer.credentials(), 2 * this.peer.electionNanos()) : null;
-		return new PeerConnection(new PeerRoute(target, this.callers, this.timeout, this.peer.blocking(), this::failed),
+		return new PeerConnection(new PeerRoute(target, this.inbound, this.timeout, this.peer.blocking(), this::failed),
 				this.peer, this);
 	}
 
@@ -182,8 +182,8 @@ final class PeerLink implements PeerConnection.Listener {
 		return (current != null && current.reach()) ? current.route() : null;
 	}
 
-	Callers callers() {
-		return this.callers;
+	InboundConnections inbound() {
+		return this.inbound;
 	}
 
 	/** The recent time for a request and its response, at most an election timeout. */

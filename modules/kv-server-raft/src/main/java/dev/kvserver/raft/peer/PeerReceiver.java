@@ -37,7 +37,7 @@ public record PeerReceiver(MemberIdentity self, String version, long process, Lo
 		if (kind == MessageKind.PROBE) {
 			replies.send(MessageKind.RESPONSE, PeerMessage.id(message), Empty.getDefaultInstance());
 		}
-		else if (leads && this.peers.link(sender).callers().isOneWay()) {
+		else if (leads && this.peers.link(sender).inbound().isOneWay()) {
 			replies.send(MessageKind.ERROR, PeerMessage.id(message), ONE_WAY);
 		}
 		else {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * The two ways to open a call with another member.
  *
  * @param target where this member connects to; {@code null} if no address is known
- * @param callers asks the other member to connect instead
+ * @param inbound asks the other member to connect instead
  * @param timeout how long the other member may take
  * @param blocking runs blocking work without a limit of threads
  * @param failures receives why this member could not connect; must not block
  */
-record PeerRoute(PeerSocket.@Nullable Target target, Callers callers, PeerTimeout timeout, Executor blocking,
+record PeerRoute(PeerSocket.@Nullable Target target, InboundConnections inbound, PeerTimeout timeout, Executor blocking,
 		Consumer<Status> failures) {
 
 	static final String NO_ADDRESS = "its address is not known";

@@ -81,25 +81,25 @@ final class PeerRpcClient implements RpcClient {
 			new JRaftCallback(all, link, request, callback).failed(PeerException.unreachable("this member is stalled"));
 			return;
 		}
-		Lane lane = lane(request);
+		StreamType streamType = streamType(request);
 		if (prepared instanceof AppendEntriesRequest append) {
 			all.announcing(append.getCommittedIndex());
 			link.sending(Math.min(append.getCommittedIndex(), append.getPrevLogIndex() + append.getEntriesCount()));
-			if (lane == Lane.CONTROL) {
+			if (streamType == StreamType.CONTROL) {
 				all.heartbeat(link, append);
 			}
 			else {
 				all.sendingEntries(append.getData().size());
 			}
 		}
-		link.call(lane, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
+		link.call(streamType, MessageKind.of(request), prepared, TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
 				new JRaftCallback(all, link, request, requests.callback(request, callback)));
 	}
 
 	/** Heartbeats do not have the field for data. */
-	private static Lane lane(Object request) {
+	private static StreamType streamType(Object request) {
 		return (request instanceof AppendEntriesRequest append && (append.getEntriesCount() > 0 || append.hasData()))
-				? Lane.ENTRIES : Lane.CONTROL;
+				? StreamType.ENTRIES : StreamType.CONTROL;
 	}
 
 	/**

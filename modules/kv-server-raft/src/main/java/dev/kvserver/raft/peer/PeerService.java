@@ -87,7 +87,7 @@ public final class PeerService {
 			.addMethod(PeerMethods.CALL_BACK, (call, headers) -> start(call, headers, (receiver) -> {
 				CallAttempt attempt = receiver.peers()
 					.link(sender(headers))
-					.callers()
+					.inbound()
 					.remove(number(headers, PeerMethods.NUMBER));
 				ServerCall.Listener<byte[]> listener = (attempt != null) ? attempt.calledBack(call, headers) : null;
 				return (listener != null) ? listener

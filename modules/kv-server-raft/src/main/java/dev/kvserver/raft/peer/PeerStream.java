@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
-/** The messages of one lane of a connection. */
+/** The messages of one stream of a connection. */
 final class PeerStream implements PeerCall.Listener {
 
 	private final PeerConnection connection;

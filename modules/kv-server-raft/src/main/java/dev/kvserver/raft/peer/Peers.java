@@ -34,7 +34,7 @@ import dev.kvserver.server.options.PeerOptions;
  */
 public final class Peers implements Agent, AutoCloseable {
 
-	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
 	private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -74,7 +74,7 @@ public final class Peers implements Agent, AutoCloseable {
 	/** URLs that members have sent. The state of this member may have older ones. */
 	private final Map<Long, List<String>> announced = new ConcurrentHashMap<>();
 
-	private final CommitNotices notices;
+	private final CommitNotifier notices;
 
 	private final AtomicLong announcedIndex = new AtomicLong();
 
@@ -101,7 +101,7 @@ public final class Peers implements Agent, AutoCloseable {
 
 	private long connectedNanos = System.nanoTime();
 
-	private long lookedNanos = System.nanoTime();
+	private long polledNanos = System.nanoTime();
 
 	/** Whether timeouts were not checked the last time. */
 	private boolean skipped;
@@ -138,7 +138,7 @@ public final class Peers implements Agent, AutoCloseable {
 		this.metrics = metrics;
 		this.notTaken = notTaken;
 		this.refusals = refusals;
-		this.notices = new CommitNotices(this.self, this.thread, this.links,
+		this.notices = new CommitNotifier(this.self, this.thread, this.links,
 				this.options.heartbeatInterval().toNanos());
 	}
 
@@ -202,7 +202,7 @@ public final class Peers implements Agent, AutoCloseable {
 		return this.announcedIndex.get();
 	}
 
-	CommitNotices notices() {
+	CommitNotifier notices() {
 		return this.notices;
 	}
 
@@ -240,7 +240,7 @@ public final class Peers implements Agent, AutoCloseable {
 	 * @param response receives the response or the failure
 	 */
 	public void call(long memberId, LeaderCall call, Message request, Completion response) {
-		link(memberId).call(Lane.CONTROL, MessageKind.ASK, PendingLeaderCall.request(call, request),
+		link(memberId).call(StreamType.CONTROL, MessageKind.ASK, PendingLeaderCall.request(call, request),
 				2 * this.electionNanos, new PendingLeaderCall(call, response));
 	}
 
@@ -353,8 +353,8 @@ public final class Peers implements Agent, AutoCloseable {
 	public int doWork() {
 		long now = System.nanoTime();
 		// After a pause of this process, responses may only be waiting to be read.
-		boolean paused = now - this.lookedNanos > this.electionNanos + LOOK_NANOS && !this.skipped;
-		this.lookedNanos = now;
+		boolean paused = now - this.polledNanos > this.electionNanos + POLL_NANOS && !this.skipped;
+		this.polledNanos = now;
 		this.skipped = paused;
 		if (!paused) {
 			this.links.values().forEach((link) -> link.expire(now));
@@ -373,7 +373,7 @@ public final class Peers implements Agent, AutoCloseable {
 
 	@Override
 	public long idleNanos() {
-		return LOOK_NANOS;
+		return POLL_NANOS;
 	}
 
 	/** Closes all connections. */

@@ -14,7 +14,7 @@ public final class SnapshotParts implements AutoCloseable {
 
 	private static final int PARTS_MAX = 2;
 
-	private static final long LOOK_MILLIS = 50;
+	private static final long POLL_MILLIS = 50;
 
 	private final CallAttempt call;
 
@@ -60,7 +60,7 @@ public final class SnapshotParts implements AutoCloseable {
 	@SuppressWarnings("WaitNotInLoop") // the callers have the loops
 	private synchronized void pause() {
 		try {
-			wait(LOOK_MILLIS);
+			wait(POLL_MILLIS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.storage.Checksums;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.FileDisk;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class SnapshotMark {
 			byte[] content = Arrays.copyOfRange(bytes, Math.min(Integer.BYTES, bytes.length), bytes.length);
 			if (bytes.length <= Integer.BYTES
 					|| ByteBuffer.wrap(bytes).getInt() != Checksums.crc32c(ByteBuffer.wrap(content), content.length)) {
-				throw Damage.ofMember(file + " is damaged: its checksum is wrong");
+				throw CorruptionErrors.ofMember(file + " is damaged: its checksum is wrong");
 			}
 			return SnapshotMeta.parseFrom(content);
 		}

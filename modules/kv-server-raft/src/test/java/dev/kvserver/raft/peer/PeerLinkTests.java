@@ -73,8 +73,8 @@ class PeerLinkTests {
 
 			};
 			long now = System.nanoTime();
-			link.call(Lane.CONTROL, MessageKind.READ_INDEX, Empty.getDefaultInstance(), TimeUnit.SECONDS.toNanos(10),
-					callback);
+			link.call(StreamType.CONTROL, MessageKind.READ_INDEX, Empty.getDefaultInstance(),
+					TimeUnit.SECONDS.toNanos(10), callback);
 			link.expire(now + TimeUnit.SECONDS.toNanos(1));
 			assertThat(failure).isNotDone();
 			link.expire(now + TimeUnit.SECONDS.toNanos(3));

@@ -53,7 +53,7 @@ class PeerServiceTests {
 			new PeerRequests(() -> null, () -> 0, new NotLeading(), Runnable::run), (sink) -> sink.end(null),
 			this.peers);
 
-	private final Callers callers = this.peers.link(2).callers();
+	private final InboundConnections inbound = this.peers.link(2).inbound();
 
 	/** Transfers of snapshots that have not run yet. */
 	private final List<Runnable> transfers = new ArrayList<>();
@@ -85,7 +85,7 @@ class PeerServiceTests {
 	void memberOfAnEarlierVersionIsNotAskedToCallBack() {
 		open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
 
-		assertThat(this.callers.current(System.nanoTime())).isNull();
+		assertThat(this.inbound.current(System.nanoTime())).isNull();
 	}
 
 	/** Otherwise the copies could vote for different members. */
@@ -93,14 +93,14 @@ class PeerServiceTests {
 	void copiesOfAMemberAreNotAskedToCallBackUntilOneIsGone() {
 		long now = System.nanoTime();
 		PeerInbox first = probe(10, now);
-		assertThat(this.callers.current(now)).isSameAs(first);
+		assertThat(this.inbound.current(now)).isSameAs(first);
 
 		PeerInbox second = probe(11, now);
-		assertThat(this.callers.current(now)).isNull();
-		assertThat(this.callers.isOnly(first, now)).isFalse();
+		assertThat(this.inbound.current(now)).isNull();
+		assertThat(this.inbound.isOnly(first, now)).isFalse();
 
-		this.callers.probed(second, now + 5 * SECOND);
-		assertThat(this.callers.current(now + 5 * SECOND)).isSameAs(second);
+		this.inbound.probed(second, now + 5 * SECOND);
+		assertThat(this.inbound.current(now + 5 * SECOND)).isSameAs(second);
 	}
 
 	/** Otherwise a caller could leave any number of them behind. */
@@ -109,11 +109,11 @@ class PeerServiceTests {
 		long before = System.nanoTime();
 		PeerInbox inbox = (PeerInbox) open(new IncomingCall(), new MemberIdentity(7, 2), 10, 1);
 		inbox.onMessage(PeerMessage.encode(MessageKind.PROBE, 1, Empty.getDefaultInstance()));
-		assertThat(this.callers.hasProbed(inbox, before)).isTrue();
+		assertThat(this.inbound.hasProbed(inbox, before)).isTrue();
 
 		inbox.onCancel();
 
-		assertThat(this.callers.hasProbed(inbox, before)).isFalse();
+		assertThat(this.inbound.hasProbed(inbox, before)).isFalse();
 	}
 
 	@Test
@@ -122,7 +122,7 @@ class PeerServiceTests {
 
 		this.removed.add(2L);
 
-		assertThat(this.callers.current(System.nanoTime())).isNull();
+		assertThat(this.inbound.current(System.nanoTime())).isNull();
 	}
 
 	/** It may have missed the entry with its removal. */
@@ -180,7 +180,7 @@ class PeerServiceTests {
 
 	private PeerInbox probe(long process, long nowNanos) {
 		PeerInbox inbox = (PeerInbox) open(new IncomingCall(), new MemberIdentity(7, 2), process, 1);
-		this.callers.probed(inbox, nowNanos);
+		this.inbound.probed(inbox, nowNanos);
 		return inbox;
 	}
 

@@ -43,10 +43,10 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Runs a cluster without an operator. Each replica asks the others for their states once
- * a second, and derives everything from that {@link Survey}:
+ * a second, and derives everything from that {@link ClusterView}:
  * <ul>
- * <li>whether it runs a member itself ({@link Decision});
- * <li>on the leader, the next change of members ({@link Plan});
+ * <li>whether it runs a member itself ({@link StartPolicy});
+ * <li>on the leader, the next change of members ({@link MembershipPlanner});
  * <li>on the leader, whether there is space for writes ({@link SpaceRule});
  * <li>where its calls go while its own member cannot serve ({@link RoutedKvStore});
  * <li>what the operator should know ({@link ClusterReport}).
@@ -65,13 +65,13 @@ public final class Autopilot implements AutoCloseable {
 
 	private final Server server;
 
-	private final Placement placement;
+	private final MemberLifecycle lifecycle;
 
-	private final OwnState own;
+	private final ReplicaStateService own;
 
-	private final Surveyor surveyor;
+	private final ReplicaPoller poller;
 
-	private final Routes routes;
+	private final MemberRouter routes;
 
 	private final RoutedKvStore routed;
 
@@ -80,8 +80,8 @@ public final class Autopilot implements AutoCloseable {
 	private final LoopThread thread = new LoopThread("kv-autopilot", this.rounds, (failure) -> {
 	});
 
-	/** The survey that the placement has not seen yet. */
-	private final AtomicReference<@Nullable Survey> unseen = new AtomicReference<>();
+	/** The poll that the lifecycle has not seen yet. */
+	private final AtomicReference<@Nullable ClusterView> unseen = new AtomicReference<>();
 
 	private volatile KvClusterStatus status;
 
@@ -92,7 +92,7 @@ public final class Autopilot implements AutoCloseable {
 	private final MemoryBudget responses;
 
 	/** Whether the member to which calls would be forwarded has free space. */
-	private volatile boolean spaceElsewhere;
+	private volatile boolean targetHasSpace;
 
 	/** Blocks on the disk. */
 	public Autopilot(Server server, DataOpener opener, ConsensusProvider provider) {
@@ -105,17 +105,18 @@ public final class Autopilot implements AutoCloseable {
 		BackupFetch backup = new BackupFetch(
 				() -> requireNonNull(options.store().backup()).fetch(DataOpener.backupOwner(options)), Clock.system(),
 				DataOpener.FETCHING);
-		this.placement = new Placement(server, opener.files(options), opener.location(options), backup, Clock.system());
-		this.own = new OwnState(server, this.placement);
-		this.surveyor = new Surveyor((url) -> {
+		this.lifecycle = new MemberLifecycle(server, opener.files(options), opener.location(options), backup,
+				Clock.system());
+		this.own = new ReplicaStateService(server, this.lifecycle);
+		this.poller = new ReplicaPoller((url) -> {
 			TlsOptions tls = server.options().cluster().port().tls();
-			return new Contact(url, tls, (tried, address) -> provider.link(tried, address,
+			return new ReplicaClient(url, tls, (tried, address) -> provider.link(tried, address,
 					server.options().cluster().port().tls(), timeout));
 		}, peers.electionTimeout().plusSeconds(1), peers.existing());
-		this.routes = new Routes(timeout.minusSeconds(1));
+		this.routes = new MemberRouter(timeout.minusSeconds(1));
 		this.routed = new RoutedKvStore(server::engine, this.routes);
-		ClusterReport report = new ClusterReport(new Survey(List.of(this.own.get()), Map.of(), false));
-		this.status = report.status(report.notices(List.of()));
+		ClusterReport report = new ClusterReport(new ClusterView(List.of(this.own.get()), Map.of(), false));
+		this.status = report.status(report.clusterWarnings(List.of()));
 	}
 
 	/** Returns the service through which other replicas query this replica's state. */
@@ -137,55 +138,55 @@ public final class Autopilot implements AutoCloseable {
 	 * @throws RuntimeException if the configuration or the data directory is wrong
 	 */
 	public void start(Runnable publish) {
-		this.placement.begin();
+		this.lifecycle.begin();
 		publish.run();
-		if (this.placement.own().isEmpty()) {
+		if (this.lifecycle.own().isEmpty()) {
 			enter();
 		}
 		else {
-			this.placement.act(this.rounds.survey(false));
+			this.lifecycle.act(this.rounds.poll(false));
 		}
 		this.thread.start();
 	}
 
 	private void enter() {
-		Survey first = surveyAtStart();
+		ClusterView first = pollAtStart();
 		try {
-			this.placement.act(first);
+			this.lifecycle.act(first);
 		}
 		catch (MembershipException ex) {
 			// The rejection may come from this replica's own cluster, if that responded
 			// too late or has changed since the poll.
-			this.surveyor.awaitResponses();
-			if (surveyAtStart().replicas().stream().skip(1).noneMatch(ReplicaState::getHasData)) {
+			this.poller.awaitResponses();
+			if (pollAtStart().replicas().stream().skip(1).noneMatch(ReplicaState::getHasData)) {
 				throw ex;
 			}
 		}
 	}
 
-	private Survey surveyAtStart() {
-		Survey survey = this.rounds.survey(true);
-		Place self = survey.self().getPlace();
-		if (Survey.wantsToVote(survey.self())
-				&& survey.replicas().stream().skip(1).anyMatch((other) -> other.getPlace().equals(self))) {
+	private ClusterView pollAtStart() {
+		ClusterView view = this.rounds.poll(true);
+		Place self = view.self().getPlace();
+		if (ClusterView.wantsToVote(view.self())
+				&& view.replicas().stream().skip(1).anyMatch((other) -> other.getPlace().equals(self))) {
 			throw MembershipException.ofDuplicate(self.getName(), self.getPeerUrlsList());
 		}
-		return survey;
+		return view;
 	}
 
 	/**
-	 * Opens or closes the member if the last survey asks for that. Only called by the
+	 * Opens or closes the member if the last poll asks for that. Only called by the
 	 * thread that replaces engines. Blocks.
 	 */
 	public void act() {
-		Survey survey = this.unseen.getAndSet(null);
+		ClusterView view = this.unseen.getAndSet(null);
 		try {
-			if (survey != null) {
-				this.placement.act(survey);
+			if (view != null) {
+				this.lifecycle.act(view);
 			}
 		}
 		catch (RuntimeException ex) {
-			this.placement.failed(ex);
+			this.lifecycle.failed(ex);
 		}
 	}
 
@@ -195,12 +196,12 @@ public final class Autopilot implements AutoCloseable {
 	 * @return {@code false} if the failure has another cause
 	 */
 	public boolean takes(@Nullable Throwable failure) {
-		return this.placement.takes(failure);
+		return this.lifecycle.takes(failure);
 	}
 
 	/** Whether this replica has a member, even if its engine is being opened again. */
 	public boolean isMember() {
-		return this.placement.own().open();
+		return this.lifecycle.own().open();
 	}
 
 	/** Returns the store for the next call of the application. */
@@ -215,16 +216,16 @@ public final class Autopilot implements AutoCloseable {
 			return false;
 		}
 		Engine engine = this.server.engine();
-		return engine == null || engine.membership().isLearner() || this.routes.find(Routes.ANY) != null;
+		return engine == null || engine.membership().isLearner() || this.routes.find(MemberRouter.ANY) != null;
 	}
 
 	/** Returns the engine, unless another member serves the next call better. */
 	private @Nullable Engine local() {
 		Engine engine = this.leaving ? null : this.own.serving();
-		return (engine != null && this.spaceElsewhere && !engine.quota().shortage().isEmpty()) ? null : engine;
+		return (engine != null && this.targetHasSpace && !engine.quota().shortage().isEmpty()) ? null : engine;
 	}
 
-	public Routes routes() {
+	public MemberRouter routes() {
 		return this.routes;
 	}
 
@@ -251,7 +252,7 @@ public final class Autopilot implements AutoCloseable {
 	/** Returns why a replica without an engine is not ready; empty if it is. */
 	public String reason() {
 		KvClusterStatus now = this.status;
-		if (now.leaderId() == 0 || (now.decisionNeeded() && this.placement.own().hasData())) {
+		if (now.leaderId() == 0 || (now.decisionNeeded() && this.lifecycle.own().hasData())) {
 			return String.join(". ", now.warnings());
 		}
 		return (now.role() == KvClusterStatus.Role.CLIENT) ? ""
@@ -276,14 +277,14 @@ public final class Autopilot implements AutoCloseable {
 	@Override
 	public void close() {
 		this.routes.close();
-		this.placement.close();
-		this.surveyor.stop();
+		this.lifecycle.close();
+		this.poller.stop();
 		this.thread.close();
-		this.surveyor.close();
+		this.poller.close();
 	}
 
 	/** The server of the replica. */
-	public interface Server extends Placement.Host {
+	public interface Server extends MemberLifecycle.Host {
 
 		/** Returns the engine, even if it has failed; null if there is none. */
 		@Nullable Engine engine();
@@ -296,11 +297,11 @@ public final class Autopilot implements AutoCloseable {
 	/** The polling loop of the autopilot thread. */
 	private final class Rounds implements Agent {
 
-		private final Notices notices = new Notices();
+		private final ClusterWarningLog clusterWarnings = new ClusterWarningLog();
 
 		private final SpaceRule space = new SpaceRule();
 
-		private @Nullable Survey last;
+		private @Nullable ClusterView last;
 
 		private boolean settled;
 
@@ -316,13 +317,13 @@ public final class Autopilot implements AutoCloseable {
 			}
 			boolean changing = false;
 			try {
-				Survey survey = survey(false);
-				Autopilot.this.unseen.set(survey);
+				ClusterView view = poll(false);
+				Autopilot.this.unseen.set(view);
 				Autopilot.this.server.wakeUp();
-				boolean scarce = this.space.enforce(survey, Autopilot.this.server.engine());
-				changing = lead(survey) || scarce || survey.leader() == null
+				boolean lowOnSpace = this.space.enforce(view, Autopilot.this.server.engine());
+				changing = lead(view) || lowOnSpace || view.leader() == null
 						|| Autopilot.this.status.role() == KvClusterStatus.Role.JOINING
-						|| (Survey.leads(survey.self()) && !this.settled);
+						|| (ClusterView.leads(view.self()) && !this.settled);
 			}
 			catch (Throwable ex) {
 				logFailure(ex);
@@ -347,31 +348,32 @@ public final class Autopilot implements AutoCloseable {
 		}
 
 		/** Polls the other replicas and publishes the resulting cluster status. */
-		Survey survey(boolean withOwnUrls) {
+		ClusterView poll(boolean withOwnUrls) {
 			ReplicaState self = Autopilot.this.own.get();
-			Survey before = this.last;
-			boolean withSpares = before == null || before.leader() == null || (Survey.leads(self) && !this.settled);
+			ClusterView before = this.last;
+			boolean withSpares = before == null || before.leader() == null
+					|| (ClusterView.leads(self) && !this.settled);
 			Set<String> urls = urls(self, withSpares);
 			if (!withOwnUrls && self.getVotersCount() > 0) {
 				self.getPlace().getPeerUrlsList().forEach(urls::remove);
 			}
-			Survey survey = Autopilot.this.surveyor.survey(self, urls, withSpares);
-			this.last = survey;
-			route(survey);
-			Autopilot.this.own.update(survey);
-			ClusterReport report = new ClusterReport(survey);
-			List<Notice> own = new ArrayList<>(Autopilot.this.placement.notices());
-			own.add(Notice.warning(this.refusal));
-			own.add(Notice.warning(SpaceRule.warning(survey)));
+			ClusterView view = Autopilot.this.poller.poll(self, urls, withSpares);
+			this.last = view;
+			route(view);
+			Autopilot.this.own.update(view);
+			ClusterReport report = new ClusterReport(view);
+			List<ClusterWarning> own = new ArrayList<>(Autopilot.this.lifecycle.clusterWarnings());
+			own.add(ClusterWarning.warning(this.refusal));
+			own.add(ClusterWarning.warning(SpaceRule.warning(view)));
 			Engine engine = Autopilot.this.server.engine();
 			if (engine != null) {
-				own.add(new Notice(engine.isRefused() ? Level.ERROR : Level.WARN, engine.heldBack()));
+				own.add(new ClusterWarning(engine.isRefused() ? Level.ERROR : Level.WARN, engine.heldBack()));
 			}
-			List<Notice> all = report.notices(own);
+			List<ClusterWarning> all = report.clusterWarnings(own);
 			this.settled = report.isSettled();
 			Autopilot.this.status = report.status(all);
-			this.notices.update(Autopilot.this.status, all, System.nanoTime());
-			return survey;
+			this.clusterWarnings.update(Autopilot.this.status, all, System.nanoTime());
+			return view;
 		}
 
 		private Set<String> urls(ReplicaState self, boolean withSpares) {
@@ -396,41 +398,43 @@ public final class Autopilot implements AutoCloseable {
 		/**
 		 * Prefers members that stay, then those with space, then the leader itself.
 		 */
-		private void route(Survey survey) {
-			ReplicaState leader = survey.leader();
-			List<ReplicaState> serving = survey.replicas()
+		private void route(ClusterView view) {
+			ReplicaState leader = view.leader();
+			List<ReplicaState> serving = view.replicas()
 				.stream()
 				.skip(1)
-				.filter((each) -> each.getServing() && survey.isRelated(each) && survey.mayForwardTo(each)
+				.filter((each) -> each.getServing() && view.isRelated(each) && view.mayForwardTo(each)
 						&& (leader == null || each.getLeaderId() == leader.getMemberId()))
-				.sorted(Comparator.comparing(Survey::wantsToVote)
+				.sorted(Comparator.comparing(ClusterView::wantsToVote)
 					.thenComparing(SpaceRule::hasSpace)
-					.thenComparing(Survey::leads)
+					.thenComparing(ClusterView::leads)
 					.reversed())
 				.toList();
-			List<Routes.Target> targets = new ArrayList<>();
+			List<MemberRouter.Target> targets = new ArrayList<>();
 			for (ReplicaState member : serving) {
-				Contact contact = Autopilot.this.surveyor.of(member);
-				if (contact != null) {
-					targets.add(new Routes.Target(member.getMemberId(), contact));
+				ReplicaClient replicaClient = Autopilot.this.poller.of(member);
+				if (replicaClient != null) {
+					targets.add(new MemberRouter.Target(member.getMemberId(), replicaClient));
 				}
 			}
 			Autopilot.this.routes.update(targets);
-			Autopilot.this.spaceElsewhere = !serving.isEmpty() && SpaceRule.hasSpace(serving.get(0));
-			Autopilot.this.leaving = !Survey.wantsToVote(survey.self())
-					&& serving.stream().anyMatch(Survey::wantsToVote);
+			Autopilot.this.targetHasSpace = !serving.isEmpty() && SpaceRule.hasSpace(serving.get(0));
+			Autopilot.this.leaving = !ClusterView.wantsToVote(view.self())
+					&& serving.stream().anyMatch(ClusterView::wantsToVote);
 		}
 
 		/** Takes the next step if this member leads. Returns whether there was one. */
-		private boolean lead(Survey survey) {
+		private boolean lead(ClusterView view) {
 			Engine engine = Autopilot.this.server.engine();
 			this.refusal = "";
-			if (engine == null || !Survey.leads(survey.self())) {
+			if (engine == null || !ClusterView.leads(view.self())) {
 				return false;
 			}
-			Plan plan = new Plan(survey, (id) -> engine.consensus().peer(id).active());
-			plan.lostWrites().ifPresent((replica) -> engine.recover(Survey.history(replica), Plan.recovery(replica)));
-			Plan.Step step = MemberChanges.orphanedAlarm(engine).or(plan::next).orElse(null);
+			MembershipPlanner plan = new MembershipPlanner(view, (id) -> engine.consensus().peer(id).active());
+			plan.lostWrites()
+				.ifPresent(
+						(replica) -> engine.recover(ClusterView.history(replica), MembershipPlanner.recovery(replica)));
+			MembershipPlanner.Step step = MemberChanges.orphanedAlarm(engine).or(plan::next).orElse(null);
 			if (step != null) {
 				this.refusal = MemberChanges.take(step, engine);
 			}

@@ -13,7 +13,7 @@ import org.slf4j.event.Level;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.Place;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.server.internal.engine.autopilot.Survey.Silence;
+import dev.kvserver.server.internal.engine.autopilot.ClusterView.PollFailure;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
@@ -25,7 +25,7 @@ final class ClusterReport {
 	/** How long the JVM may cache the failed DNS lookup of a restarting pod. */
 	private static final Duration RESTART = Duration.ofSeconds(12);
 
-	private final Survey survey;
+	private final ClusterView view;
 
 	private final @Nullable ReplicaState leader;
 
@@ -33,10 +33,10 @@ final class ClusterReport {
 
 	private final List<Member> voters;
 
-	ClusterReport(Survey survey) {
-		this.survey = survey;
-		this.leader = survey.leader();
-		this.members = survey.members().stream().sorted(Comparator.comparing(ClusterReport::name)).toList();
+	ClusterReport(ClusterView view) {
+		this.view = view;
+		this.leader = view.leader();
+		this.members = view.members().stream().sorted(Comparator.comparing(ClusterReport::name)).toList();
 		this.voters = this.members.stream().filter((member) -> !member.getIsLearner()).toList();
 	}
 
@@ -46,35 +46,37 @@ final class ClusterReport {
 	}
 
 	/** Adds to the notices about this replica itself, and leaves out empty ones. */
-	List<Notice> notices(List<Notice> own) {
-		List<Notice> notices = new ArrayList<>(own);
-		notices.add(new Notice(Level.ERROR, conflict()));
+	List<ClusterWarning> clusterWarnings(List<ClusterWarning> own) {
+		List<ClusterWarning> clusterWarnings = new ArrayList<>(own);
+		clusterWarnings.add(new ClusterWarning(Level.ERROR, conflict()));
 		if (this.leader != null && !isComplete()) {
-			notices.add(missing());
+			clusterWarnings.add(missing());
 		}
-		((this.leader != null) ? withLeader() : withoutLeader()).forEach((text) -> notices.add(Notice.warning(text)));
-		notices.removeIf((notice) -> notice.text().isEmpty());
-		return notices;
+		((this.leader != null) ? withLeader() : withoutLeader())
+			.forEach((text) -> clusterWarnings.add(ClusterWarning.warning(text)));
+		clusterWarnings.removeIf((clusterWarning) -> clusterWarning.text().isEmpty());
+		return clusterWarnings;
 	}
 
-	/** Takes the result of {@link #notices}. */
-	KvClusterStatus status(List<Notice> notices) {
-		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.survey.self()).getClusterId(),
+	/** Takes the result of {@link #clusterWarnings}. */
+	KvClusterStatus status(List<ClusterWarning> clusterWarnings) {
+		return new KvClusterStatus(role(), ((this.leader != null) ? this.leader : this.view.self()).getClusterId(),
 				(this.leader != null) ? this.leader.getMemberId() : 0, this.members.stream().map(this::status).toList(),
-				failuresTolerated(), isComplete(), notices.stream().anyMatch((each) -> each.level() == Level.ERROR),
-				notices.stream().map(Notice::text).toList());
+				failuresTolerated(), isComplete(),
+				clusterWarnings.stream().anyMatch((each) -> each.level() == Level.ERROR),
+				clusterWarnings.stream().map(ClusterWarning::text).toList());
 	}
 
 	/** Describes the first two replicas whose histories have diverged, or nothing. */
 	private String conflict() {
-		List<ReplicaState> holders = this.survey.replicas()
+		List<ReplicaState> holders = this.view.replicas()
 			.stream()
 			.filter((each) -> !each.getReleased() && !each.getDiscarding())
 			.sorted(Comparator.comparing((each) -> each.getPlace().getName()))
 			.toList();
 		for (ReplicaState first : holders) {
 			for (ReplicaState second : holders) {
-				if (Survey.history(first).divergesFrom(Survey.history(second))) {
+				if (ClusterView.history(first).divergesFrom(ClusterView.history(second))) {
 					return ("Two histories have diverged, and neither is replaced. To give up the writes of %s. To "
 							+ "give up those of %s. Restart all replicas with one of the two")
 						.formatted(choice(first, second), choice(second, first));
@@ -85,19 +87,21 @@ final class ClusterReport {
 	}
 
 	private String choice(ReplicaState discarded, ReplicaState kept) {
-		String branch = Survey.history(discarded).branch(Survey.history(kept));
-		return Survey.names(this.survey.replicas().stream().filter((each) -> Survey.history(each).hasBranch(branch)))
+		String branch = ClusterView.history(discarded).branch(ClusterView.history(kept));
+		return ClusterView
+			.names(this.view.replicas().stream().filter((each) -> ClusterView.history(each).hasBranch(branch)))
 				+ ", set " + StartAdmission.discardOption(branch);
 	}
 
 	/** Reports missing members, at INFO level if all of them are just joining. */
-	private Notice missing() {
+	private ClusterWarning missing() {
 		List<Member> absent = this.members.stream()
-			.filter((member) -> member.getIsLearner() || !this.survey.isCurrent(member))
+			.filter((member) -> member.getIsLearner() || !this.view.isCurrent(member))
 			.toList();
-		List<Place> unfilled = this.survey.unfilled();
+		List<Place> unfilled = this.view.unfilled();
 		int tolerated = failuresTolerated();
-		return new Notice((unfilled.isEmpty() && absent.stream().allMatch(this::isJoining)) ? Level.INFO : Level.WARN,
+		return new ClusterWarning(
+				(unfilled.isEmpty() && absent.stream().allMatch(this::isJoining)) ? Level.INFO : Level.WARN,
 				"The cluster can bear %s. Missing: %s".formatted(
 						(tolerated == 0) ? "no further failure"
 								: tolerated + " more failure" + ((tolerated > 1) ? "s" : ""),
@@ -109,18 +113,18 @@ final class ClusterReport {
 	}
 
 	private boolean isJoining(Member member) {
-		return member.getIsLearner() && this.survey.running(member) != null;
+		return member.getIsLearner() && this.view.running(member) != null;
 	}
 
 	private MemberStatus status(Member member) {
-		ReplicaState replica = this.survey.running(member);
+		ReplicaState replica = this.view.running(member);
 		return new MemberStatus(member.getID(), member.getName(), member.getPeerURLsList(), member.getClientURLsList(),
-				member.getIsLearner(), this.survey.isCurrent(member), (replica != null) ? replica.getAppliedIndex() : 0,
-				this.survey.revision(member));
+				member.getIsLearner(), this.view.isCurrent(member), (replica != null) ? replica.getAppliedIndex() : 0,
+				this.view.revision(member));
 	}
 
 	private Role role() {
-		ReplicaState self = this.survey.self();
+		ReplicaState self = this.view.self();
 		Member own = self.getMembersList()
 			.stream()
 			.filter((member) -> member.getID() == self.getMemberId())
@@ -129,28 +133,28 @@ final class ClusterReport {
 		if (own != null && !own.getIsLearner() && self.getHasData()) {
 			return Role.VOTER;
 		}
-		return (!self.getVacant() || (Survey.wantsToVote(self) && !this.survey.isSpare(self.getPlace()))) ? Role.JOINING
-				: Role.CLIENT;
+		return (!self.getVacant() || (ClusterView.wantsToVote(self) && !this.view.isSpare(self.getPlace())))
+				? Role.JOINING : Role.CLIENT;
 	}
 
 	private int failuresTolerated() {
-		int current = (int) this.voters.stream().filter(this.survey::isCurrent).count();
+		int current = (int) this.voters.stream().filter(this.view::isCurrent).count();
 		return (this.leader != null) ? Math.max(0, current - (this.voters.size() / 2 + 1)) : -1;
 	}
 
 	private boolean isComplete() {
-		return this.leader != null && this.survey.unfilled().isEmpty() && this.voters.equals(this.members)
-				&& this.voters.stream().allMatch(this.survey::isCurrent);
+		return this.leader != null && this.view.unfilled().isEmpty() && this.voters.equals(this.members)
+				&& this.voters.stream().allMatch(this.view::isCurrent);
 	}
 
 	/** Whether the leader has nothing to change. */
 	boolean isSettled() {
-		return isComplete() && this.members.stream().allMatch(this.survey::isWanted)
-				&& this.members.stream().noneMatch(this.survey::isSpare) && !differ();
+		return isComplete() && this.members.stream().allMatch(this.view::isWanted)
+				&& this.members.stream().noneMatch(this.view::isSpare) && !differ();
 	}
 
 	private boolean differ() {
-		return this.survey.replicas()
+		return this.view.replicas()
 			.stream()
 			.map(ReplicaState::getVotersCount)
 			.filter((size) -> size > 0)
@@ -171,39 +175,39 @@ final class ClusterReport {
 	}
 
 	private String describe(Member member) {
-		ReplicaState replica = this.survey.running(member);
+		ReplicaState replica = this.view.running(member);
 		return (member.getIsLearner() && replica != null)
 				? replica.getPlace().getName() + " (joins as a new member, and votes when it has the data)"
 				: describe(name(member), member.getPeerURLsList());
 	}
 
 	private String describe(String name, List<String> urls) {
-		Silence silence = this.survey.silence(urls);
-		boolean kept = this.survey.holders()
+		PollFailure pollFailure = this.view.pollFailure(urls);
+		boolean kept = this.view.holders()
 			.anyMatch((each) -> each.getPlace().getName().equals(name) && !each.getRunning() && !each.getReleased());
 		return "%s (%s)".formatted(name,
-				(silence != null) ? silence.reason() : kept ? "has not opened its data" : "catching up");
+				(pollFailure != null) ? pollFailure.reason() : kept ? "has not opened its data" : "catching up");
 	}
 
 	private boolean isGone(List<String> urls, Duration atLeast) {
-		Silence silence = this.survey.silence(urls);
-		return silence != null && silence.unknownHost() && silence.duration().compareTo(atLeast) >= 0;
+		PollFailure pollFailure = this.view.pollFailure(urls);
+		return pollFailure != null && pollFailure.unknownHost() && pollFailure.duration().compareTo(atLeast) >= 0;
 	}
 
 	private List<String> withoutLeader() {
-		List<Place> expected = this.survey.self().getVotersList();
+		List<Place> expected = this.view.self().getVotersList();
 		String silent = expected.stream()
-			.filter((place) -> this.survey.silence(place.getPeerUrlsList()) != null)
+			.filter((place) -> this.view.pollFailure(place.getPeerUrlsList()) != null)
 			.map((place) -> describe(place.getName(), place.getPeerUrlsList()))
 			.collect(Collectors.joining(", "));
-		if (expected.isEmpty() && this.survey.replicas().size() == 1) {
-			return List.of("No member of the cluster responds: " + this.survey.silent()
+		if (expected.isEmpty() && this.view.replicas().size() == 1) {
+			return List.of("No member of the cluster responds: " + this.view.silent()
 				.keySet()
 				.stream()
 				.map((url) -> describe(url, List.of(url)))
 				.collect(Collectors.joining(", ")));
 		}
-		if (this.survey.hasMajority()) {
+		if (this.view.hasMajority()) {
 			return List.of("The cluster is electing a leader" + (silent.isEmpty() ? "" : ". Missing: " + silent));
 		}
 		List<String> warnings = new ArrayList<>();
@@ -221,8 +225,8 @@ final class ClusterReport {
 
 	/** Forcing is only advised if the others have responded that their data is lost. */
 	private String newest() {
-		ReplicaState newest = this.survey.newest();
-		if (this.survey.silent().values().stream().anyMatch(Silence::isRefusal)) {
+		ReplicaState newest = this.view.newest();
+		if (this.view.silent().values().stream().anyMatch(PollFailure::isRefusal)) {
 			return "Other replicas are alive, but do not accept this one. "
 					+ "Compare their secrets, certificates and tokens";
 		}
@@ -230,7 +234,7 @@ final class ClusterReport {
 			return "";
 		}
 		return ("Of the running replicas, %1$s has the newest data (term %2$d, index %3$d). "
-				+ (this.survey.isMajorityLost()
+				+ (this.view.isMajorityLost()
 						? "The majority has lost its data. Unless its volumes can return, set "
 								+ "'kv.cluster.force-new-cluster=%1$s' (etcd: --force-new-cluster), and restart it"
 						: "Start the others, with new volumes only if theirs are lost for good"))

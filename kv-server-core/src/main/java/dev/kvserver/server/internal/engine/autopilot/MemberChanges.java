@@ -27,7 +27,10 @@ import dev.kvserver.server.internal.support.url.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the steps of a {@link Plan}, with the same checks as the changes of clients. */
+/**
+ * Takes the steps of a {@link MembershipPlanner}, with the same checks as the changes of
+ * clients.
+ */
 final class MemberChanges {
 
 	private static final Logger logger = LoggerFactory.getLogger(MemberChanges.class);
@@ -38,21 +41,21 @@ final class MemberChanges {
 	}
 
 	/** Finds an alarm of a removed member, which can no longer disarm it itself. */
-	static Optional<Plan.Step> orphanedAlarm(Engine engine) {
+	static Optional<MembershipPlanner.Step> orphanedAlarm(Engine engine) {
 		return engine.alarms()
 			.active(AlarmType.NOSPACE)
 			.stream()
 			.filter((alarm) -> engine.membership().removed().contains(alarm.getMemberID()))
 			.findFirst()
-			.map((alarm) -> new Plan.Step(Plan.Action.DISARM, Member.newBuilder().setID(alarm.getMemberID()).build(),
-					"which was removed"));
+			.map((alarm) -> new MembershipPlanner.Step(MembershipPlanner.Action.DISARM,
+					Member.newBuilder().setID(alarm.getMemberID()).build(), "which was removed"));
 	}
 
 	/**
 	 * Takes a step. Blocks until it is in force.
 	 * @return why it has failed, empty if it has not
 	 */
-	static String take(Plan.Step step, Engine engine) {
+	static String take(MembershipPlanner.Step step, Engine engine) {
 		Consensus consensus = engine.consensus();
 		InternalRaftRequest request = request(step);
 		try {
@@ -69,7 +72,7 @@ final class MemberChanges {
 		}
 	}
 
-	private static InternalRaftRequest request(Plan.Step step) {
+	private static InternalRaftRequest request(MembershipPlanner.Step step) {
 		Member member = step.member();
 		InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
 		return switch (step.action()) {
@@ -89,7 +92,7 @@ final class MemberChanges {
 		};
 	}
 
-	private static String describe(Plan.Step step) {
+	private static String describe(MembershipPlanner.Step step) {
 		String member = ClusterReport.name(step.member());
 		return switch (step.action()) {
 			case ADD -> "adds " + member + " " + step.reason();

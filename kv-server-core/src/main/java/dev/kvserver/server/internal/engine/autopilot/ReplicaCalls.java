@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -47,8 +47,8 @@ final class ReplicaCalls implements ServerInterceptor {
 		if (!headers.containsKey(ReplicaLink.OF_REPLICA)) {
 			return Statuses.refuse(call, NO_REPLICA);
 		}
-		ResponseHolder.CURRENT.get().holding().logIn();
-		boolean counted = KvPort.endsByItself(call.getMethodDescriptor());
+		CallMemoryTracker.CURRENT.get().account().logIn();
+		boolean counted = KvPort.isShortLived(call.getMethodDescriptor());
 		if (!admit(counted)) {
 			return Statuses.refuse(call, Status.UNAVAILABLE.withDescription(NOT_SERVING));
 		}

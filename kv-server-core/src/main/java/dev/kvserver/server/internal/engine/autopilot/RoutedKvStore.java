@@ -15,7 +15,7 @@ import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.engine.Engine;
-import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -32,9 +32,9 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	private final Supplier<@Nullable Engine> engine;
 
-	private final Routes routes;
+	private final MemberRouter routes;
 
-	RoutedKvStore(Supplier<@Nullable Engine> engine, Routes routes) {
+	RoutedKvStore(Supplier<@Nullable Engine> engine, MemberRouter routes) {
 		this.engine = engine;
 		this.routes = routes;
 	}
@@ -56,7 +56,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		Route route = this.routes.find(Routes.ANY);
+		Route route = this.routes.find(MemberRouter.ANY);
 		if (route != null) {
 			return detached(() -> route.link().store().watch(request, listener));
 		}
@@ -103,7 +103,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 		}
 
 		private void attempt() {
-			Route route = RoutedKvStore.this.routes.find(Routes.ANY);
+			Route route = RoutedKvStore.this.routes.find(MemberRouter.ANY);
 			Engine own = RoutedKvStore.this.engine.get();
 			if (RoutedKvStore.this.routes.isClosed()) {
 				this.result.completeExceptionally(EtcdError.STOPPED.exception());
@@ -126,7 +126,7 @@ final class RoutedKvStore extends ForwardingKvStore {
 		private void respond(Route member, T response, @Nullable Throwable failure) {
 			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
 			if (cause instanceof KvException known && known.code() == Status.Code.UNAVAILABLE
-					&& (this.repeatable || Routes.wasRefused(known))) {
+					&& (this.repeatable || MemberRouter.wasRefused(known))) {
 				member.avoid();
 				attempt();
 			}

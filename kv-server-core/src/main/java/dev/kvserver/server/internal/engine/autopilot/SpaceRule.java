@@ -36,31 +36,31 @@ final class SpaceRule {
 
 	/**
 	 * Raises or ends the alarm if this member leads. Does not wait for the result.
-	 * @return whether the next survey should follow soon, since the alarm may be near
+	 * @return whether the next poll should follow soon, since the alarm may be near
 	 */
-	boolean enforce(Survey survey, @Nullable Engine engine) {
-		if (engine == null || !Survey.leads(survey.self())) {
+	boolean enforce(ClusterView view, @Nullable Engine engine) {
+		if (engine == null || !ClusterView.leads(view.self())) {
 			return false;
 		}
 		boolean raised = engine.alarms().isStored(ALARM);
-		boolean enough = majorityHasSpace(survey);
-		if (!raised && stopsWrites(survey)) {
-			propose(AlarmAction.ACTIVATE, survey, engine);
+		boolean enough = majorityHasSpace(view);
+		if (!raised && stopsWrites(view)) {
+			propose(AlarmAction.ACTIVATE, view, engine);
 		}
 		else if (raised && enough) {
-			propose(AlarmAction.DEACTIVATE, survey, engine);
+			propose(AlarmAction.DEACTIVATE, view, engine);
 		}
-		else if (enough && !hasSpace(survey.self()) && this.handedOverTerm != survey.self().getTerm()) {
-			handOver(survey, engine);
+		else if (enough && !hasSpace(view.self()) && this.handedOverTerm != view.self().getTerm()) {
+			handOver(view, engine);
 		}
-		return !raised && isAnyVoterShort(survey);
+		return !raised && isAnyVoterShort(view);
 	}
 
 	/** Names the members that are short of space; empty if there are none. */
-	static String warning(Survey survey) {
-		String members = survey.members()
+	static String warning(ClusterView view) {
+		String members = view.members()
 			.stream()
-			.map(survey::running)
+			.map(view::running)
 			.filter(Objects::nonNull)
 			.filter((each) -> !hasSpace(each))
 			.map((each) -> each.getPlace().getName() + " is short of " + each.getShortage())
@@ -69,7 +69,7 @@ final class SpaceRule {
 		if (members.isEmpty()) {
 			return "";
 		}
-		return members + (stopsWrites(survey) ? ". Writes that need space are rejected until" : ". Writes go on while")
+		return members + (stopsWrites(view) ? ". Writes that need space are rejected until" : ". Writes go on while")
 				+ " a majority of the voters runs and has space";
 	}
 
@@ -77,44 +77,44 @@ final class SpaceRule {
 		return replica.getShortage().isEmpty();
 	}
 
-	private static boolean stopsWrites(Survey survey) {
-		return isAnyVoterShort(survey) && !majorityHasSpace(survey);
+	private static boolean stopsWrites(ClusterView view) {
+		return isAnyVoterShort(view) && !majorityHasSpace(view);
 	}
 
-	private static boolean isAnyVoterShort(Survey survey) {
-		return !runningVoters(survey).stream().allMatch(SpaceRule::hasSpace);
+	private static boolean isAnyVoterShort(ClusterView view) {
+		return !runningVoters(view).stream().allMatch(SpaceRule::hasSpace);
 	}
 
-	private static boolean majorityHasSpace(Survey survey) {
-		long voters = survey.members().stream().filter((member) -> !member.getIsLearner()).count();
-		return runningVoters(survey).stream().filter(SpaceRule::hasSpace).count() > voters / 2;
+	private static boolean majorityHasSpace(ClusterView view) {
+		long voters = view.members().stream().filter((member) -> !member.getIsLearner()).count();
+		return runningVoters(view).stream().filter(SpaceRule::hasSpace).count() > voters / 2;
 	}
 
-	private static List<ReplicaState> runningVoters(Survey survey) {
-		return survey.members()
+	private static List<ReplicaState> runningVoters(ClusterView view) {
+		return view.members()
 			.stream()
 			.filter((member) -> !member.getIsLearner())
-			.map(survey::running)
+			.map(view::running)
 			.filter(Objects::nonNull)
 			.toList();
 	}
 
-	private static void propose(AlarmAction action, Survey survey, Engine engine) {
+	private static void propose(AlarmAction action, ClusterView view, Engine engine) {
 		engine.consensus()
-			.proposerOfLeader(survey.self().getTerm())
+			.proposerOfLeader(view.self().getTerm())
 			.propose(AlarmStore.request(action, ALARM.getAlarm(), 0), Completion.of((response) -> {
 			}, (failure) -> logger.debug("The alarm NOSPACE could not be changed. This is tried again", failure)));
 	}
 
 	/** Transfers leadership before a full disk can fail the writes in progress. */
-	private void handOver(Survey survey, Engine engine) {
-		ReplicaState next = runningVoters(survey).stream()
+	private void handOver(ClusterView view, Engine engine) {
+		ReplicaState next = runningVoters(view).stream()
 			.filter((each) -> hasSpace(each) && each.getServing())
 			.max(Comparator.comparingLong(ReplicaState::getAppliedIndex))
 			.orElse(null);
 		if (next != null) {
-			this.handedOverTerm = survey.self().getTerm();
-			logger.info("This member is short of {}, and hands its leadership over to {}", survey.self().getShortage(),
+			this.handedOverTerm = view.self().getTerm();
+			logger.info("This member is short of {}, and hands its leadership over to {}", view.self().getShortage(),
 					next.getPlace().getName());
 			engine.consensus().transferLeadership(next.getMemberId(), Completion.of((response) -> {
 			}, (failure) -> logger.warn("The leadership could not be handed over: {}", failure.getMessage())));

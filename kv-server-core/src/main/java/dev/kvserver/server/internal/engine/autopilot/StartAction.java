@@ -4,7 +4,7 @@ import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 
-/** What a replica does next with its member. {@link Decision} chooses it. */
+/** What a replica does next with its member. {@link StartPolicy} chooses it. */
 sealed interface StartAction {
 
 	/** No action is needed. */

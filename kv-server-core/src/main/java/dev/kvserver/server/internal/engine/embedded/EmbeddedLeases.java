@@ -15,7 +15,7 @@ import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
 import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.rpc.Access;
+import dev.kvserver.server.internal.service.rpc.Authorizer;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
 import dev.kvserver.server.internal.service.rpc.LeaseTimes;
 import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
@@ -35,20 +35,20 @@ public final class EmbeddedLeases {
 
 	private final SpaceQuota quota;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final Credentials caller;
 
 	private final ReadBarrier barrier;
 
 	public EmbeddedLeases(Lessor lessor, LeaseTimes times, Proposer proposer, ResponseHeaders headers, SpaceQuota quota,
-			Access access, Credentials caller, ReadBarrier barrier) {
+			Authorizer authorizer, Credentials caller, ReadBarrier barrier) {
 		this.lessor = lessor;
 		this.times = times;
 		this.proposer = proposer;
 		this.headers = headers;
 		this.quota = quota;
-		this.access = access;
+		this.authorizer = authorizer;
 		this.caller = caller;
 		this.barrier = barrier;
 	}
@@ -67,8 +67,8 @@ public final class EmbeddedLeases {
 
 	private void propose(InternalRaftRequest.Builder request, Completion completion) {
 		try {
-			this.access.checkUser(this.caller);
-			this.access.propose(this.proposer, this.caller, request, completion);
+			this.authorizer.checkUser(this.caller);
+			this.authorizer.propose(this.proposer, this.caller, request, completion);
 		}
 		catch (EtcdException ex) {
 			completion.failed(ex);
@@ -80,7 +80,7 @@ public final class EmbeddedLeases {
 		try {
 			// After a failure, leases no longer expire and would seem to be renewed.
 			this.barrier.requireOpen();
-			this.access.checkRenew(this.caller, this.lessor.find(id));
+			this.authorizer.checkRenew(this.caller, this.lessor.find(id));
 		}
 		catch (EtcdException ex) {
 			return CompletableFuture.failedFuture(ex);

@@ -87,9 +87,9 @@ public final class ClusterBootstrap {
 		}
 		// The members may be busy, or have no leader at the moment. The autopilot, which
 		// does not know the name of a member that it has added, tries again by itself.
-		boolean patient = peers.autopilot() == null || peers.initialMembers().containsKey(options.name());
+		boolean retries = peers.autopilot() == null || peers.initialMembers().containsKey(options.name());
 		boolean running = isAnyRunning(responses);
-		for (int i = 1; patient && isEmpty(responses) && i < (running ? JOIN_ATTEMPTS_RUNNING : JOIN_ATTEMPTS); i++) {
+		for (int i = 1; retries && isEmpty(responses) && i < (running ? JOIN_ATTEMPTS_RUNNING : JOIN_ATTEMPTS); i++) {
 			LockSupport.parkNanos(JOIN_PAUSE_NANOS);
 			if (i <= DOUBLINGS) {
 				bootstrap.timeout = bootstrap.timeout.multipliedBy(2);

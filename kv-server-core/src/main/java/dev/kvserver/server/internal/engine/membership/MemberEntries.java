@@ -92,8 +92,8 @@ final class MemberEntries implements Agent {
 	}
 
 	private List<InternalRaftRequest> due() {
-		if (!this.membership.isFounded()) {
-			return this.term.isLeading() ? founding() : List.of();
+		if (!this.membership.isBootstrapped()) {
+			return this.term.isLeading() ? bootstrapEntries() : List.of();
 		}
 		List<Long> abandoned = this.membership.abandoned();
 		if (!abandoned.isEmpty()) {
@@ -121,7 +121,7 @@ final class MemberEntries implements Agent {
 	}
 
 	/** The version is proposed last, since it completes the new cluster. */
-	private List<InternalRaftRequest> founding() {
+	private List<InternalRaftRequest> bootstrapEntries() {
 		List<Member> missing = this.membership.missing();
 		if (missing.isEmpty()) {
 			String version = this.membership.version().now().toString();

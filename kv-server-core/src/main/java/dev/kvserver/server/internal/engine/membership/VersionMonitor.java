@@ -73,7 +73,7 @@ final class VersionMonitor implements Agent {
 	 * Returns null if there is nothing to do, or if the version of a member is unknown.
 	 */
 	private @Nullable InternalRaftRequest due() {
-		if (isAlone()) {
+		if (isStandalone()) {
 			return this.membership.version().due(List.of());
 		}
 		List<String> versions = this.membership.members()
@@ -81,11 +81,11 @@ final class VersionMonitor implements Agent {
 			.map((member) -> this.consensus.peer(member.getID()).version())
 			.toList();
 		boolean known = versions.stream().allMatch((version) -> MinorVersion.parse(version) != null);
-		return (this.membership.isFounded() && known) ? this.membership.version().due(versions) : null;
+		return (this.membership.isBootstrapped() && known) ? this.membership.version().due(versions) : null;
 	}
 
-	private boolean isAlone() {
-		return this.consensus.leadership().isAlone();
+	private boolean isStandalone() {
+		return this.consensus.leadership().isStandalone();
 	}
 
 	/**
@@ -97,7 +97,7 @@ final class VersionMonitor implements Agent {
 		if (this.waiting) {
 			return Math.max(1, this.dueNanos - this.clock.nanoTime());
 		}
-		return isAlone() ? Long.MAX_VALUE : DELAY_NANOS;
+		return isStandalone() ? Long.MAX_VALUE : DELAY_NANOS;
 	}
 
 	private void logVersion() {

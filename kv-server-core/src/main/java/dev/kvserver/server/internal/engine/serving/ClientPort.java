@@ -17,15 +17,15 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.ApiRoutes;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;
@@ -36,11 +36,11 @@ import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http.HttpTree;
 import dev.kvserver.server.internal.transport.http.WebPages;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
-import dev.kvserver.server.internal.transport.port.CallCounting;
+import dev.kvserver.server.internal.transport.port.CallMetricsInterceptor;
 import dev.kvserver.server.internal.transport.port.GrpcHealth;
 import dev.kvserver.server.internal.transport.port.InProcessPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
-import dev.kvserver.server.internal.transport.port.Reflection;
+import dev.kvserver.server.internal.transport.port.ReflectionService;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
 import dev.kvserver.server.options.MemoryShare;
@@ -67,7 +67,7 @@ public final class ClientPort implements AutoCloseable {
 	/** The server's own services, without reflection. */
 	private final List<ServerServiceDefinition> own;
 
-	private volatile @Nullable Reflection reflection;
+	private volatile @Nullable ReflectionService reflection;
 
 	private final List<ApiRoutes> apis;
 
@@ -95,7 +95,7 @@ public final class ClientPort implements AutoCloseable {
 		List<ServerServiceDefinition> services = new ArrayList<>(this.own);
 		if (options.port().reflection()) {
 			describe(List.of());
-			services.addAll(Reflection.services(() -> requireNonNull(this.reflection)));
+			services.addAll(ReflectionService.services(() -> requireNonNull(this.reflection)));
 		}
 		List<ServerInterceptor> interceptors = this.backend.interceptors(List.of());
 		CallMetrics calls = this.backend.calls();
@@ -106,8 +106,9 @@ public final class ClientPort implements AutoCloseable {
 			.toList();
 		this.routes = routes(services, interceptors, added.webUi());
 		this.port = new KvPort(portOptions, this.routes, KvPort.intercept(services, interceptors), calls,
-				Http2Memory.ofClients(plan, this.backend.memory()), new Holdings(plan.bytes(MemoryShare.OPEN),
-						portOptions.limits().maxConnections(), this.backend::requiresLogin));
+				Http2Memory.ofClients(plan, this.backend.memory()),
+				new ClientMemoryLimiter(plan.bytes(MemoryShare.OPEN), portOptions.limits().maxConnections(),
+						this.backend::requiresLogin));
 		// Created now, since there may be no memory for it later.
 		Throwable failure = new IllegalStateException("a thread that serves connections has ended");
 		this.port.onFailure(() -> this.backend.fail(failure));
@@ -151,7 +152,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private void describe(List<ServerServiceDefinition> added) {
 		if (this.options.port().reflection()) {
-			this.reflection = new Reflection(Stream.concat(this.own.stream(), added.stream()).toList());
+			this.reflection = new ReflectionService(Stream.concat(this.own.stream(), added.stream()).toList());
 		}
 	}
 
@@ -170,7 +171,7 @@ public final class ClientPort implements AutoCloseable {
 
 	private GatewayRoutes gateway(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
 		List<ServerInterceptor> counted = new ArrayList<>(interceptors);
-		counted.add(0, new CallCounting(this.backend.calls()));
+		counted.add(0, new CallMetricsInterceptor(this.backend.calls()));
 		return new GatewayRoutes(services, counted, bodyBytesMax(2), this.backend.workers().gateway());
 	}
 
@@ -215,8 +216,8 @@ public final class ClientPort implements AutoCloseable {
 	private static HttpRoute toleranceRoute(Autopilot autopilot) {
 		return HttpRoute.get("/readyz/fault_tolerance", (query) -> {
 			KvClusterStatus status = autopilot.status();
-			return CompletableFuture.completedFuture(status.complete() ? HttpReply.error(200, "ok")
-					: HttpReply.error(503, "[-]fault_tolerance failed: " + String.join(". ", status.warnings())));
+			return CompletableFuture.completedFuture(status.complete() ? KvHttpResponse.error(200, "ok")
+					: KvHttpResponse.error(503, "[-]fault_tolerance failed: " + String.join(". ", status.warnings())));
 		});
 	}
 
@@ -243,7 +244,7 @@ public final class ClientPort implements AutoCloseable {
 		this.backend.begin(this.grpcHealth::fail);
 		this.port.start();
 		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
-		if (!configured.isEmpty() && !this.options.port().speaksTls(configured.get(0))) {
+		if (!configured.isEmpty() && !this.options.port().acceptsTls(configured.get(0))) {
 			PortWarmup.make((InetSocketAddress) this.port.addresses().get(0));
 		}
 		if (this.inProcess != null) {
@@ -260,7 +261,7 @@ public final class ClientPort implements AutoCloseable {
 		List<PortAddress> configured = this.options.port().listenAddresses(Serves.ALL);
 		List<InetSocketAddress> bound = addresses(Serves.ALL);
 		return IntStream.range(0, bound.size())
-			.mapToObj((i) -> AdvertisedUrls.of(this.options.port().speaksTls(configured.get(i)) ? "https" : "http",
+			.mapToObj((i) -> AdvertisedUrls.of(this.options.port().acceptsTls(configured.get(i)) ? "https" : "http",
 					bound.get(i)))
 			.toList();
 	}

@@ -92,7 +92,7 @@ final class EngineBackend implements PortBackend {
 
 	@Override
 	public boolean isStalled() {
-		return !this.engine.consensus().hang().isEmpty();
+		return !this.engine.consensus().stallReason().isEmpty();
 	}
 
 	@Override

@@ -71,9 +71,9 @@ final class EngineHealth implements HealthCheck {
 		if (!this.engine.isUp() && !(serializable && !this.engine.failure().isRestartNeeded())) {
 			return CompletableFuture.completedFuture(EtcdError.STOPPED.text());
 		}
-		String hang = this.engine.consensus().hang();
-		if (!hang.isEmpty()) {
-			return CompletableFuture.completedFuture(hang);
+		String stallReason = this.engine.consensus().stallReason();
+		if (!stallReason.isEmpty()) {
+			return CompletableFuture.completedFuture(stallReason);
 		}
 		CompletableFuture<String> error = new CompletableFuture<>();
 		Reader outcome = Reader.of(() -> error.complete(""),

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 
 import com.google.common.util.concurrent.MoreExecutors;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.transport.http.Exchange;
@@ -79,20 +79,20 @@ final class ExtensionRoutes {
 	private Map<String, HttpRoute> byMethod(KvHttpHandler handler) {
 		Map<String, HttpRoute> routes = new TreeMap<>();
 		for (String method : handler.methods()) {
-			routes.put(method,
-					new HttpRoute(method, handler.path(), handler.maxBodyBytes(), (query) -> handle(handler, query)));
+			routes.put(method, new HttpRoute(method, handler.path(), handler.maxBodyBytes(),
+					(request) -> handle(handler, request)));
 		}
 		return routes;
 	}
 
-	private CompletionStage<HttpReply> handle(KvHttpHandler handler, HttpQuery query) {
-		RequestMemory memory = new RequestMemory(this.retained, Holding.arrayBytes(Exchange.sizeBytes(query)));
+	private CompletionStage<KvHttpResponse> handle(KvHttpHandler handler, KvHttpRequest request) {
+		RequestMemory memory = new RequestMemory(this.retained, MemoryAccount.arrayBytes(Exchange.sizeBytes(request)));
 		if (this.threads.isOverloaded()
 				|| (memory.requestBytes() > RequestMemory.SMALL_BYTES && this.retained.isOverdrawn())) {
-			return CompletableFuture.completedFuture(HttpReply.error(503, "Service Unavailable"));
+			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "Service Unavailable"));
 		}
 		PendingReply pending = new PendingReply(memory::take, true);
-		call(handler, query, memory).whenComplete((reply, failure) -> {
+		call(handler, request, memory).whenComplete((reply, failure) -> {
 			if (failure != null) {
 				pending.completeExceptionally(failure);
 			}
@@ -103,14 +103,14 @@ final class ExtensionRoutes {
 		return pending;
 	}
 
-	private CompletionStage<HttpReply> call(KvHttpHandler handler, HttpQuery query, RequestMemory memory) {
+	private CompletionStage<KvHttpResponse> call(KvHttpHandler handler, KvHttpRequest request, RequestMemory memory) {
 		Executor executor = this.threads.executor();
-		return CompletableFuture.supplyAsync(() -> handler.handle(query), executor)
+		return CompletableFuture.supplyAsync(() -> handler.handle(request), executor)
 			.whenComplete((reply, failure) -> memory.release())
 			.thenCompose((reply) -> reply)
 			.thenApply(
 					(reply) -> (reply.stream() != null)
-							? new HttpReply(reply.status(), reply.headers(), reply.body(),
+							? new KvHttpResponse(reply.status(), reply.headers(), reply.body(),
 									new SerialStream(reply.stream(), MoreExecutors.newSequentialExecutor(executor)))
 							: reply);
 	}
@@ -145,13 +145,13 @@ final class ExtensionRoutes {
 		@Override
 		public HttpRoute find(String method, String path) {
 			if (DOTS.matcher(path).find()) {
-				return HttpRoute.always(HttpReply.error(400, "Bad Request"));
+				return HttpRoute.always(KvHttpResponse.error(400, "Bad Request"));
 			}
 			HttpRoute route = this.routes.get(method);
 			if (route != null) {
 				return route;
 			}
-			HttpReply refused = HttpReply.error(405, "Method Not Allowed");
+			KvHttpResponse refused = KvHttpResponse.error(405, "Method Not Allowed");
 			return HttpRoute.always(refused.with("Allow", String.join(", ", this.routes.keySet())));
 		}
 

@@ -21,25 +21,25 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.server.internal.engine.autopilot.Routes;
-import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.internal.service.guard.MethodEffects;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
 import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 
 /**
  * Connects the call of a client with one to a member, which has its deadline. A message
  * is only read from one side when the other is ready for it. What piles up while one side
- * does not read is counted in the {@link Holding} of the call, so the port evicts clients
- * that keep too much. A large single response waits for the budget instead
- * ({@link AnnouncedResponses}).
+ * does not read is counted in the {@link MemoryAccount} of the call, so the port evicts
+ * clients that keep too much. A large single response waits for the budget instead
+ * ({@link ResponseSizeInterceptor}).
  * <p>
  * A call that a member has refused goes to another one, unless requests of a stream were
  * read for it. The events of both sides run one at a time, on the threads that cause
@@ -60,7 +60,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private final Supplier<Metadata> headers;
 
-	private final Routes routes;
+	private final MemberRouter routes;
 
 	private final MemoryBudget memory;
 
@@ -68,7 +68,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	private final Context context = Context.current();
 
-	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
+	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
 	private final Executor serial = MoreExecutors.newSequentialExecutor(Runnable::run);
 
@@ -118,7 +118,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 	private boolean ended;
 
 	/** Called in the context of the call. */
-	ForwardedCall(ServerCall<Q, A> call, Supplier<Metadata> headers, Routes routes, MemoryBudget memory,
+	ForwardedCall(ServerCall<Q, A> call, Supplier<Metadata> headers, MemberRouter routes, MemoryBudget memory,
 			Consumer<ForwardedCall<Q, A>> onEnd) {
 		this.call = call;
 		this.headers = headers;
@@ -158,7 +158,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 
 	@SuppressWarnings("FutureReturnValueIgnored") // both results are handled
 	private void connect() {
-		this.routing = this.routes.await(Routes.ANY, this.deadlineNanos);
+		this.routing = this.routes.await(MemberRouter.ANY, this.deadlineNanos);
 		this.routing.whenComplete((route, failure) -> run(() -> {
 			if (failure != null) {
 				close(withoutMember(Throwables.getRootCause(failure)));
@@ -213,15 +213,15 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				member.request(1);
 			}
 			else {
-				bytes += ReplicaLink.WINDOW_BYTES + Holding.arrayBytes(this.responseBytes);
+				bytes += ReplicaLink.WINDOW_BYTES + MemoryAccount.arrayBytes(this.responseBytes);
 			}
 		}
 		keep(bytes);
 	}
 
 	private void keep(long bytes) {
-		if (this.holder != null && bytes != this.keptBytes) {
-			this.holder.holding().keep(bytes - this.keptBytes);
+		if (this.tracker != null && bytes != this.keptBytes) {
+			this.tracker.account().keep(bytes - this.keptBytes);
 			this.keptBytes = bytes;
 		}
 	}
@@ -290,7 +290,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 		if (this.admission != null) {
 			this.admission.cancel();
 		}
-		CallMemory counted = (this.holder != null) ? this.holder.memory() : null;
+		CallMemory counted = (this.tracker != null) ? this.tracker.memory() : null;
 		if (this.upstream != null && this.route != null) {
 			this.upstream.cancel("the call of the client has ended", null);
 			this.upstream = null;
@@ -330,7 +330,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				ForwardedCall.this.repeatable = false;
 				ForwardedCall.this.call.sendHeaders(new Metadata());
 				if (ForwardedCall.this.oneResponse) {
-					reserve(AnnouncedResponses.size(received));
+					reserve(ResponseSizeInterceptor.size(received));
 				}
 			});
 		}
@@ -373,7 +373,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 			run(() -> {
 				ForwardedCall.this.awaitsResponse = false;
 				ForwardedCall.this.responseBytes = (encoded != null) ? encoded.length : size(message);
-				ResponseHolder port = ForwardedCall.this.holder;
+				CallMemoryTracker port = ForwardedCall.this.tracker;
 				if (port != null && ForwardedCall.this.reserved != null) {
 					port.hold(ForwardedCall.this.reserved);
 					ForwardedCall.this.reserved = null;
@@ -404,7 +404,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
 				if (status.getCode() != Status.Code.CANCELLED && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
 					ForwardedCall.this.upstream = null;
 				}
-				boolean refused = !status.isOk() && Routes.wasRefused(status.asException());
+				boolean refused = !status.isOk() && MemberRouter.wasRefused(status.asException());
 				if (refused) {
 					this.route.avoid();
 				}

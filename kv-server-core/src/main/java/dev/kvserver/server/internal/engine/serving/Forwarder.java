@@ -23,16 +23,16 @@ import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.proto.replicapb.LeaseKeysRequest;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
-import dev.kvserver.server.internal.engine.autopilot.Routes;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
 import dev.kvserver.server.internal.service.guard.LeaseLookup;
-import dev.kvserver.server.internal.service.rpc.ClosedCalls;
+import dev.kvserver.server.internal.service.rpc.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
 import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
 import dev.kvserver.server.internal.service.rpc.RemoteAuth;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
 import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.RevocationCondition;
-import dev.kvserver.server.internal.service.rpc.SlowCalls;
+import dev.kvserver.server.internal.service.rpc.SlowCallLogger;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -69,7 +69,7 @@ public final class Forwarder implements AutoCloseable {
 
 	private final boolean hasAuthenticator;
 
-	private final SlowCalls slowCalls;
+	private final SlowCallLogger slowCalls;
 
 	private final ServerInterceptor chain;
 
@@ -95,19 +95,19 @@ public final class Forwarder implements AutoCloseable {
 		this.auth = new RemoteAuth((call) -> call.getAttributes().get(KvPort.COMMON_NAME),
 				(call, headers) -> (authenticator != null) ? authenticator.user(call, headers) : null, this::identify);
 		this.hasAuthenticator = authenticator != null;
-		this.slowCalls = new SlowCalls(options.requestLog().slowCall());
+		this.slowCalls = new SlowCallLogger(options.requestLog().slowCall());
 		this.chain = interceptor(added);
 	}
 
 	private CompletableFuture<String> identify(ReportedCaller caller) {
 		return new MemberCall<>(ReportedCaller.IDENTIFY, Empty.getDefaultInstance(), caller::headers, LOOKUP_TIMEOUT)
-			.send(this.autopilot.routes(), Routes.ANY)
+			.send(this.autopilot.routes(), MemberRouter.ANY)
 			.thenApply(StringValue::getValue);
 	}
 
 	private CompletableFuture<LeaseKeys> leaseKeys(LeaseKeysRequest request) {
 		return new MemberCall<>(LeaseLookup.METHOD, request, Metadata::new, LOOKUP_TIMEOUT)
-			.send(this.autopilot.routes(), Routes.ANY);
+			.send(this.autopilot.routes(), MemberRouter.ANY);
 	}
 
 	/**
@@ -120,10 +120,10 @@ public final class Forwarder implements AutoCloseable {
 			interceptors.add(this.auth.first());
 			interceptors.add(new LeaseLookup(this::leaseKeys));
 			interceptors.addAll(this.threads.around(added));
-			interceptors.add(new ClosedCalls());
+			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(this.slowCalls);
-		return new Chain(interceptors);
+		return new InterceptorChain(interceptors);
 	}
 
 	/**
@@ -172,9 +172,9 @@ public final class Forwarder implements AutoCloseable {
 
 	/** Passes a call to a member, after the interceptors. */
 	<Q, A> ServerCall.Listener<Q> forward(ServerCall<Q, A> call, Metadata headers) {
-		Routes routes = this.autopilot.routes();
+		MemberRouter routes = this.autopilot.routes();
 		boolean wantsLeader = "true".equals(headers.get(LeaderInterceptor.HAS_LEADER));
-		if (wantsLeader && routes.find(Routes.ANY) == null) {
+		if (wantsLeader && routes.find(MemberRouter.ANY) == null) {
 			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
 		}
 		ReportedCaller caller = this.auth.report(call, headers);
@@ -188,7 +188,7 @@ public final class Forwarder implements AutoCloseable {
 			}
 			return sent;
 		}, routes, this.memory.get(), this.streams::remove);
-		if (!KvPort.endsByItself(call.getMethodDescriptor())) {
+		if (!KvPort.isShortLived(call.getMethodDescriptor())) {
 			this.streams.add(forwarded);
 			if (this.drained) {
 				forwarded.stop();

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.server.internal.engine.autopilot.Routes;
-import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -32,19 +32,19 @@ import org.jspecify.annotations.Nullable;
 record MemberCall<Q, A>(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers, Duration timeout) {
 
 	/** Waits for a member, and tries again while it is refused. */
-	CompletableFuture<A> send(Routes routes, long memberId) {
+	CompletableFuture<A> send(MemberRouter routes, long memberId) {
 		CompletableFuture<A> result = new CompletableFuture<>();
 		attempt(routes, memberId, routes.deadlineNanos(), result);
 		return result;
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
-	private void attempt(Routes routes, long memberId, long deadlineNanos, CompletableFuture<A> result) {
+	private void attempt(MemberRouter routes, long memberId, long deadlineNanos, CompletableFuture<A> result) {
 		routes.await(memberId, deadlineNanos).thenCompose(this::sendOn).whenComplete((response, failure) -> {
 			if (failure == null) {
 				result.complete(response);
 			}
-			else if (Routes.wasRefused(failure)) {
+			else if (MemberRouter.wasRefused(failure)) {
 				attempt(routes, memberId, deadlineNanos, result);
 			}
 			else {
@@ -55,7 +55,7 @@ record MemberCall<Q, A>(MethodDescriptor<Q, A> method, Q request, Supplier<Metad
 
 	private CompletableFuture<A> sendOn(Route route) {
 		return send(route.link().channel()).whenComplete((response, failure) -> {
-			if (failure != null && Routes.wasRefused(failure)) {
+			if (failure != null && MemberRouter.wasRefused(failure)) {
 				route.avoid();
 			}
 		});

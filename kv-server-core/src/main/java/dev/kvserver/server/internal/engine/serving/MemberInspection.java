@@ -81,7 +81,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		this.clientUrls = clientUrls;
 		this.cluster = cluster;
 		this.reads = reads;
-		this.overviews = new LimitedReads(engine.auth().access(), engine.workers().overviews(), engine.memory());
+		this.overviews = new LimitedReads(engine.auth().authorizer(), engine.workers().overviews(), engine.memory());
 	}
 
 	@Override
@@ -139,7 +139,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 
 	private OverviewResponse overview(CallerRanges caller) {
 		KvServerStatus status = StatusReader.read(this.engine, this.options, this.clientUrls.get());
-		KvClusterStatus piloted = this.cluster.get();
+		KvClusterStatus hasAutopilot = this.cluster.get();
 		OverviewResponse.Builder response = OverviewResponse.newBuilder()
 			.setViewer(viewer(caller))
 			.setMemberId(status.memberId())
@@ -147,11 +147,11 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.setRelease(status.version())
 			.setNowMillis(this.engine.clock().now().toEpochMilli())
 			.setDurable(this.engine.data().freeSpace() != null)
-			.addAllWarnings(warnings(piloted))
+			.addAllWarnings(warnings(hasAutopilot))
 			.addAllAlarms(status.alarms())
 			.setMaxTxnOps(this.options.maxTxnOps())
 			.setMaxRequestBytes(this.options.port().limits().maxRequestBytes());
-		MemberStates.describe(status, piloted, response);
+		MemberStates.describe(status, hasAutopilot, response);
 		describeKeys(caller, response);
 		if (caller.root()) {
 			response.setResources(resources(status)).setActivity(activity(status));
@@ -179,8 +179,9 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.build();
 	}
 
-	private List<String> warnings(@Nullable KvClusterStatus piloted) {
-		return Stream.concat(Stream.of(healthReason()), (piloted != null) ? piloted.warnings().stream() : Stream.of())
+	private List<String> warnings(@Nullable KvClusterStatus hasAutopilot) {
+		return Stream
+			.concat(Stream.of(healthReason()), (hasAutopilot != null) ? hasAutopilot.warnings().stream() : Stream.of())
 			.filter((warning) -> !warning.isEmpty())
 			.toList();
 	}
@@ -189,8 +190,9 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 		if (!this.engine.isUp()) {
 			return this.engine.failure().toString();
 		}
-		String hang = this.engine.consensus().hang();
-		return hang.isEmpty() ? StatusReader.waitingReason(this.engine, this.options.cluster().peers()) : hang;
+		String stallReason = this.engine.consensus().stallReason();
+		return stallReason.isEmpty() ? StatusReader.waitingReason(this.engine, this.options.cluster().peers())
+				: stallReason;
 	}
 
 	private void describeKeys(CallerRanges caller, OverviewResponse.Builder response) {
@@ -227,7 +229,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 			.setPutCount(operations.puts().value())
 			.setDeleteCount(operations.deletes().value())
 			.setEventCount(status.watches().eventsSent());
-		TrafficReport traffic = this.engine.requests().traffic().look();
+		TrafficReport traffic = this.engine.requests().traffic().sampleAndReport();
 		Optional.ofNullable(traffic.latency(false)).ifPresent(activity::setReads);
 		Optional.ofNullable(traffic.latency(true)).ifPresent(activity::setWrites);
 		return activity.build();
@@ -247,7 +249,7 @@ final class MemberInspection implements InspectGrpc.AsyncService {
 	/** Waits for the watch thread. */
 	private LoadResponse load(LoadRequest request) {
 		List<WatcherState> watchers = this.engine.watches().watchers(WATCHERS_MAX).join();
-		TrafficReport traffic = this.engine.requests().traffic().look();
+		TrafficReport traffic = this.engine.requests().traffic().sampleAndReport();
 		List<SlowRequest> slow = Stream
 			.of(slow(this.engine.metrics().slowCalls().requests(), "A call: "),
 					slow(this.engine.metrics().apply().slow(), "Applying a request of kind "),

@@ -20,28 +20,31 @@ final class MemberStates {
 	private MemberStates() {
 	}
 
-	/** Sets the fields about the cluster; {@code piloted} is null without autopilot. */
-	static void describe(KvServerStatus status, @Nullable KvClusterStatus piloted, OverviewResponse.Builder response) {
+	/**
+	 * Sets the fields about the cluster; {@code hasAutopilot} is null without autopilot.
+	 */
+	static void describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot,
+			OverviewResponse.Builder response) {
 		response.setClusterId(status.clusterId()).setLeaderId(status.leaderId()).setTerm(status.term());
 		for (Member member : status.members()) {
-			MemberState.Builder state = (piloted != null) ? surveyed(member, piloted) : known(member, status);
+			MemberState.Builder state = (hasAutopilot != null) ? polled(member, hasAutopilot) : known(member, status);
 			response.addMembers((member.getID() == status.memberId()) ? state.setRevision(status.revision()) : state);
 		}
 		if (status.leaderId() == 0) {
 			response.setFailuresTolerated(-1);
 		}
-		else if (piloted != null) {
-			response.setFailuresTolerated(piloted.failuresTolerated());
+		else if (hasAutopilot != null) {
+			response.setFailuresTolerated(hasAutopilot.failuresTolerated());
 		}
 		else if (!status.responding().isEmpty()) {
 			response.setFailuresTolerated(failuresTolerated(status));
 		}
 	}
 
-	private static MemberState.Builder surveyed(Member member, KvClusterStatus piloted) {
+	private static MemberState.Builder polled(Member member, KvClusterStatus hasAutopilot) {
 		MemberState.Builder state = MemberState.newBuilder().setMember(member);
-		MemberStatus found = find(member.getID(), piloted);
-		MemberStatus leader = find(piloted.leaderId(), piloted);
+		MemberStatus found = find(member.getID(), hasAutopilot);
+		MemberStatus leader = find(hasAutopilot.leaderId(), hasAutopilot);
 		if (found != null) {
 			// Any responding member counts as healthy, even if it lags or has no leader.
 			state.setHealthy(found.healthy() || found.appliedIndex() > 0).setRevision(found.revision());
@@ -52,8 +55,8 @@ final class MemberStates {
 		return state;
 	}
 
-	private static @Nullable MemberStatus find(long id, KvClusterStatus piloted) {
-		return piloted.members().stream().filter((member) -> member.id() == id).findFirst().orElse(null);
+	private static @Nullable MemberStatus find(long id, KvClusterStatus hasAutopilot) {
+		return hasAutopilot.members().stream().filter((member) -> member.id() == id).findFirst().orElse(null);
 	}
 
 	private static MemberState.Builder known(Member member, KvServerStatus status) {

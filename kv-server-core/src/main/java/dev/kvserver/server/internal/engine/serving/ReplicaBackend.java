@@ -24,8 +24,8 @@ import dev.kvserver.proto.inspectpb.InspectGrpc;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.engine.Workers;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
-import dev.kvserver.server.internal.engine.autopilot.Routes;
-import dev.kvserver.server.internal.engine.autopilot.Routes.Route;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter;
+import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
@@ -136,7 +136,7 @@ final class ReplicaBackend implements PortBackend {
 	 */
 	private CompletionStage<Versions> versions() {
 		Versions unknown = new Versions(this.options.version(), "not_decided", "unknown");
-		Route route = this.autopilot.routes().find(Routes.ANY);
+		Route route = this.autopilot.routes().find(MemberRouter.ANY);
 		if (route == null) {
 			return CompletableFuture.completedFuture(unknown);
 		}

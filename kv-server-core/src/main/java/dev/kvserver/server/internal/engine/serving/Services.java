@@ -35,7 +35,7 @@ import dev.kvserver.server.internal.service.inspect.InspectService;
 import dev.kvserver.server.internal.service.rpc.AuthInterceptor;
 import dev.kvserver.server.internal.service.rpc.CallWatchAuthorizer;
 import dev.kvserver.server.internal.service.rpc.CatchUpInterceptor;
-import dev.kvserver.server.internal.service.rpc.ClosedCalls;
+import dev.kvserver.server.internal.service.rpc.ClosedCallInterceptor;
 import dev.kvserver.server.internal.service.rpc.ClusterService;
 import dev.kvserver.server.internal.service.rpc.KvService;
 import dev.kvserver.server.internal.service.rpc.LeaseService;
@@ -44,7 +44,7 @@ import dev.kvserver.server.internal.service.rpc.MaintenanceService;
 import dev.kvserver.server.internal.service.rpc.RangeStreams;
 import dev.kvserver.server.internal.service.rpc.ReportedCaller;
 import dev.kvserver.server.internal.service.rpc.RevocationCondition;
-import dev.kvserver.server.internal.service.rpc.Snapshots;
+import dev.kvserver.server.internal.service.rpc.SnapshotStreams;
 import dev.kvserver.server.internal.service.rpc.WatchService;
 import dev.kvserver.server.internal.store.snapshot.SnapshotMember;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -82,10 +82,10 @@ public final class Services {
 		this.engine = engine;
 		this.clientUrls = clientUrls;
 		this.cluster = new ClusterService(engine.headers(), engine.membership(), engine.consensus(), engine.barrier(),
-				engine.auth().access(), InstantSource.system());
+				engine.auth().authorizer(), InstantSource.system());
 		this.leases = new LeaseService(engine.lessor(), engine.proposer(), engine.headers(), engine.leaseTimes(),
-				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().access());
-		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().access()));
+				engine.quota(), engine.workers().readers(), engine.memory(), engine.auth().authorizer());
+		this.watch = new WatchService(engine.watches(), CallWatchAuthorizer.of(engine.auth().authorizer()));
 		this.elections = new ElectionService(engine::callerStore);
 		this.locks = new LockService(engine::callerStore);
 	}
@@ -127,7 +127,7 @@ public final class Services {
 	private static Services withoutPort(KvServerOptions options, Engine engine, Supplier<List<String>> clientUrls,
 			Supplier<@Nullable KvClusterStatus> cluster) {
 		Services services = new Services(options, engine, clientUrls);
-		services.others.add(ReportedCaller.service(engine.auth().access()));
+		services.others.add(ReportedCaller.service(engine.auth().authorizer()));
 		services.others.add(services.inspect(cluster));
 		services.others.add(leaseLookup(engine).service());
 		services.cluster.advertise(clientUrls);
@@ -138,14 +138,14 @@ public final class Services {
 		return LeaseLookup.of(engine.lessor(), engine.barrier());
 	}
 
-	private static Chain ofEmbedder(Engine engine) {
-		return new Chain(List.of(new FailureInterceptor(engine.failure()::isBroken),
+	private static InterceptorChain ofEmbedder(Engine engine) {
+		return new InterceptorChain(List.of(new FailureInterceptor(engine.failure()::isBroken),
 				engine.leaderInterceptor().forStreams(), AuthInterceptor.ofEmbedder()));
 	}
 
-	private static Chain ofForwarded(Engine engine) {
-		return new Chain(List.of(new AnnouncedResponses(), RevocationCondition::provide, new Chain(ofMember(engine)),
-				ReportedCaller.interceptor(engine.auth().store())));
+	private static InterceptorChain ofForwarded(Engine engine) {
+		return new InterceptorChain(List.of(new ResponseSizeInterceptor(), RevocationCondition::provide,
+				new InterceptorChain(ofMember(engine)), ReportedCaller.interceptor(engine.auth().store())));
 	}
 
 	/** Returns the descriptors of the services in {@link #bind()}. */
@@ -187,7 +187,7 @@ public final class Services {
 	 * @param cluster returns the status from the autopilot, {@code null} without one
 	 */
 	public ServerServiceDefinition inspect(Supplier<@Nullable KvClusterStatus> cluster) {
-		LimitedReads reads = new LimitedReads(this.engine.auth().access(), this.engine.workers().inspection(),
+		LimitedReads reads = new LimitedReads(this.engine.auth().authorizer(), this.engine.workers().inspection(),
 				this.engine.memory());
 		return new InspectService(reads, this.engine.store(), this.engine.lessor(), this.engine.revisionTimes(),
 				this.engine.clock(), new MemberInspection(this.options, this.engine, this.clientUrls, cluster, reads))
@@ -207,12 +207,12 @@ public final class Services {
 			interceptors.add(auth.first());
 			interceptors.add(leaseLookup(engine));
 			interceptors.add(new Choice((call, headers) -> mayBlock || LeaseLookup.isNeededBy(call),
-					new Chain(engine.workers().extensions().around(added)), new Chain(added)));
-			interceptors.add(new ClosedCalls());
+					new InterceptorChain(engine.workers().extensions().around(added)), new InterceptorChain(added)));
+			interceptors.add(new ClosedCallInterceptor());
 		}
 		interceptors.add(engine.metrics().slowCalls());
 		interceptors.addAll(ofMember(engine));
-		if (authenticator != null && !engine.consensus().leadership().isAlone()) {
+		if (authenticator != null && !engine.consensus().leadership().isStandalone()) {
 			// A call that has waited continues on a thread of the server.
 			interceptors.addAll(engine.workers().extensions().around(List.of()));
 		}
@@ -223,7 +223,7 @@ public final class Services {
 	/** The interceptors that reject or delay the calls that a member cannot serve now. */
 	private static List<ServerInterceptor> ofMember(Engine engine) {
 		ServerInterceptor failure = new FailureInterceptor(engine.failure()::isBroken);
-		return engine.consensus().leadership().isAlone() ? List.of(failure)
+		return engine.consensus().leadership().isStandalone() ? List.of(failure)
 				: List.of(failure, engine.leaderInterceptor(), new CatchUpInterceptor(engine.gate(),
 						engine.auth().store(), engine.barrier(), () -> engine.store().view().appliedIndex()));
 	}
@@ -231,14 +231,15 @@ public final class Services {
 	private KvService kv() {
 		RangeStreams streams = new RangeStreams(this.engine.store(), this.engine.barrier(), this.engine.headers(),
 				this.engine.workers().readers(), this.options.port().limits().maxRequestBytes(), this.engine.memory(),
-				this.engine.auth().access());
+				this.engine.auth().authorizer());
 		return new KvService(this.engine.requests(), streams);
 	}
 
 	private MaintenanceService maintenance() {
 		return new MaintenanceService(this.options.version(), this.engine.maintenanceParts(), this.engine.proposer(),
-				this.engine.headers(), this.engine.workers().maintenance(), new Snapshots(this.engine.data().storage(),
-						this::member, this.engine.workers().snapshots(), this.engine.store().metrics().maintenance()));
+				this.engine.headers(), this.engine.workers().maintenance(),
+				new SnapshotStreams(this.engine.data().storage(), this::member, this.engine.workers().snapshots(),
+						this.engine.store().metrics().maintenance()));
 	}
 
 	private SnapshotMember member() {
@@ -261,8 +262,8 @@ public final class Services {
 	}
 
 	/** Chooses one of two chains for each call. */
-	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, Chain then,
-			Chain otherwise) implements ServerInterceptor {
+	private record Choice(BiPredicate<ServerCall<?, ?>, Metadata> condition, InterceptorChain then,
+			InterceptorChain otherwise) implements ServerInterceptor {
 
 		@Override
 		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,

@@ -111,7 +111,7 @@ public final class ConsensusOpener {
 		this.remover = scheduler.blocking("kv-compaction", replicated);
 		this.apply.onCompacting(this.remover::wakeUp);
 		ClusterOptions cluster = this.options.cluster();
-		PeerOptions peers = requireNonNull(this.data.launch().peers(cluster))
+		PeerOptions peers = requireNonNull(this.data.startParameters().peers(cluster))
 			.withForceNewCluster(this.state.membership().isForced());
 		DataLayout layout = requireNonNull(this.data.files()).layout();
 		return provider.open(

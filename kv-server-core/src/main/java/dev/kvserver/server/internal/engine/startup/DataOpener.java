@@ -11,7 +11,7 @@ import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.Disk;
@@ -38,9 +38,9 @@ public final class DataOpener implements AutoCloseable {
 	private final MemoryStorage memory = new MemoryStorage();
 
 	/** For the next engine; none until it is known. */
-	private volatile @Nullable Launch launch;
+	private volatile @Nullable StartParameters startParameters;
 
-	private @Nullable LocationReader location;
+	private @Nullable BackupLocationReader location;
 
 	/** The provider is {@code null} for a server that can never have other members. */
 	public DataOpener(DiskOptions disk, @Nullable ConsensusProvider provider) {
@@ -61,19 +61,20 @@ public final class DataOpener implements AutoCloseable {
 	}
 
 	/** Sets how the next engine begins, in place of its options. */
-	public void launchWith(Launch next) {
-		this.launch = next;
+	public void setStartParameters(StartParameters next) {
+		this.startParameters = next;
 	}
 
-	private Launch launch(KvServerOptions options) {
-		Launch next = this.launch;
-		return (next != null) ? next : Launch.of(options);
+	private StartParameters startParameters(KvServerOptions options) {
+		StartParameters next = this.startParameters;
+		return (next != null) ? next : StartParameters.of(options);
 	}
 
 	/** Makes later engines skip the restore and the startup check. Any thread. */
 	public void admitted(KvServerOptions options) {
 		// Without an autopilot, a marker file prevents forcing a new cluster twice.
-		this.launch = new Launch(null, launch(options).existing(), Launch.of(options).force(), true);
+		this.startParameters = new StartParameters(null, startParameters(options).existing(),
+				StartParameters.of(options).force(), true);
 	}
 
 	/**
@@ -81,16 +82,16 @@ public final class DataOpener implements AutoCloseable {
 	 * snapshot is only restored once.
 	 */
 	public OpenedData open(KvServerOptions options, Closer closer) {
-		Launch used = launch(options);
+		StartParameters used = startParameters(options);
 		MemberData files = files(options);
 		OpenedData data = (files != null)
 				? new DirectoryOpener(options, used, files, this.disk, consensus(options), closer).open()
 				: openInMemory(options, used, closer);
-		this.launch = new Launch(null, used.existing(), used.force(), used.admitted());
+		this.startParameters = new StartParameters(null, used.existing(), used.force(), used.admitted());
 		return data;
 	}
 
-	private OpenedData openInMemory(KvServerOptions options, Launch used, Closer closer) {
+	private OpenedData openInMemory(KvServerOptions options, StartParameters used, Closer closer) {
 		RestoreOptions source = used.restore();
 		if (source != null) {
 			try (DatabaseImport restored = DatabaseImport.open(source.from(), source.bumpRevision())) {
@@ -101,9 +102,9 @@ public final class DataOpener implements AutoCloseable {
 	}
 
 	/** Returns the reader of the backup location, the same for all engines. */
-	public LocationReader location(KvServerOptions options) {
+	public BackupLocationReader location(KvServerOptions options) {
 		if (this.location == null) {
-			this.location = new LocationReader(options.store().backup(), backupOwner(options), Clock.system(),
+			this.location = new BackupLocationReader(options.store().backup(), backupOwner(options), Clock.system(),
 					FETCHING);
 		}
 		return this.location;
@@ -123,8 +124,8 @@ public final class DataOpener implements AutoCloseable {
 	 */
 	public StorageException withRemedy(KvServerOptions options, StorageException failure) {
 		MemberData files = files(options);
-		return (files != null && launch(options).restore() == null && files.hasFilesOfMember())
-				? Damage.inMember(failure) : failure;
+		return (files != null && startParameters(options).restore() == null && files.hasFilesOfMember())
+				? CorruptionErrors.inMember(failure) : failure;
 	}
 
 	/**

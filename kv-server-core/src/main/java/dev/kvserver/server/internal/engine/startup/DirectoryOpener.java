@@ -27,7 +27,7 @@ import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.mvcc.CheckpointFile;
 import dev.kvserver.server.internal.store.snapshot.DatabaseImport;
 import dev.kvserver.server.internal.store.snapshot.RestoredCluster;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.DataDirectory;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
@@ -62,7 +62,7 @@ final class DirectoryOpener {
 
 	private final KvServerOptions options;
 
-	private final Launch launch;
+	private final StartParameters startParameters;
 
 	private final MemberData files;
 
@@ -77,10 +77,10 @@ final class DirectoryOpener {
 
 	private final Closer closer;
 
-	DirectoryOpener(KvServerOptions options, Launch launch, MemberData files, DiskOptions use,
+	DirectoryOpener(KvServerOptions options, StartParameters startParameters, MemberData files, DiskOptions use,
 			@Nullable ConsensusProvider consensus, Closer closer) {
 		this.options = options;
-		this.launch = launch;
+		this.startParameters = startParameters;
 		this.files = files;
 		this.found = files.read();
 		this.disk = use.disk();
@@ -92,7 +92,8 @@ final class DirectoryOpener {
 	OpenedData open() {
 		MissingLibraryException.requireRocksDb();
 		Path path = requireNonNull(this.options.store().dataDirectory());
-		return (this.launch.restore() != null) ? restore(this.launch.restore(), path) : openExisting(path);
+		return (this.startParameters.restore() != null) ? restore(this.startParameters.restore(), path)
+				: openExisting(path);
 	}
 
 	private OpenedData openExisting(Path path) {
@@ -123,8 +124,9 @@ final class DirectoryOpener {
 	}
 
 	private static StorageException lostMeta(Path path) {
-		return Damage.ofServer("The data directory %s has no file 'meta', although its store or its log was used before"
-			.formatted(path));
+		return CorruptionErrors
+			.ofServer("The data directory %s has no file 'meta', although its store or its log was used before"
+				.formatted(path));
 	}
 
 	/**
@@ -132,18 +134,18 @@ final class DirectoryOpener {
 	 * options can have changed since the last start, and its ids depend on them.
 	 */
 	private boolean isWaiting() {
-		PeerOptions peers = this.launch.peers(this.options.cluster());
+		PeerOptions peers = this.startParameters.peers(this.options.cluster());
 		return peers != null && !peers.existing() && this.found.kind() == DirectoryState.Kind.WAITING;
 	}
 
 	/** Returns the ids for a directory without a member, or with one that waits. */
 	private MemberIdentity identity() {
 		ClusterOptions cluster = this.options.cluster();
-		PeerOptions peers = this.launch.peers(cluster);
+		PeerOptions peers = this.startParameters.peers(cluster);
 		if (peers != null && (!this.disk.exists(this.files.layout().path(DataFile.META)) || isWaiting())) {
 			return ClusterBootstrap.identify(this.options, peers);
 		}
-		if (peers != null && !this.launch.force() && !this.found.isOfMember()) {
+		if (peers != null && !this.startParameters.force() && !this.found.isOfMember()) {
 			ClusterBootstrap.requireNoCluster(this.options, peers);
 		}
 		return ConfiguredCluster.identity(cluster);
@@ -277,7 +279,7 @@ final class DirectoryOpener {
 				: null;
 		return new OpenedData(storage, log, directory.identity(),
 				new CheckpointFile(this.disk, directory.indexFile(), CheckpointFile.CHANGES_MIN_DEFAULT),
-				directory.freeSpace(), this.files, progress, openHistory(), this.launch);
+				directory.freeSpace(), this.files, progress, openHistory(), this.startParameters);
 	}
 
 	/** Only the autopilot needs the file, and an outdated one would mislead it. */

@@ -11,7 +11,7 @@ import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.apply.ApplyLoop;
@@ -36,7 +36,7 @@ final class MemberStateMachine implements StateMachine, Agent {
 
 	private final Storage storage;
 
-	private final Supplier<History> acknowledged;
+	private final Supplier<EpochHistory> acknowledged;
 
 	private final ApplyLoop apply;
 
@@ -51,7 +51,7 @@ final class MemberStateMachine implements StateMachine, Agent {
 	 */
 	private boolean inconsistent;
 
-	MemberStateMachine(ReplicatedState state, Storage storage, Supplier<History> acknowledged, ApplyLoop apply,
+	MemberStateMachine(ReplicatedState state, Storage storage, Supplier<EpochHistory> acknowledged, ApplyLoop apply,
 			LeaderCallHandler leaderCalls, Consumer<Throwable> onFailure) {
 		this.state = state;
 		this.storage = storage;
@@ -116,7 +116,7 @@ final class MemberStateMachine implements StateMachine, Agent {
 	}
 
 	@Override
-	public History history() {
+	public EpochHistory history() {
 		return this.acknowledged.get();
 	}
 
@@ -127,7 +127,7 @@ final class MemberStateMachine implements StateMachine, Agent {
 
 	@Override
 	public void verify(Path directory, long index) {
-		History received = new ReceivedState(directory, index).verify();
+		EpochHistory received = new ReceivedState(directory, index).verify();
 		if (index > appliedIndex() && !received.continues(this.acknowledged.get())) {
 			String problem = "the leader has sent a snapshot that lacks committed writes of this member";
 			failed(MembershipException.ofOtherHistory(problem));

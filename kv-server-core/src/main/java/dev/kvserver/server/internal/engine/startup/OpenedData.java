@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
 import dev.kvserver.server.internal.replication.apply.Membership;
 import dev.kvserver.server.internal.replication.log.Log;
@@ -40,20 +40,21 @@ import static java.util.Objects.requireNonNull;
  * @param progress what a member of a cluster has promised, {@code null} for a single
  * server
  * @param history the writes of a member with autopilot, otherwise {@code null}
- * @param launch how the data was opened
+ * @param startParameters how the data was opened
  */
 public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity identity,
 		@Nullable CheckpointFile checkpoint, @Nullable FreeSpace freeSpace, @Nullable MemberData files,
-		@Nullable ProgressFiles progress, @Nullable HistoryFile history, Launch launch) {
+		@Nullable ProgressFiles progress, @Nullable HistoryFile history, StartParameters startParameters) {
 
 	private static final Logger logger = LoggerFactory.getLogger(OpenedData.class);
 
 	/** Uses the existing data of a storage, which is closed by the caller. */
-	static OpenedData inMemory(KvServerOptions options, Launch launch, MemoryStorage storage, Closer closer) {
+	static OpenedData inMemory(KvServerOptions options, StartParameters startParameters, MemoryStorage storage,
+			Closer closer) {
 		storage.resume();
 		return new OpenedData(storage,
 				closer.add(MemoryLog.after(AppliedIndex.read(storage), AppliedIndex.readTerm(storage))),
-				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null, launch);
+				ConfiguredCluster.identity(options.cluster()), null, null, null, null, null, startParameters);
 	}
 
 	/**
@@ -61,7 +62,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 	 * forced.
 	 */
 	public Membership members(KvServerOptions options) {
-		PeerOptions peers = this.launch.peers(options.cluster());
+		PeerOptions peers = this.startParameters.peers(options.cluster());
 		// A single server that becomes a member may have its own member only in its log.
 		Membership members = (this.log != null)
 				? Membership.load(this.storage, memberId(), ClusterOptions.DEFAULTS.peerUrls(), options.version())
@@ -72,7 +73,7 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 		}
 		members.requireMember();
 		members.requireOwnUrls(options.cluster().peerUrls());
-		if (this.launch.force()) {
+		if (this.startParameters.force()) {
 			force(members, requireNonNull(this.files));
 		}
 		else {
@@ -107,8 +108,8 @@ public record OpenedData(Storage storage, @Nullable Log log, MemberIdentity iden
 	/**
 	 * Returns the writes that a member with autopilot has applied, also before its start.
 	 */
-	public History acknowledged() {
-		return (this.history != null) ? this.history.history() : History.BLANK;
+	public EpochHistory acknowledged() {
+		return (this.history != null) ? this.history.history() : EpochHistory.BLANK;
 	}
 
 	boolean durable() {

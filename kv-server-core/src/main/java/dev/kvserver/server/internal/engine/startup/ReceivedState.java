@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.store.mvcc.AppliedIndex;
 import dev.kvserver.server.internal.store.storage.Disk;
@@ -29,7 +29,7 @@ record ReceivedState(Path files, long index) {
 	 * Throws a {@link StorageException} unless the files are intact and recent enough.
 	 * Returns an upper bound of their history, in which the last epoch is open-ended.
 	 */
-	History verify() {
+	EpochHistory verify() {
 		try (Storage saved = RocksStorage.openSaved(this.files)) {
 			long applied = AppliedIndex.read(saved);
 			if (applied < this.index) {

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 
 /**
  * The result of checking local data against the backup location, which happens at every
@@ -23,7 +23,7 @@ public sealed interface StartAdmission {
 	 * Whether the operator has named exactly the writes that another history lacks. Data
 	 * that is further behind would give up more than that.
 	 */
-	static boolean discards(Collection<String> branches, History history, History kept) {
+	static boolean discards(Collection<String> branches, EpochHistory history, EpochHistory kept) {
 		return !branches.isEmpty() && !kept.contains(history) && branches.contains(history.branch(kept));
 	}
 
@@ -34,28 +34,29 @@ public sealed interface StartAdmission {
 	 * @param discarded the branches whose loss the operator has accepted
 	 * @param location what is known of the location
 	 */
-	static StartAdmission of(History own, boolean recovering, Collection<String> discarded, LocationView location) {
-		List<LocationView.Owner> owners = location.owners();
-		List<History> histories = owners.stream().map(LocationView.Owner::history).toList();
+	static StartAdmission of(EpochHistory own, boolean recovering, Collection<String> discarded,
+			BackupLocationView location) {
+		List<BackupLocationView.Owner> owners = location.owners();
+		List<EpochHistory> histories = owners.stream().map(BackupLocationView.Owner::history).toList();
 		boolean newcomer = recovering
 				|| histories.stream().noneMatch((each) -> each.id() == own.id() && own.contains(each));
 		StartAdmission takeOver = (newcomer || location.pending()) ? ofTakeOver(location) : new Granted();
 		if (!(takeOver instanceof Granted)) {
 			return takeOver;
 		}
-		List<History> replaced = histories.stream().filter((each) -> discards(discarded, each, own)).toList();
+		List<EpochHistory> replaced = histories.stream().filter((each) -> discards(discarded, each, own)).toList();
 		// With competing timelines, containing one suffices. Backups report the conflict.
 		if (!owners.isEmpty() && replaced.isEmpty() && histories.stream().noneMatch(own::contains)) {
 			return behind(own, owners.get(owners.size() - 1));
 		}
-		long known = histories.stream().mapToLong(History::revision).max().orElse(0);
+		long known = histories.stream().mapToLong(EpochHistory::revision).max().orElse(0);
 		return (recovering || !replaced.isEmpty()) ? new Recovery(replaced, known) : new Granted();
 	}
 
 	/** Decides whether a new history may begin at a location. */
-	static StartAdmission ofTakeOver(LocationView location) {
-		for (LocationView.Owner owner : location.owners()) {
-			if (owner.presence() == LocationView.Presence.ALIVE) {
+	static StartAdmission ofTakeOver(BackupLocationView location) {
+		for (BackupLocationView.Owner owner : location.owners()) {
+			if (owner.presence() == BackupLocationView.Presence.ALIVE) {
 				return new Refused(
 						"Another server or cluster is running, and writes the timeline " + owner.timeline()
 								+ " to the backup location",
@@ -63,7 +64,7 @@ public sealed interface StartAdmission {
 								+ "Otherwise, give this one its own 'kv.backup.location' (etcd: --backup-location). "
 								+ "If it is to replace the other one, stop that first");
 			}
-			if (owner.presence() == LocationView.Presence.UNKNOWN) {
+			if (owner.presence() == BackupLocationView.Presence.UNKNOWN) {
 				return new Pending("Waiting to learn whether the owner of the timeline " + owner.timeline()
 						+ " at the backup location still runs");
 			}
@@ -71,7 +72,7 @@ public sealed interface StartAdmission {
 		return location.pending() ? new Pending("Reading the backup location") : new Granted();
 	}
 
-	private static StartAdmission behind(History own, LocationView.Owner owner) {
+	private static StartAdmission behind(EpochHistory own, BackupLocationView.Owner owner) {
 		if (owner.damaged()) {
 			return new Refused(
 					("The data at revision %d cannot be compared with the backup at revision %d, since the "
@@ -125,16 +126,16 @@ public sealed interface StartAdmission {
 	 * @param replaced the histories whose loss was accepted
 	 * @param knownRevision the highest revision of any other history
 	 */
-	record Recovery(List<History> replaced, long knownRevision) implements StartAdmission {
+	record Recovery(List<EpochHistory> replaced, long knownRevision) implements StartAdmission {
 
 		/** Returns the entry of the log, which begins the epoch with a random id. */
-		public RecoveryRequest request(History own, boolean forced, long id, Instant now) {
+		public RecoveryRequest request(EpochHistory own, boolean forced, long id, Instant now) {
 			return RecoveryRequest.newBuilder()
 				.setPreviousId(own.id())
 				.setId(id)
-				.setRevision(History.safeRevision(Math.max(own.revision(), this.knownRevision), now))
+				.setRevision(EpochHistory.safeRevision(Math.max(own.revision(), this.knownRevision), now))
 				.setForcedMillis(forced ? now.toEpochMilli() : 0)
-				.addAllReplaced(this.replaced.stream().map(History::encode).toList())
+				.addAllReplaced(this.replaced.stream().map(EpochHistory::encode).toList())
 				.build();
 		}
 

@@ -17,7 +17,7 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.server.backup.KvBackup;
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.PortException;
@@ -29,14 +29,14 @@ import dev.kvserver.server.internal.engine.serving.AttachedServices;
 import dev.kvserver.server.internal.engine.serving.Services;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
-import dev.kvserver.server.internal.engine.startup.Launch;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.replication.consensus.ConsensusProvider;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.store.storage.DirectoryState;
 import dev.kvserver.server.internal.store.storage.MemberData;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.LoopThread;
-import dev.kvserver.server.internal.support.loop.TurnAgent;
 import dev.kvserver.server.internal.transport.peer.PeerMember;
 import dev.kvserver.server.internal.transport.peer.PeerPort;
 import dev.kvserver.server.internal.transport.port.KvPort;
@@ -60,11 +60,11 @@ public final class CurrentEngine implements AutoCloseable {
 	/** How long callers wait for a new engine. */
 	private static final long OPENING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-	private static final long LOOK_MILLIS = 10;
+	private static final long POLL_MILLIS = 10;
 
 	private final Supplier<KvServerOptions> options;
 
-	private final MissingLeader missingLeader;
+	private final NoLeaderWarning missingLeader;
 
 	private final Dependents dependents;
 
@@ -118,12 +118,12 @@ public final class CurrentEngine implements AutoCloseable {
 		this.dependents = dependents;
 		this.lock = lock;
 		KvServerOptions first = options.get();
-		this.missingLeader = new MissingLeader(() -> this.engine, first.cluster().peers());
+		this.missingLeader = new NoLeaderWarning(() -> this.engine, first.cluster().peers());
 		ConsensusProvider consensus = provider(first.cluster());
 		this.opener = new DataOpener((first.log().sync() instanceof SyncPolicy.Never) ? disk.unsynced() : disk,
 				consensus);
 		this.autopilot = (consensus != null && first.cluster().autopilot() != null)
-				? new Autopilot(new PilotedServer(), this.opener, consensus) : null;
+				? new Autopilot(new AutopilotServer(), this.opener, consensus) : null;
 		this.forReplicas = Services.forReplicas(first, dependents::clientUrls,
 				() -> (this.autopilot != null) ? this.autopilot.status() : null);
 		this.peers = openPeerPort(first);
@@ -139,9 +139,9 @@ public final class CurrentEngine implements AutoCloseable {
 			}
 		});
 		this.supervisor = new Supervisor(new SupervisedEngine(), policy.action(), this.liveness, Clock.system());
-		TurnAgent warnings = new TurnAgent(this.missingLeader,
+		CompositeAgent warnings = new CompositeAgent(this.missingLeader,
 				new MetricWarnings(() -> read((current) -> current.metrics().registry().gather(), List.of())));
-		this.supervision = new LoopThread("kv-supervisor", new TurnAgent(this.supervisor, warnings), (failure) -> {
+		this.supervision = new LoopThread("kv-supervisor", new CompositeAgent(this.supervisor, warnings), (failure) -> {
 		});
 		try {
 			start((consensus != null) ? consensus.services() : List.of());
@@ -184,10 +184,10 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 		try (KvBackup.Fetched backup = restoring
 				? requireNonNull(first.store().backup()).fetch(DataOpener.backupOwner(first)) : null) {
-			this.opener.launchWith(restoring ? Launch.restoring(backup) : Launch.of(first));
+			this.opener.setStartParameters(restoring ? StartParameters.restoring(backup) : StartParameters.of(first));
 			return open(first);
 		}
-		catch (HistoryException ex) {
+		catch (HistoryConflictException ex) {
 			// Leave the directory empty again, as the advice in the error assumes.
 			if (empty && files != null) {
 				files.discard(first.clock().now());
@@ -304,7 +304,7 @@ public final class CurrentEngine implements AutoCloseable {
 		return this.autopilot;
 	}
 
-	private boolean isVacant() {
+	private boolean hasNoEngine() {
 		return this.autopilot != null && !this.autopilot.isMember();
 	}
 
@@ -316,7 +316,7 @@ public final class CurrentEngine implements AutoCloseable {
 	public Engine require() {
 		Engine current = this.engine;
 		if (current == null) {
-			throw new IllegalStateException(this.closed ? "The server is closed" : isVacant()
+			throw new IllegalStateException(this.closed ? "The server is closed" : hasNoEngine()
 					? "This replica is not a member" : "The server is being reopened: " + this.supervisor.reason());
 		}
 		return current;
@@ -334,7 +334,7 @@ public final class CurrentEngine implements AutoCloseable {
 		long begin = System.nanoTime();
 		try {
 			while (this.engine == null && !this.closed && System.nanoTime() - begin < OPENING_NANOS) {
-				this.lock.wait(LOOK_MILLIS);
+				this.lock.wait(POLL_MILLIS);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -368,9 +368,9 @@ public final class CurrentEngine implements AutoCloseable {
 			return KvServerHealth.down(this.liveness.isLive(), this.supervisor.reason());
 		}
 		if (current.isUp()) {
-			String hang = current.consensus().hang();
-			return hang.isEmpty() ? KvServerHealth.running(reason(current))
-					: KvServerHealth.readOnly(this.liveness.isLive(), hang);
+			String stallReason = current.consensus().stallReason();
+			return stallReason.isEmpty() ? KvServerHealth.running(reason(current))
+					: KvServerHealth.readOnly(this.liveness.isLive(), stallReason);
 		}
 		EngineFailure failure = current.failure();
 		return failure.isBroken() ? KvServerHealth.down(this.liveness.isLive(), failure.toString())
@@ -427,7 +427,7 @@ public final class CurrentEngine implements AutoCloseable {
 	}
 
 	/** Closes the engine. With an autopilot, the port stays open for health probes. */
-	private void vacate() {
+	private void removeEngine() {
 		synchronized (this.lock) {
 			if (this.closed) {
 				return;
@@ -441,7 +441,7 @@ public final class CurrentEngine implements AutoCloseable {
 	}
 
 	/** Opens an engine while there is none. After an exception there is still none. */
-	private void occupy(KvServerOptions used) {
+	private void openEngine(KvServerOptions used) {
 		if (this.closed) {
 			return;
 		}
@@ -509,7 +509,7 @@ public final class CurrentEngine implements AutoCloseable {
 	private final class SupervisedEngine implements Supervisor.Supervised {
 
 		/** The leader that the autopilot has last seen. */
-		private long surveyedLeaderId;
+		private long polledLeaderId;
 
 		@Override
 		public boolean isClosed() {
@@ -522,21 +522,21 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 
 		@Override
-		public boolean steer() {
+		public boolean reconcile() {
 			Autopilot pilot = CurrentEngine.this.autopilot;
 			if (pilot != null) {
 				pilot.act();
 				follow(pilot.status().leaderId());
 			}
-			return isVacant();
+			return hasNoEngine();
 		}
 
 		/** Without an engine, nothing else reports the changes of the leader. */
 		private void follow(long leaderId) {
-			if (leaderId != this.surveyedLeaderId && CurrentEngine.this.engine == null) {
+			if (leaderId != this.polledLeaderId && CurrentEngine.this.engine == null) {
 				CurrentEngine.this.leaderListeners.forEach(Runnable::run);
 			}
-			this.surveyedLeaderId = leaderId;
+			this.polledLeaderId = leaderId;
 		}
 
 		@Override
@@ -548,7 +548,7 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 
 		@Override
-		public boolean isOutgrown() {
+		public boolean mustBecomeCluster() {
 			return CurrentEngine.this.joined && !CurrentEngine.this.grown;
 		}
 
@@ -560,14 +560,14 @@ public final class CurrentEngine implements AutoCloseable {
 
 		@Override
 		public void reopen() {
-			vacate();
-			occupy(options());
+			removeEngine();
+			openEngine(options());
 		}
 
 	}
 
 	/** The interface for the autopilot. */
-	private final class PilotedServer implements Autopilot.Server {
+	private final class AutopilotServer implements Autopilot.Server {
 
 		@Override
 		public KvServerOptions options() {
@@ -580,9 +580,9 @@ public final class CurrentEngine implements AutoCloseable {
 		}
 
 		@Override
-		public void open(Launch launch) {
-			CurrentEngine.this.opener.launchWith(launch);
-			occupy(options());
+		public void open(StartParameters startParameters) {
+			CurrentEngine.this.opener.setStartParameters(startParameters);
+			openEngine(options());
 		}
 
 		@Override
@@ -591,7 +591,7 @@ public final class CurrentEngine implements AutoCloseable {
 			if (current != null) {
 				current.shutDown();
 			}
-			vacate();
+			removeEngine();
 		}
 
 		@Override

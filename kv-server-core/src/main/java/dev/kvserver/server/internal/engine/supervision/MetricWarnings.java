@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +100,7 @@ final class MetricWarnings implements Agent {
 		return check.warnings;
 	}
 
-	private static String label(Sample sample, String name) {
+	private static String label(MetricSample sample, String name) {
 		int index = sample.labels().indexOf(name);
 		return (index >= 0) ? sample.labels().get(index + 1) : "";
 	}
@@ -111,7 +111,7 @@ final class MetricWarnings implements Agent {
 	/** One evaluation of the metrics. */
 	private final class Check {
 
-		private final Map<String, List<Sample>> families = new HashMap<>();
+		private final Map<String, List<MetricSample>> families = new HashMap<>();
 
 		private final List<String> warnings = new ArrayList<>();
 
@@ -122,7 +122,7 @@ final class MetricWarnings implements Agent {
 		/** Rounds the limit down to a bucket, so that each alert also has a warning. */
 		void latency(String name, String by, double secondsMax, String what) {
 			Map<String, TreeMap<Double, Long>> groups = new TreeMap<>();
-			for (Sample sample : samples(name)) {
+			for (MetricSample sample : samples(name)) {
 				if (sample.suffix().equals("_bucket")) {
 					double bound = Double.parseDouble(label(sample, "le").replace("Inf", "Infinity"));
 					groups.computeIfAbsent(label(sample, by), (absent) -> new TreeMap<>())
@@ -143,7 +143,7 @@ final class MetricWarnings implements Agent {
 			String name = "grpc_server_handled_total";
 			Map<String, Long> all = new HashMap<>();
 			Map<String, Map<String, Long>> failed = new TreeMap<>();
-			for (Sample sample : samples(name)) {
+			for (MetricSample sample : samples(name)) {
 				String method = label(sample, "grpc_service") + "/" + label(sample, "grpc_method");
 				String code = label(sample, "grpc_code");
 				long count = increase(name, sample);
@@ -209,15 +209,15 @@ final class MetricWarnings implements Agent {
 			}
 		}
 
-		private List<Sample> samples(String name) {
+		private List<MetricSample> samples(String name) {
 			return this.families.getOrDefault(name, List.of());
 		}
 
 		private long value(String name) {
-			return (long) samples(name).stream().mapToDouble(Sample::value).sum();
+			return (long) samples(name).stream().mapToDouble(MetricSample::value).sum();
 		}
 
-		private long increase(String name, Sample sample) {
+		private long increase(String name, MetricSample sample) {
 			Double before = MetricWarnings.this.counted.put(new Series(name, sample.labels()), sample.value());
 			return (long) (sample.value() - ((before != null) ? before : 0));
 		}

@@ -110,14 +110,14 @@ final class Supervisor implements Agent {
 		if (this.supervised.isClosed()) {
 			return 0;
 		}
-		if (this.supervised.steer()) {
+		if (this.supervised.reconcile()) {
 			this.down = false;
 			this.liveness.up();
 			return 0;
 		}
 		if (isUp()) {
 			this.down = false;
-			if (this.supervised.isOutgrown()) {
+			if (this.supervised.mustBecomeCluster()) {
 				grow();
 				return 1;
 			}
@@ -273,7 +273,7 @@ final class Supervisor implements Agent {
 		 * Lets the autopilot open or close the member. Blocks.
 		 * @return whether it has decided that this replica has none
 		 */
-		boolean steer();
+		boolean reconcile();
 
 		/**
 		 * Lets the autopilot replace a member that has failed. Blocks.
@@ -287,7 +287,7 @@ final class Supervisor implements Agent {
 		 * Whether a single server has to become a member of a cluster, since another one
 		 * joins.
 		 */
-		boolean isOutgrown();
+		boolean mustBecomeCluster();
 
 		/**
 		 * Makes the next engine that of a member of a cluster. Blocks until the calls of

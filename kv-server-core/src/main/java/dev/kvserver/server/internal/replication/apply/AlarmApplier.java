@@ -22,7 +22,7 @@ final class AlarmApplier implements Applier {
 	}
 
 	@Override
-	public Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply) {
+	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {
 		if (this.alarms.isStored(AlarmType.CORRUPT) && changesData(request)) {
 			throw EtcdError.CORRUPT.exception();
 		}

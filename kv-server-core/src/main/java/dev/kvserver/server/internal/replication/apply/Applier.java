@@ -15,10 +15,10 @@ interface Applier {
 	 * @param request the request
 	 * @param reply reads data for the response
 	 * @return the response with the revision in its header, or {@code null} if it is sent
-	 * later, through {@link Reply#compaction()}
+	 * later, through {@link ResponseBuilder#compaction()}
 	 * @throws dev.kvserver.api.EtcdException the error for the client; the state is
 	 * unchanged
 	 */
-	Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply);
+	Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply);
 
 }

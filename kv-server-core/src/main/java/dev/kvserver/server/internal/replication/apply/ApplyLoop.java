@@ -73,11 +73,11 @@ public final class ApplyLoop implements Agent, CommitSink {
 	/** The bytes stored since the last report by requests without a local caller. */
 	private long unreportedBytes;
 
-	private CompactionPace pace = CompactionPace.UNPAUSED;
+	private CompactionThrottle throttle = CompactionThrottle.UNPAUSED;
 
 	private BooleanSupplier urgent = () -> false;
 
-	private BooleanSupplier overfull = () -> false;
+	private BooleanSupplier unthrottled = () -> false;
 
 	/** Callers of physical compactions that have not removed all revisions yet. */
 	private final Set<Completion> awaitingRemoval = new HashSet<>();
@@ -134,15 +134,15 @@ public final class ApplyLoop implements Agent, CommitSink {
 	}
 
 	/** Sets how fast compacted revisions are removed. Called before the first entry. */
-	public void compactAt(CompactionPace pace) {
-		this.pace = pace;
+	public void compactAt(CompactionThrottle throttle) {
+		this.throttle = throttle;
 	}
 
 	/**
 	 * Sets when compacted revisions are removed without pauses and in more steps between
 	 * two batches, which slows down the writers. Called before the first entry.
 	 */
-	public void hurryWhile(BooleanSupplier urgent) {
+	public void unthrottleWhile(BooleanSupplier urgent) {
 		this.urgent = urgent;
 	}
 
@@ -150,8 +150,8 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 * Sets when the state uses so much memory that compacted revisions have to be removed
 	 * before further entries are applied. Called before the replay.
 	 */
-	public void compactFirstWhile(BooleanSupplier overfull) {
-		this.overfull = overfull;
+	public void compactFirstWhile(BooleanSupplier unthrottled) {
+		this.unthrottled = unthrottled;
 	}
 
 	@Override
@@ -165,13 +165,13 @@ public final class ApplyLoop implements Agent, CommitSink {
 		if (batch != null) {
 			apply(batch);
 		}
-		if (this.store.isCompacting() && (this.pace.remainingNanos() == 0 || this.urgent.getAsBoolean())) {
+		if (this.store.isCompacting() && (this.throttle.remainingNanos() == 0 || this.urgent.getAsBoolean())) {
 			int steps = 0;
 			do {
 				compactSome();
 			}
 			while (++steps < URGENT_STEPS && this.store.isCompacting() && this.urgent.getAsBoolean());
-			this.pace.startPause();
+			this.throttle.startPause();
 			return 1;
 		}
 		return (batch != null) ? batch.size() : 0;
@@ -179,7 +179,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 
 	@Override
 	public long idleNanos() {
-		return this.store.isCompacting() ? Math.max(1, this.pace.remainingNanos()) : Long.MAX_VALUE;
+		return this.store.isCompacting() ? Math.max(1, this.throttle.remainingNanos()) : Long.MAX_VALUE;
 	}
 
 	/**
@@ -218,7 +218,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 	 */
 	private void reportStored() {
 		if (this.unreportedBytes > 0) {
-			while (this.overfull.getAsBoolean() && this.store.hurryCompaction()) {
+			while (this.unthrottled.getAsBoolean() && this.store.expediteCompaction()) {
 				compactSome();
 			}
 			this.spaceUsed.accept(this.unreportedBytes);
@@ -241,7 +241,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		}
 		long begin = Histogram.begin();
 		try {
-			Reply reply = new Reply(entry.completion(), delayedResponse(entry));
+			ResponseBuilder reply = new ResponseBuilder(entry.completion(), delayedResponse(entry));
 			long putsBefore = this.store.puts();
 			long bytesBefore = stagedSpace();
 			Object response = this.applier.apply(entry.request(), reply);
@@ -273,7 +273,7 @@ public final class ApplyLoop implements Agent, CommitSink {
 		return this.metrics;
 	}
 
-	private Reply.@Nullable PhysicalCompaction delayedResponse(LogEntry entry) {
+	private ResponseBuilder.@Nullable PhysicalCompaction delayedResponse(LogEntry entry) {
 		Completion completion = entry.completion();
 		if (completion == null || !entry.request().hasCompaction()) {
 			return null;

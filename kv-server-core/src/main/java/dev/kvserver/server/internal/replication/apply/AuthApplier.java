@@ -29,7 +29,7 @@ final class AuthApplier implements Applier {
 	}
 
 	@Override
-	public Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply) {
+	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {
 		AuthState state = this.auth.current();
 		if (state.enabled()) {
 			check(request, state, caller(request));

@@ -48,11 +48,11 @@ final class AuthRequests {
 		}
 		if (request.hasAuthEnable()) {
 			this.auth.enable(batch);
-			return headed(AuthEnableResponse.newBuilder());
+			return withHeader(AuthEnableResponse.newBuilder());
 		}
 		if (request.hasAuthDisable()) {
 			this.auth.disable(batch);
-			return headed(AuthDisableResponse.newBuilder());
+			return withHeader(AuthDisableResponse.newBuilder());
 		}
 		Message.Builder ofUser = applyToUser(request, batch);
 		return (ofUser != null) ? ofUser : applyToRole(request, batch);
@@ -60,31 +60,31 @@ final class AuthRequests {
 
 	private Message.Builder login(InternalAuthenticateRequest request) {
 		String token = this.auth.login(request.getName(), request.getSimpleToken(), this.index.getAsLong());
-		return headed(AuthenticateResponse.newBuilder().setToken(token));
+		return withHeader(AuthenticateResponse.newBuilder().setToken(token));
 	}
 
 	private Message.@Nullable Builder applyToUser(InternalRaftRequest request, WriteBatch batch) {
 		if (request.hasAuthUserAdd()) {
 			this.auth.addUser(request.getAuthUserAdd(), batch);
-			return headed(AuthUserAddResponse.newBuilder());
+			return withHeader(AuthUserAddResponse.newBuilder());
 		}
 		if (request.hasAuthUserDelete()) {
 			this.auth.deleteUser(request.getAuthUserDelete().getName(), batch);
-			return headed(AuthUserDeleteResponse.newBuilder());
+			return withHeader(AuthUserDeleteResponse.newBuilder());
 		}
 		if (request.hasAuthUserChangePassword()) {
 			this.auth.changePassword(request.getAuthUserChangePassword(), batch);
-			return headed(AuthUserChangePasswordResponse.newBuilder());
+			return withHeader(AuthUserChangePasswordResponse.newBuilder());
 		}
 		if (request.hasAuthUserGrantRole()) {
 			AuthUserGrantRoleRequest grant = request.getAuthUserGrantRole();
 			this.auth.grantRole(grant.getUser(), grant.getRole(), batch);
-			return headed(AuthUserGrantRoleResponse.newBuilder());
+			return withHeader(AuthUserGrantRoleResponse.newBuilder());
 		}
 		if (request.hasAuthUserRevokeRole()) {
 			AuthUserRevokeRoleRequest revoke = request.getAuthUserRevokeRole();
 			this.auth.revokeRole(revoke.getName(), revoke.getRole(), batch);
-			return headed(AuthUserRevokeRoleResponse.newBuilder());
+			return withHeader(AuthUserRevokeRoleResponse.newBuilder());
 		}
 		return null;
 	}
@@ -92,24 +92,24 @@ final class AuthRequests {
 	private Message.@Nullable Builder applyToRole(InternalRaftRequest request, WriteBatch batch) {
 		if (request.hasAuthRoleAdd()) {
 			this.auth.addRole(request.getAuthRoleAdd().getName(), batch);
-			return headed(AuthRoleAddResponse.newBuilder());
+			return withHeader(AuthRoleAddResponse.newBuilder());
 		}
 		if (request.hasAuthRoleDelete()) {
 			this.auth.deleteRole(request.getAuthRoleDelete().getRole(), batch);
-			return headed(AuthRoleDeleteResponse.newBuilder());
+			return withHeader(AuthRoleDeleteResponse.newBuilder());
 		}
 		if (request.hasAuthRoleGrantPermission()) {
 			this.auth.grantPermission(request.getAuthRoleGrantPermission(), batch);
-			return headed(AuthRoleGrantPermissionResponse.newBuilder());
+			return withHeader(AuthRoleGrantPermissionResponse.newBuilder());
 		}
 		if (request.hasAuthRoleRevokePermission()) {
 			this.auth.revokePermission(request.getAuthRoleRevokePermission(), batch);
-			return headed(AuthRoleRevokePermissionResponse.newBuilder());
+			return withHeader(AuthRoleRevokePermissionResponse.newBuilder());
 		}
 		return null;
 	}
 
-	private Message.Builder headed(Message.Builder response) {
+	private Message.Builder withHeader(Message.Builder response) {
 		return AppliedHeaders.withRevision(response, this.store.revision());
 	}
 

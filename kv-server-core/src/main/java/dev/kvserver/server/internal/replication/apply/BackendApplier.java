@@ -60,7 +60,7 @@ final class BackendApplier implements Applier {
 	}
 
 	@Override
-	public Message.@Nullable Builder apply(InternalRaftRequest request, Reply reply) {
+	public Message.@Nullable Builder apply(InternalRaftRequest request, ResponseBuilder reply) {
 		if (request.hasPut()) {
 			WriteTxn txn = this.store.begin();
 			Message.Builder response = this.txns.put(txn, request.getPut(), reply);
@@ -182,7 +182,7 @@ final class BackendApplier implements Applier {
 	}
 
 	private CompactionResponse.@Nullable Builder compact(CompactionRequest request,
-			Reply.@Nullable PhysicalCompaction waiting) throws EtcdException {
+			ResponseBuilder.@Nullable PhysicalCompaction waiting) throws EtcdException {
 		CompactionResponse.Builder response = CompactionResponse.newBuilder().setHeader(header());
 		if (!request.getPhysical() || waiting == null) {
 			this.store.compact(request.getRevision(), null);

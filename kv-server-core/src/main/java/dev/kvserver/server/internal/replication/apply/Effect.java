@@ -26,7 +26,7 @@ import dev.kvserver.server.internal.store.mvcc.RangeSize;
 import dev.kvserver.server.internal.store.mvcc.TxnRead;
 
 /**
- * The keys and leases that a request can read and write, and its {@link Cost}.
+ * The keys and leases that a request can read and write, and its {@link RequestCost}.
  * <p>
  * Neither the method nor the size of a request says what it does: a few bytes can copy
  * megabytes, and a lock writes keys like a put. So this class walks a request, and
@@ -59,7 +59,7 @@ public final class Effect {
 	/** A transaction can name a lease with many keys many times. */
 	private final Set<LeaseAccess> leases = new LinkedHashSet<>();
 
-	private Cost cost = Cost.NONE;
+	private RequestCost cost = RequestCost.NONE;
 
 	private boolean grantsLease;
 
@@ -139,7 +139,7 @@ public final class Effect {
 	/** Adds a put of an unknown key of a range, which is attached to a lease. */
 	public Effect addLeasedPut(KvKeyRange range, ByteString value) {
 		add(Operation.PUT, range).add(Operation.ATTACH, range);
-		return count(Cost.ofPut(PutRequest.newBuilder().setKey(range.key()).setValue(value).build()));
+		return count(RequestCost.ofPut(PutRequest.newBuilder().setKey(range.key()).setValue(value).build()));
 	}
 
 	/** Adds an operation on all keys of a lease. */
@@ -151,28 +151,28 @@ public final class Effect {
 	/** Adds the creation of a lease. */
 	public Effect addGrant() {
 		this.grantsLease = true;
-		return count(Cost.LEASE);
+		return count(RequestCost.LEASE);
 	}
 
-	private Effect count(Cost more) {
+	private Effect count(RequestCost more) {
 		this.cost = this.cost.plus(more);
 		return this;
 	}
 
-	private Cost walk(TxnRequest request, long stepsMax) {
-		Cost compares = Cost.NONE;
+	private RequestCost walk(TxnRequest request, long stepsMax) {
+		RequestCost compares = RequestCost.NONE;
 		for (int i = 0; i < request.getCompareCount(); i++) {
 			Compare compare = request.getCompare(i);
 			add(Operation.READ, new KvKeyRange(compare.getKey(), compare.getRangeEnd()));
-			compares = (this.state != null) ? compares.plus(Cost.ofCompare(this.state, compare)) : compares;
+			compares = (this.state != null) ? compares.plus(RequestCost.ofCompare(this.state, compare)) : compares;
 		}
 		long stepsLeft = stepsMax - compares.steps();
-		Cost success = walk(request.getSuccessList(), stepsLeft);
+		RequestCost success = walk(request.getSuccessList(), stepsLeft);
 		return compares.plus(success.or(walk(request.getFailureList(), stepsLeft - success.steps())));
 	}
 
-	private Cost walk(List<RequestOp> ops, long stepsMax) {
-		Cost sum = Cost.NONE;
+	private RequestCost walk(List<RequestOp> ops, long stepsMax) {
+		RequestCost sum = RequestCost.NONE;
 		for (int i = 0; i < ops.size(); i++) {
 			RequestOp op = ops.get(i);
 			sum = sum.plus(switch (op.getRequestCase()) {
@@ -180,18 +180,18 @@ public final class Effect {
 				case REQUEST_PUT -> walk(op.getRequestPut());
 				case REQUEST_DELETE_RANGE -> walk(op.getRequestDeleteRange());
 				case REQUEST_TXN -> walk(op.getRequestTxn(), stepsMax - sum.steps());
-				case REQUEST_NOT_SET -> Cost.NONE;
+				case REQUEST_NOT_SET -> RequestCost.NONE;
 			});
 		}
 		return sum;
 	}
 
-	private Cost walk(RangeRequest request, long stepsMax) {
+	private RequestCost walk(RangeRequest request, long stepsMax) {
 		add(Operation.READ, new KvKeyRange(request.getKey(), request.getRangeEnd()));
-		return (this.state != null) ? Cost.ofRange(this.state, request, stepsMax) : Cost.NONE;
+		return (this.state != null) ? RequestCost.ofRange(this.state, request, stepsMax) : RequestCost.NONE;
 	}
 
-	private Cost walk(PutRequest request) {
+	private RequestCost walk(PutRequest request) {
 		KvKeyRange key = new KvKeyRange(request.getKey(), ByteString.EMPTY);
 		add(Operation.PUT, key);
 		if (request.getLease() != 0) {
@@ -202,19 +202,20 @@ public final class Effect {
 			int end = request.getKey().size() - DIRECTORY_META.size() + 1;
 			add(Operation.ATTACH, KvKeyRange.ofPrefix(request.getKey().substring(0, end)));
 		}
-		Cost put = request.getIgnoreValue() ? Cost.ofPut(request).plus(Cost.ofCopy(size(key))) : Cost.ofPut(request);
+		RequestCost put = request.getIgnoreValue() ? RequestCost.ofPut(request).plus(RequestCost.ofCopy(size(key)))
+				: RequestCost.ofPut(request);
 		return request.getPrevKv() ? put.plus(readPrevious(key)) : put;
 	}
 
-	private Cost walk(DeleteRangeRequest request) {
+	private RequestCost walk(DeleteRangeRequest request) {
 		KvKeyRange range = new KvKeyRange(request.getKey(), request.getRangeEnd());
 		add(Operation.DELETE, range);
-		return request.getPrevKv() ? readPrevious(range) : Cost.NONE;
+		return request.getPrevKv() ? readPrevious(range) : RequestCost.NONE;
 	}
 
-	private Cost readPrevious(KvKeyRange range) {
+	private RequestCost readPrevious(KvKeyRange range) {
 		add(Operation.READ, range);
-		return Cost.ofResponse(size(range));
+		return RequestCost.ofResponse(size(range));
 	}
 
 	private RangeSize size(KvKeyRange range) {
@@ -231,7 +232,7 @@ public final class Effect {
 		return this.leases;
 	}
 
-	public Cost cost() {
+	public RequestCost cost() {
 		return this.cost;
 	}
 

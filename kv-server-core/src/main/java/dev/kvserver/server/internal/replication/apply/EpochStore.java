@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.log.LogEntry;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
@@ -12,9 +12,9 @@ import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.store.storage.StoredEpochs;
 
 /**
- * The {@link History} of the replicated state. The first entry of each term has a random
- * number in its field {@code ID}, which begins an epoch. The apply thread changes it, and
- * any thread can read it.
+ * The {@link EpochHistory} of the replicated state. The first entry of each term has a
+ * random number in its field {@code ID}, which begins an epoch. The apply thread changes
+ * it, and any thread can read it.
  */
 public final class EpochStore {
 
@@ -65,7 +65,7 @@ public final class EpochStore {
 		this.term = entry.term();
 		long id = entry.request().getID();
 		if (id != 0) {
-			History ended = position().history();
+			EpochHistory ended = position().history();
 			begin((ended.id() != 0) ? ended : ended.withId(id), id, this.state.getRecoveryDue());
 		}
 		else {
@@ -76,7 +76,7 @@ public final class EpochStore {
 	/** Data written before epochs existed must get the same epoch ID on all members. */
 	private void beginUnrecorded() {
 		if (this.state.equals(EpochState.getDefaultInstance())) {
-			this.state = EpochState.newBuilder().setEnded(History.BLANK.withId(1).then(0, 1, 1).epochs()).build();
+			this.state = EpochState.newBuilder().setEnded(EpochHistory.BLANK.withId(1).then(0, 1, 1).epochs()).build();
 		}
 	}
 
@@ -86,15 +86,15 @@ public final class EpochStore {
 	}
 
 	void recover(RecoveryRequest recovery) {
-		History before = position().history();
-		History after = before.after(recovery);
+		EpochHistory before = position().history();
+		EpochHistory after = before.after(recovery);
 		if (after.id() != before.id()) {
 			this.store.skipTo(after.revision());
 			begin(after, after.id(), false);
 		}
 	}
 
-	private void begin(History ended, long id, boolean recoveryDue) {
+	private void begin(EpochHistory ended, long id, boolean recoveryDue) {
 		this.state = EpochState.newBuilder().setEnded(ended.epochs()).setOpenId(id).setRecoveryDue(recoveryDue).build();
 		this.otherWrites = 0;
 		StoredEpochs.put(this.store.batch(), this.state);

@@ -159,7 +159,7 @@ public final class Membership {
 	}
 
 	private SortedMap<Long, Member> known() {
-		SortedMap<Long, Member> known = isFounded() ? this.members : this.first;
+		SortedMap<Long, Member> known = isBootstrapped() ? this.members : this.first;
 		Set<Long> left = this.abandoned;
 		if (left.isEmpty()) {
 			return known;
@@ -223,7 +223,7 @@ public final class Membership {
 	 * @return {@code false} while {@link #members()} returns the initial members of the
 	 * options
 	 */
-	public boolean isFounded() {
+	public boolean isBootstrapped() {
 		return this.first.isEmpty() || this.version.isDecided();
 	}
 
@@ -233,7 +233,7 @@ public final class Membership {
 	 * @return the members, empty if there are none
 	 */
 	public List<Member> missing() {
-		return isFounded() ? List.of()
+		return isBootstrapped() ? List.of()
 				: this.first.values().stream().filter((member) -> !this.members.containsKey(member.getID())).toList();
 	}
 

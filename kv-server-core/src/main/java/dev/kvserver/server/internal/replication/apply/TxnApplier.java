@@ -41,7 +41,7 @@ final class TxnApplier {
 	}
 
 	/** Applies a transaction. */
-	TxnResponse.Builder apply(WriteTxn txn, TxnRequest request, Reply reply) {
+	TxnResponse.Builder apply(WriteTxn txn, TxnRequest request, ResponseBuilder reply) {
 		Branch path = choose(txn, request);
 		check(txn, path);
 		// etcd counts the compares and checks as a transaction of their own.
@@ -105,7 +105,7 @@ final class TxnApplier {
 		}
 	}
 
-	private TxnResponse.Builder execute(WriteTxn txn, Branch branch, Reply reply) {
+	private TxnResponse.Builder execute(WriteTxn txn, Branch branch, ResponseBuilder reply) {
 		TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(branch.succeeded);
 		int nested = 0;
 		for (int i = 0; i < branch.ops.size(); i++) {
@@ -130,14 +130,14 @@ final class TxnApplier {
 	}
 
 	/** Checks and applies a put. */
-	PutResponse.Builder put(WriteTxn txn, PutRequest request, Reply reply) {
+	PutResponse.Builder put(WriteTxn txn, PutRequest request, ResponseBuilder reply) {
 		checkLease(request);
 		noteRead(txn, request);
 		checkKey(txn, request);
 		return executePut(txn, request, reply);
 	}
 
-	private PutResponse.Builder executePut(WriteTxn txn, PutRequest request, Reply reply) {
+	private PutResponse.Builder executePut(WriteTxn txn, PutRequest request, ResponseBuilder reply) {
 		byte[] key = Bytes.of(request.getKey());
 		long lease = request.getLease();
 		PutResponse.Builder response = PutResponse.newBuilder();
@@ -173,7 +173,7 @@ final class TxnApplier {
 	}
 
 	/** Applies a delete. */
-	DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, Reply reply) {
+	DeleteRangeResponse.Builder deleteRange(WriteTxn txn, DeleteRangeRequest request, ResponseBuilder reply) {
 		txn.noteDelete();
 		if (request.getPrevKv()) {
 			txn.noteRange();

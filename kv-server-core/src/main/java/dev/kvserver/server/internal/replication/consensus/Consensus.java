@@ -132,7 +132,7 @@ public interface Consensus extends AutoCloseable {
 	 * Describes a write to the disk, or a batch of entries, that does not finish.
 	 * @return a reason for users; empty if nothing hangs
 	 */
-	String hang();
+	String stallReason();
 
 	/** Returns the metrics about proposals. */
 	ProposalMetrics proposals();

@@ -52,7 +52,7 @@ public enum LeaderCall {
 	 * Asks any member whether it could take over from one that is stalled. The consensus
 	 * responds itself.
 	 */
-	WORKS_WELL(Empty.getDefaultInstance(), BoolValue.getDefaultInstance()),
+	IS_HEALTHY(Empty.getDefaultInstance(), BoolValue.getDefaultInstance()),
 
 	/** Returns the time of day on the leader. */
 	TIME(Empty.getDefaultInstance(), Timestamp.getDefaultInstance());

@@ -54,7 +54,7 @@ public final class Leadership {
 	 * Whether this is a single server and not a member of a cluster.
 	 * @return {@code true} if no other member can become the leader
 	 */
-	public boolean isAlone() {
+	public boolean isStandalone() {
 		return this.alone;
 	}
 

@@ -16,9 +16,9 @@ import dev.kvserver.server.internal.replication.log.Proposer;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.support.loop.Agent;
 import dev.kvserver.server.internal.support.loop.AgentRunner;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
 import dev.kvserver.server.internal.support.loop.Scheduler;
-import dev.kvserver.server.internal.support.loop.Progress;
-import dev.kvserver.server.internal.support.loop.TurnAgent;
+import dev.kvserver.server.internal.support.loop.StallDetector;
 import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
 import dev.kvserver.server.internal.support.metrics.LogMetrics;
 import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
@@ -52,7 +52,7 @@ public final class StandaloneConsensus implements Consensus {
 
 	private final Scheduler scheduler;
 
-	private final Progress progress = new Progress("writing the log or applying entries");
+	private final StallDetector progress = new StallDetector("writing the log or applying entries");
 
 	/**
 	 * Creates the consensus.
@@ -72,7 +72,7 @@ public final class StandaloneConsensus implements Consensus {
 		this.apply = apply;
 		this.loop = new LogLoop(log, apply, limits);
 		this.writer = (syncPolicy instanceof SyncPolicy.Interval interval)
-				? new TurnAgent(this.loop, new LogSync(log, interval, clock)) : this.loop;
+				? new CompositeAgent(this.loop, new LogSync(log, interval, clock)) : this.loop;
 		this.retention = retention;
 		this.leadership = Leadership.ofOnlyMember(memberId, log.term());
 		this.clusterMetrics = new ClusterMetrics(memberId);
@@ -83,7 +83,7 @@ public final class StandaloneConsensus implements Consensus {
 	@Override
 	public void start() {
 		AgentRunner thread = this.scheduler.dedicated("kv-apply",
-				this.progress.of(new TurnAgent(this.writer, this.apply)));
+				this.progress.of(new CompositeAgent(this.writer, this.apply)));
 		this.loop.onProposed(thread::wakeUp);
 		this.apply.onCompacting(thread::wakeUp);
 		thread.start();
@@ -161,8 +161,8 @@ public final class StandaloneConsensus implements Consensus {
 	}
 
 	@Override
-	public String hang() {
-		return this.progress.hang();
+	public String stallReason() {
+		return this.progress.stallReason();
 	}
 
 	@Override

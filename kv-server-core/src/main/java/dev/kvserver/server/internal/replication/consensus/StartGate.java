@@ -59,7 +59,7 @@ public final class StartGate {
 	public StartGate(Leadership leadership, Consumer<Reader> readIndex) {
 		this.leadership = leadership;
 		this.readIndex = readIndex;
-		this.open = leadership.isAlone();
+		this.open = leadership.isStandalone();
 		leadership.onChange(this::catchUp);
 	}
 

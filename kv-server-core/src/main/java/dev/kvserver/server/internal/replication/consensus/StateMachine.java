@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.Member;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.CommitSink;
 import dev.kvserver.server.internal.replication.log.LogEntry;
@@ -51,8 +51,8 @@ public interface StateMachine extends CommitSink, LeaderCallHandler {
 	 * Returns the writes that this member has applied, also before its start. Any thread.
 	 * @return the history; a blank one if it is not kept through a crash
 	 */
-	default History history() {
-		return History.BLANK;
+	default EpochHistory history() {
+		return EpochHistory.BLANK;
 	}
 
 	/**

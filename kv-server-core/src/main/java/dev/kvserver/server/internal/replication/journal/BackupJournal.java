@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.StoreMoment;
 import dev.kvserver.server.backup.StorePosition;
 import dev.kvserver.server.backup.StoredChange;
+import dev.kvserver.server.backup.TimedPosition;
 import dev.kvserver.server.internal.replication.apply.CommitListener;
 import dev.kvserver.server.internal.store.mvcc.MvccStore;
 import dev.kvserver.server.internal.store.mvcc.StoreView;
@@ -54,7 +54,7 @@ public final class BackupJournal implements CommitListener {
 	/** The limit for the copies of compacted changes. */
 	private final long copiesBytesMax;
 
-	private final Moments moments;
+	private final PositionTimes timedPositions;
 
 	/** The journal has all changes after this position. */
 	private volatile StorePosition floor;
@@ -94,7 +94,7 @@ public final class BackupJournal implements CommitListener {
 		long storedBytes = Math.min(BYTES_MAX, plan.bytes(MemoryShare.DATA) / 4);
 		this.bytesMax = (quotaBytes > 0) ? Math.min(storedBytes, quotaBytes / 16) : storedBytes;
 		this.copiesBytesMax = plan.bytes(MemoryShare.BACKUP);
-		this.moments = new Moments(options.clock(), positionOf(view));
+		this.timedPositions = new PositionTimes(options.clock(), positionOf(view));
 		this.compacted = CompactedChanges.none(view.compactRevision());
 		try (Storage.Scan scan = JournalEntries.scan(storage, 0, Long.MAX_VALUE)) {
 			while (scan.next()) {
@@ -156,15 +156,15 @@ public final class BackupJournal implements CommitListener {
 
 	/** See {@link BackupSource#backlog}. */
 	public BackupSource.@Nullable Backlog backlog(StorePosition after) {
-		StorePosition position = this.moments.position();
+		StorePosition position = this.timedPositions.position();
 		boolean changed = position.revision() > after.revision()
 				|| (position.index() > after.index() && Math.max(this.lastIndex, this.floor.index()) > after.index());
-		return changed ? this.moments.backlog(after) : null;
+		return changed ? this.timedPositions.backlog(after) : null;
 	}
 
 	/** See {@link BackupSource#changes}. */
 	public BackupSource.@Nullable Changes changes(StorePosition after, long sizeMax) {
-		List<StoreMoment> times = this.moments.take(after, sizeMax);
+		List<TimedPosition> times = this.timedPositions.take(after, sizeMax);
 		StorePosition end = times.get(times.size() - 1).position();
 		Storage.Scan entries = JournalEntries.scan(this.storage, after.index() + 1, end.index());
 		Storage.Scan keys = CompactedChanges.scan(this.storage, after.revision() + 1, end.revision());
@@ -174,7 +174,7 @@ public final class BackupJournal implements CommitListener {
 		BackupSource.Changes changes = new BackupSource.Changes() {
 
 			@Override
-			public List<StoreMoment> moments() {
+			public List<TimedPosition> timedPositions() {
 				return times;
 			}
 
@@ -202,7 +202,7 @@ public final class BackupJournal implements CommitListener {
 	/** See {@link BackupSource#release}. The entries are deleted with later writes. */
 	public void release(StorePosition archived) {
 		this.released = archived;
-		this.moments.release(archived);
+		this.timedPositions.release(archived);
 	}
 
 	@Override
@@ -257,7 +257,7 @@ public final class BackupJournal implements CommitListener {
 			this.compacted = CompactedChanges.none(copies.last());
 		}
 		if (view.revision() > this.view.revision() || this.stagedIndex > this.lastIndex) {
-			this.moments.add(positionOf(view), this.store.writtenBytes(), this.live.getAsBoolean());
+			this.timedPositions.add(positionOf(view), this.store.writtenBytes(), this.live.getAsBoolean());
 			this.lastIndex = this.stagedIndex;
 		}
 		this.view = view;

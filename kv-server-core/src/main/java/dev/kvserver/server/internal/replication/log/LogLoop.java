@@ -31,7 +31,7 @@ public final class LogLoop implements Agent, Proposer {
 
 	private final ProposalMetrics metrics = ProposalMetrics.create(RequestKind.names());
 
-	private final Admission admission;
+	private final ProposalAdmission admission;
 
 	/**
 	 * Proposals that did not fit into the previous batch, oldest first.
@@ -53,7 +53,7 @@ public final class LogLoop implements Agent, Proposer {
 		this.log = log;
 		this.sink = sink;
 		this.limits = limits;
-		this.admission = new Admission(limits, this.metrics);
+		this.admission = new ProposalAdmission(limits, this.metrics);
 		this.queue = new ProposalQueue(limits.queueBytesMax());
 		this.committedIndex = log.lastIndex();
 	}

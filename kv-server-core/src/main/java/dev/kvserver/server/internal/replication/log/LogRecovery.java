@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,7 +170,7 @@ final class LogRecovery {
 	}
 
 	static StorageException damaged(Path path, long offset, String what) {
-		return Damage.ofServer("%s is damaged at offset %d: %s".formatted(path, offset, what));
+		return CorruptionErrors.ofServer("%s is damaged at offset %d: %s".formatted(path, offset, what));
 	}
 
 	/** A segment that no longer grows. */

@@ -28,7 +28,7 @@ public final class PendingProposals implements Agent, Proposer {
 	/** The term of proposals that any leader may accept. */
 	public static final long ANY_TERM = 0;
 
-	private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+	private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
 	/** The time between two attempts to send proposals that no leader has accepted. */
 	private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -54,7 +54,7 @@ public final class PendingProposals implements Agent, Proposer {
 
 	private final ProposalMetrics metrics = ProposalMetrics.create(RequestKind.names());
 
-	private final Admission admission;
+	private final ProposalAdmission admission;
 
 	private final AtomicLong lastId;
 
@@ -100,7 +100,7 @@ public final class PendingProposals implements Agent, Proposer {
 		this.clock = clock;
 		this.timeoutNanos = timeoutNanos;
 		this.timeoutError = timeoutError;
-		this.admission = new Admission(limits, this.metrics);
+		this.admission = new ProposalAdmission(limits, this.metrics);
 		long time = (startMillis << COUNTER_BITS) & ((1L << MEMBER_SHIFT) - 1);
 		this.retriedNanos = clock.nanoTime() - RETRY_NANOS;
 		this.lastId = new AtomicLong((memberId << MEMBER_SHIFT) | time);
@@ -265,7 +265,7 @@ public final class PendingProposals implements Agent, Proposer {
 
 	@Override
 	public long idleNanos() {
-		return this.retrying ? RETRY_NANOS : LOOK_NANOS;
+		return this.retrying ? RETRY_NANOS : POLL_NANOS;
 	}
 
 	/** Rejects all pending and later proposals. Any thread. */

@@ -47,7 +47,7 @@ final class SealedSegments {
 	}
 
 	/** The segment that contains an entry; null if none of these does. */
-	synchronized @Nullable Path holding(long index) {
+	synchronized @Nullable Path containing(long index) {
 		for (SealedSegment segment : this.segments) {
 			if (segment.lastIndex() >= index) {
 				return segment.path();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 import dev.kvserver.server.internal.store.storage.Checksums;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 
 /**
  * The first sector of a segment file, which is durable before the file gets its name.
@@ -67,7 +67,7 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 	 */
 	static Segment of(ByteBuffer sector, Path path) {
 		if (sector.limit() < Frame.SECTOR) {
-			throw Damage
+			throw CorruptionErrors
 				.ofServer("%s is damaged at offset %d: it ends within its header".formatted(path, sector.limit()));
 		}
 		Segment segment = new Segment(sector.getLong(8), sector.getLong(16), sector.getLong(24), sector.getLong(32),
@@ -75,11 +75,12 @@ record Segment(long number, long firstIndex, long term, long sizeBytes, int prev
 		boolean intact = sector.getLong(0) == MAGIC && sector.getInt(CHECK_AT) == Checksums.crc32c(sector, CHECK_AT)
 				&& FrameWriter.isBlank(sector, HEAD, Frame.SECTOR - HEAD);
 		if (!intact) {
-			throw Damage.ofServer("%s is damaged at offset 0: its header is not valid".formatted(path));
+			throw CorruptionErrors.ofServer("%s is damaged at offset 0: its header is not valid".formatted(path));
 		}
 		if (!path.equals(segment.path(path.resolveSibling(".").normalize()))) {
-			throw Damage.ofServer("%s is damaged at offset 8: it is segment %d from index %d, not what its name says"
-				.formatted(path, segment.number, segment.firstIndex));
+			throw CorruptionErrors
+				.ofServer("%s is damaged at offset 8: it is segment %d from index %d, not what its name says"
+					.formatted(path, segment.number, segment.firstIndex));
 		}
 		return segment;
 	}

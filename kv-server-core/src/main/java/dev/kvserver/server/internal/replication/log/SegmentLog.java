@@ -8,7 +8,7 @@ import com.google.protobuf.Parser;
 import dev.kvserver.server.failure.StorageException;
 import dev.kvserver.server.internal.replication.log.LogRecovery.RecoveredLog;
 import dev.kvserver.server.internal.replication.log.LogRecovery.SealedSegment;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.support.metrics.Histogram;
@@ -110,7 +110,7 @@ public final class SegmentLog implements Log {
 			this.firstIndex = FIRST_INDEX;
 			this.lastIndex = FIRST_INDEX - 1;
 			this.active = new Segment(1, FIRST_INDEX, FIRST_TERM, Math.min(FIRST_SEGMENT_BYTES_MAX, segmentBytes), 0);
-			this.file = spare.become(this.active, directory);
+			this.file = spare.activateAs(this.active, directory);
 			this.position = Frame.SECTOR;
 		}
 		else {
@@ -167,11 +167,12 @@ public final class SegmentLog implements Log {
 		}
 		RecoveredLog recovered = new LogRecovery(disk, directory).recover();
 		if (recovered == null && !fresh) {
-			throw Damage.ofServer("%s is damaged: the log has no segment".formatted(directory));
+			throw CorruptionErrors.ofServer("%s is damaged: the log has no segment".formatted(directory));
 		}
 		if (recovered != null && fresh && recovered.lastIndex() >= FIRST_INDEX) {
-			throw Damage.ofServer("%s contains a log up to index %d that does not belong to the data directory"
-				.formatted(directory, recovered.lastIndex()));
+			throw CorruptionErrors
+				.ofServer("%s contains a log up to index %d that does not belong to the data directory"
+					.formatted(directory, recovered.lastIndex()));
 		}
 		SpareSegment spare = new SpareSegment(disk, directory);
 		spare.remove();
@@ -341,7 +342,7 @@ public final class SegmentLog implements Log {
 		Frame seal = this.writer.mark(this.active.number(), this.position, this.chain, FrameKind.SEAL, nextIndex,
 				this.term);
 		Segment next = new Segment(this.active.number() + 1, nextIndex, this.term, sizeBytes, seal.chain());
-		DiskFile nextFile = this.spare.become(next, this.directory);
+		DiskFile nextFile = this.spare.activateAs(next, this.directory);
 		boolean sealedNow = false;
 		try {
 			write(seal);
@@ -369,11 +370,11 @@ public final class SegmentLog implements Log {
 	@Override
 	public void replay(long afterIndex, CommitSink sink) {
 		if (afterIndex > this.lastIndex) {
-			throw Damage.ofServer("the log in %s ends at index %d, but the store has applied index %d"
+			throw CorruptionErrors.ofServer("the log in %s ends at index %d, but the store has applied index %d"
 				.formatted(this.directory, this.lastIndex, afterIndex));
 		}
 		if (this.firstIndex > afterIndex + 1) {
-			throw Damage.ofServer("the log in %s begins at index %d, but the store has applied index %d"
+			throw CorruptionErrors.ofServer("the log in %s begins at index %d, but the store has applied index %d"
 				.formatted(this.directory, this.firstIndex, afterIndex));
 		}
 		Replay replay = new Replay(this.disk, afterIndex, sink);
@@ -409,7 +410,7 @@ public final class SegmentLog implements Log {
 		// Read first: a segment is added to the sealed ones before the next one is
 		// active.
 		Path active = this.activePath;
-		Path path = this.sealed.holding(index);
+		Path path = this.sealed.containing(index);
 		return (path != null) ? path : active;
 	}
 

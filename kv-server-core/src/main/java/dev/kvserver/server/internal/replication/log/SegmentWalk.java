@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.replication.log;
 import java.nio.file.Path;
 
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.store.storage.Damage;
+import dev.kvserver.server.internal.store.storage.CorruptionErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,7 +209,7 @@ final class SegmentWalk {
 	private StorageException missing(long number) {
 		Path path = this.reader.path();
 		Path missing = Segment.path(path.resolveSibling(".").normalize(), number, this.nextIndex);
-		return Damage
+		return CorruptionErrors
 			.ofServer("%s is missing: it must follow %s, which ends at offset %d".formatted(missing, path, this.end));
 	}
 

@@ -55,7 +55,7 @@ final class SpareSegment {
 	 * @param directory the log's directory
 	 * @return the open file; its name is durable
 	 */
-	synchronized DiskFile become(Segment segment, Path directory) {
+	synchronized DiskFile activateAs(Segment segment, Path directory) {
 		boolean usable = segment.sizeBytes() == this.readyBytes;
 		this.readyBytes = 0;
 		this.wantedBytes = 0;

@@ -55,7 +55,7 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		if (existing.getValue().equals(this.request.getValue())) {
 			return await(own, header);
 		}
-		return Candidacy.proclaim(store(), own, this.request.getValue())
+		return CandidateUpdates.proclaim(store(), own, this.request.getValue())
 			.thenCompose((proclaimed) -> await(own, header));
 	}
 
@@ -63,7 +63,7 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		CampaignResponse response = CampaignResponse.newBuilder().setHeader(header).setLeader(own).build();
 		CompletableFuture<CampaignResponse> outcome = await(new PredecessorWait(store(), this.prefix, own.getRev()))
 			.thenApply((turn) -> response);
-		return undoing(outcome, (failure) -> isCancelled(), () -> Candidacy.resign(store(), own));
+		return undoing(outcome, (failure) -> isCancelled(), () -> CandidateUpdates.resign(store(), own));
 	}
 
 }

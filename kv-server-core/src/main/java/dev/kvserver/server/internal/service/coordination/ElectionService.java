@@ -52,7 +52,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
 		KvStore store = this.stores.get();
 		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
-			.thenCompose((own) -> Candidacy.proclaim(store, own, request.getValue()))
+			.thenCompose((own) -> CandidateUpdates.proclaim(store, own, request.getValue()))
 			.thenApply((header) -> ProclaimResponse.newBuilder().setHeader(header).build()), observer);
 	}
 
@@ -69,7 +69,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
 	@Override
 	public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-		new Observation(this.stores.get(), this.calls, request.getName(),
+		new ObserveCall(this.stores.get(), this.calls, request.getName(),
 				(ServerCallStreamObserver<LeaderResponse>) observer)
 			.start();
 	}
@@ -78,7 +78,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
 		KvStore store = this.stores.get();
 		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
-			.thenCompose((own) -> Candidacy.resign(store, own))
+			.thenCompose((own) -> CandidateUpdates.resign(store, own))
 			.thenApply((header) -> ResignResponse.newBuilder().setHeader(header).build()), observer);
 	}
 

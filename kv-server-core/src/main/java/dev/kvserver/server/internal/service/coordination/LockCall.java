@@ -58,12 +58,13 @@ final class LockCall extends CoordinationCall<LockResponse> {
 			return undoing(CompletableFuture.completedFuture(response(entered.getHeader(), key)),
 					(failure) -> isCancelled() && entered.getSucceeded(), () -> release(key));
 		}
-		return undoing(await(new PredecessorWait(store(), this.prefix, own)).thenCompose((turn) -> stillThere(key)),
+		return undoing(
+				await(new PredecessorWait(store(), this.prefix, own)).thenCompose((turn) -> verifyOwnership(key)),
 				(failure) -> failure != null || isCancelled(), () -> release(key));
 	}
 
 	/** The lease may have expired during the wait, which deletes the key. */
-	private CompletableFuture<LockResponse> stillThere(ByteString key) {
+	private CompletableFuture<LockResponse> verifyOwnership(ByteString key) {
 		return store().range(LockKeys.one(key)).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.expired();

@@ -16,7 +16,7 @@ import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.replication.apply.Effect;
-import dev.kvserver.server.internal.service.rpc.Caller;
+import dev.kvserver.server.internal.service.rpc.CallerIdentity;
 import dev.kvserver.server.internal.service.rpc.RevocationCondition;
 
 import static java.util.Objects.requireNonNull;
@@ -29,7 +29,7 @@ final class CallEffects {
 	/** A transaction can name many leases. Beyond this, they count as all keys. */
 	private static final int LEASED_RANGES_MAX = 10_000;
 
-	private final @Nullable Caller caller = Caller.CURRENT.get();
+	private final @Nullable CallerIdentity caller = CallerIdentity.CURRENT.get();
 
 	private final @Nullable LeaseLookup leases = LeaseLookup.CURRENT.get();
 

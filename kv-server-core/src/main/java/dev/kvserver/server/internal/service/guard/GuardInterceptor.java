@@ -112,7 +112,7 @@ public final class GuardInterceptor implements KvServerInterceptor {
 				super.onMessage(request);
 				return;
 			}
-			Q passed = judge(request);
+			Q passed = evaluate(request);
 			if (passed != null) {
 				super.onMessage(passed);
 			}
@@ -122,13 +122,13 @@ public final class GuardInterceptor implements KvServerInterceptor {
 		public void onHalfClose() {
 			Q request = this.single;
 			this.single = null;
-			if ((request != null) ? judge(request) != null : !this.refused) {
+			if ((request != null) ? evaluate(request) != null : !this.refused) {
 				super.onHalfClose();
 			}
 		}
 
 		/** Returns the request for the service, or {@code null} if the call has ended. */
-		private @Nullable Q judge(Q request) {
+		private @Nullable Q evaluate(Q request) {
 			if (this.refused) {
 				return null;
 			}

@@ -31,7 +31,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
 	private final AuthStore auth;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final CredentialsReader reader;
 
@@ -47,7 +47,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
 	private AuthInterceptor(AuthStore auth, CredentialsReader reader) {
 		this.auth = auth;
-		this.access = new Access(auth);
+		this.authorizer = new Authorizer(auth);
 		this.reader = reader;
 	}
 
@@ -89,7 +89,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 			return next.startCall(call, headers);
 		}
 		Credentials credentials = this.reader.read(call, headers);
-		Caller caller = Caller.CURRENT.get();
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
 		if (caller != null) {
 			caller.setChecked(credentials);
 		}
@@ -101,13 +101,13 @@ public final class AuthInterceptor implements ServerInterceptor {
 
 	/** Marks the call as authenticated, which allows it to use more memory. */
 	private void noteLogin(Credentials credentials) {
-		ResponseHolder holder = this.auth.state().enabled() ? ResponseHolder.CURRENT.get() : null;
-		if (holder == null || holder.holding().isLoggedIn()) {
+		CallMemoryTracker tracker = this.auth.state().enabled() ? CallMemoryTracker.CURRENT.get() : null;
+		if (tracker == null || tracker.account().isLoggedIn()) {
 			return;
 		}
 		try {
-			if (!this.access.identify(credentials).isAnonymous()) {
-				holder.holding().logIn();
+			if (!this.authorizer.identify(credentials).isAnonymous()) {
+				tracker.account().logIn();
 			}
 		}
 		catch (EtcdException ex) {
@@ -117,22 +117,24 @@ public final class AuthInterceptor implements ServerInterceptor {
 
 	/**
 	 * Returns the interceptor that precedes those of the application, and provides the
-	 * {@link Caller}. It also notes a login before a large request asks for memory.
+	 * {@link CallerIdentity}. It also notes a login before a large request asks for
+	 * memory.
 	 */
 	public ServerInterceptor first() {
-		return this::introduce;
+		return this::attachIdentity;
 	}
 
-	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
+	private <Q, A> ServerCall.Listener<Q> attachIdentity(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		if (this.auth.state().enabled()) {
 			noteLogin(this.reader.shown(call, headers));
 		}
-		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this::user)), call,
-				headers, next);
+		return Contexts.interceptCall(
+				Context.current().withValue(CallerIdentity.CURRENT, new CallerIdentity(this::user)), call, headers,
+				next);
 	}
 
-	/** See {@link Caller#user}. */
+	/** See {@link CallerIdentity#user}. */
 	private String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
 		AuthState state = this.auth.state();
 		return state.enabled()
@@ -143,14 +145,14 @@ public final class AuthInterceptor implements ServerInterceptor {
 		switch (rule) {
 			case ANYONE, PER_REQUEST -> {
 			}
-			case USER -> this.access.checkUser(credentials);
-			case ADMIN -> this.access.checkAdmin(credentials);
+			case USER -> this.authorizer.checkUser(credentials);
+			case ADMIN -> this.authorizer.checkAdmin(credentials);
 			case USER_TO_GET -> {
 				if (get) {
-					this.access.checkUser(credentials);
+					this.authorizer.checkUser(credentials);
 				}
 				else {
-					this.access.checkAdmin(credentials);
+					this.authorizer.checkAdmin(credentials);
 				}
 			}
 			case NONE -> throw EtcdError.PERMISSION_DENIED.exception();

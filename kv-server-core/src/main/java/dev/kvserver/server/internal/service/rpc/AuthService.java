@@ -53,7 +53,7 @@ import io.grpc.stub.StreamObserver;
  */
 public final class AuthService extends AuthGrpc.AuthImplBase {
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final Logins logins;
 
@@ -65,14 +65,15 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
 	/**
 	 * Creates the service.
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 * @param logins checks and hashes passwords
 	 * @param proposer adds requests to the log
 	 * @param barrier makes reads linearizable
 	 * @param headers creates response headers
 	 */
-	public AuthService(Access access, Logins logins, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers) {
-		this.access = access;
+	public AuthService(Authorizer authorizer, Logins logins, Proposer proposer, ReadBarrier barrier,
+			ResponseHeaders headers) {
+		this.authorizer = authorizer;
 		this.logins = logins;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -98,7 +99,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	@Override
 	public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> observer) {
 		read(observer, (info) -> {
-			AuthState state = this.access.state();
+			AuthState state = this.authorizer.state();
 			return AuthStatusResponse.newBuilder()
 				.setHeader(this.headers.current())
 				.setEnabled(state.enabled())
@@ -146,13 +147,15 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	@Override
 	public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> observer) {
 		read(observer,
-				(info) -> AuthReads.user(this.access.state(), info, request).setHeader(this.headers.current()).build());
+				(info) -> AuthReads.user(this.authorizer.state(), info, request)
+					.setHeader(this.headers.current())
+					.build());
 	}
 
 	@Override
 	public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> observer) {
 		read(observer, (info) -> {
-			AuthState state = this.access.state();
+			AuthState state = this.authorizer.state();
 			state.checkAdmin(info);
 			return AuthUserListResponse.newBuilder()
 				.setHeader(this.headers.current())
@@ -186,13 +189,15 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	@Override
 	public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> observer) {
 		read(observer,
-				(info) -> AuthReads.role(this.access.state(), info, request).setHeader(this.headers.current()).build());
+				(info) -> AuthReads.role(this.authorizer.state(), info, request)
+					.setHeader(this.headers.current())
+					.build());
 	}
 
 	@Override
 	public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> observer) {
 		read(observer, (info) -> {
-			AuthState state = this.access.state();
+			AuthState state = this.authorizer.state();
 			state.checkAdmin(info);
 			return AuthRoleListResponse.newBuilder()
 				.setHeader(this.headers.current())
@@ -205,21 +210,21 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	private <T extends Message> void hash(String password, StreamObserver<T> observer,
 			Function<String, InternalRaftRequest.Builder> request) {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
-		Credentials credentials = this.access.ofCall();
-		Attempt.now(completion, () -> {
+		Credentials credentials = this.authorizer.ofCall();
+		RequestStep.now(completion, () -> {
 			Passwords.checkLength(password);
-			this.access.checkAdmin(credentials);
+			this.authorizer.checkAdmin(credentials);
 			this.logins.hash(password, completion,
-					(hash) -> this.access.propose(this.proposer, credentials, request.apply(hash), completion));
+					(hash) -> this.authorizer.propose(this.proposer, credentials, request.apply(hash), completion));
 		});
 	}
 
 	private <T extends Message> void propose(InternalRaftRequest.Builder request, StreamObserver<T> observer) {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
-		Credentials credentials = this.access.ofCall();
-		Attempt.now(completion,
-				() -> Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkAdmin(credentials),
-						(admin) -> this.access.propose(this.proposer, credentials, request, completion)));
+		Credentials credentials = this.authorizer.ofCall();
+		RequestStep.now(completion,
+				() -> RequestStep.ifPermitted(this.barrier, completion, () -> this.authorizer.checkAdmin(credentials),
+						(admin) -> this.authorizer.propose(this.proposer, credentials, request, completion)));
 	}
 
 	/**
@@ -228,9 +233,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 	 */
 	private <T extends Message> void read(StreamObserver<T> observer, Function<AuthInfo, Message> reader) {
 		UnaryCompletion<T> completion = new UnaryCompletion<>(observer);
-		Credentials credentials = this.access.ofCall();
-		this.barrier.await(Attempt.afterLoggedRead(completion,
-				() -> completion.done(reader.apply(this.access.identify(credentials)))));
+		Credentials credentials = this.authorizer.ofCall();
+		this.barrier.await(RequestStep.afterLoggedRead(completion,
+				() -> completion.done(reader.apply(this.authorizer.identify(credentials)))));
 	}
 
 }

@@ -14,31 +14,31 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 /** Checks the permissions for watchers by the credentials of their call. */
 public final class CallWatchAuthorizer implements WatchAuthorizer {
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final Credentials credentials;
 
 	/** Kept, since a watcher outlives its token. Watch thread. */
 	private String user = "";
 
-	private CallWatchAuthorizer(Access access, Credentials credentials) {
-		this.access = access;
+	private CallWatchAuthorizer(Authorizer authorizer, Credentials credentials) {
+		this.authorizer = authorizer;
 		this.credentials = credentials;
 	}
 
 	/**
 	 * Returns a factory that uses the credentials of the current gRPC call.
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 * @return creates an authorizer for each call
 	 */
-	public static Supplier<WatchAuthorizer> of(Access access) {
-		return () -> new CallWatchAuthorizer(access, AuthInterceptor.credentials());
+	public static Supplier<WatchAuthorizer> of(Authorizer authorizer) {
+		return () -> new CallWatchAuthorizer(authorizer, AuthInterceptor.credentials());
 	}
 
 	@Override
 	public @Nullable String refusal(KeyRange range) {
 		try {
-			this.user = this.access.checkWatch(this.credentials, range).user();
+			this.user = this.authorizer.checkWatch(this.credentials, range).user();
 			return null;
 		}
 		catch (EtcdException ex) {

@@ -44,7 +44,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
 	private final ReadBarrier barrier;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final InstantSource time;
 
@@ -56,16 +56,16 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	 * @param membership the members
 	 * @param consensus adds requests to the log and calls the leader
 	 * @param barrier makes lists linearizable
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 * @param time part of the IDs of new members
 	 */
 	public ClusterService(ResponseHeaders headers, Membership membership, Consensus consensus, ReadBarrier barrier,
-			Access access, InstantSource time) {
+			Authorizer authorizer, InstantSource time) {
 		this.headers = headers;
 		this.membership = membership;
 		this.consensus = consensus;
 		this.barrier = barrier;
-		this.access = access;
+		this.authorizer = authorizer;
 		this.time = time;
 	}
 
@@ -80,7 +80,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 		Runnable list = () -> completion
 			.done(MemberListResponse.newBuilder().setHeader(header()).addAllMembers(members()).build());
 		if (request.getLinearizable()) {
-			this.barrier.await(Attempt.afterBarrier(completion, list));
+			this.barrier.await(RequestStep.afterBarrier(completion, list));
 		}
 		else {
 			list.run();
@@ -94,9 +94,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	@Override
 	public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> observer) {
 		UnaryCompletion<MemberAddResponse> completion = new UnaryCompletion<>(observer);
-		Attempt.now(completion, () -> {
+		RequestStep.now(completion, () -> {
 			List<String> urls = PeerUrls.parse(request.getPeerURLsList());
-			this.access.checkAdmin(this.access.ofCall());
+			this.authorizer.checkAdmin(this.authorizer.ofCall());
 			add(urls, request.getIsLearner(), completion);
 		});
 	}
@@ -128,7 +128,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 	@Override
 	public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> observer) {
 		UnaryCompletion<MemberUpdateResponse> completion = new UnaryCompletion<>(observer);
-		Attempt.now(completion, () -> {
+		RequestStep.now(completion, () -> {
 			if (this.membership.member(request.getID()) != null) {
 				PeerUrls.parse(request.getPeerURLsList());
 			}

@@ -35,13 +35,13 @@ final class Downgrades {
 	}
 
 	void handle(DowngradeRequest request, Completion completion) {
-		Attempt.now(completion, () -> {
+		RequestStep.now(completion, () -> {
 			switch (request.getAction()) {
 				case VALIDATE -> validate(request.getVersion(), completion, (target) -> completion.done(response()));
 				case ENABLE -> validate(request.getVersion(), completion,
 						(target) -> propose(DowngradeInfoSetRequest.newBuilder().setEnabled(true).setVer(target),
 								completion));
-				case CANCEL -> this.consensus.readIndex(Attempt.afterBarrier(completion, () -> cancel(completion)));
+				case CANCEL -> this.consensus.readIndex(RequestStep.afterBarrier(completion, () -> cancel(completion)));
 				case UNRECOGNIZED -> throw EtcdError.UNKNOWN_METHOD.exception();
 			}
 		});
@@ -53,7 +53,7 @@ final class Downgrades {
 		if (target == null) {
 			throw EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT.exception();
 		}
-		this.consensus.readIndex(Attempt.afterBarrier(completion, () -> next.accept(possible(target))));
+		this.consensus.readIndex(RequestStep.afterBarrier(completion, () -> next.accept(possible(target))));
 	}
 
 	private String possible(MinorVersion target) {

@@ -80,7 +80,7 @@ final class ExpensiveTxns {
 		}
 
 		void begin() {
-			Attempt.on(ExpensiveTxns.this.readers, this, () -> {
+			RequestStep.on(ExpensiveTxns.this.readers, this, () -> {
 				if (isAbandoned()) {
 					throw EtcdError.TIMEOUT.exception();
 				}

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
@@ -106,11 +106,11 @@ public final class ExtensionThreads implements AutoCloseable {
 			return next.startCall(call, headers);
 		}
 		Responses<Q, A> responses = new Responses<>(call, events);
-		ResponseHolder holder = ResponseHolder.CURRENT.get();
-		return (holder == null) ? next.startCall(responses, headers)
+		CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
+		return (tracker == null) ? next.startCall(responses, headers)
 				: Contexts.interceptCall(
 						Context.current()
-							.withValue(ResponseHolder.CURRENT, new DelayedHolder(holder, responses.messages)),
+							.withValue(CallMemoryTracker.CURRENT, new DelayedTracker(tracker, responses.messages)),
 						responses, headers, next);
 	}
 
@@ -132,7 +132,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		/** Whether the call has neither started nor ended. */
 		private final AtomicBoolean pending = new AtomicBoolean(true);
 
-		private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
+		private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
 		/** The memory of the requests of a stream whose tasks are not done. */
 		private final AtomicLong streamBytes = new AtomicLong();
@@ -159,7 +159,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		 * refuse a call.
 		 */
 		boolean lacksMemory() {
-			CallMemory memory = (this.holder != null) ? this.holder.memory() : null;
+			CallMemory memory = (this.tracker != null) ? this.tracker.memory() : null;
 			return memory != null && memory.callBytes() > CallMemory.SMALL_BYTES
 					&& memory.requests().bytes() - memory.requests().bytesMax() > memory.responses().bytesMax() / 2;
 		}
@@ -231,7 +231,7 @@ public final class ExtensionThreads implements AutoCloseable {
 		@Override
 		public void onMessage(Q message) {
 			deliver((next) -> next.onMessage(message));
-			ResponseHolder port = this.holder;
+			CallMemoryTracker port = this.tracker;
 			long bytes = (port != null) ? port.memory().messageBytes() : 0;
 			if (port != null && bytes > 0) {
 				keep(port, bytes);
@@ -239,9 +239,9 @@ public final class ExtensionThreads implements AutoCloseable {
 			}
 		}
 
-		private void keep(ResponseHolder port, long bytes) {
+		private void keep(CallMemoryTracker port, long bytes) {
 			this.streamBytes.addAndGet(bytes);
-			port.holding().keep(bytes);
+			port.account().keep(bytes);
 		}
 
 		@Override
@@ -270,7 +270,8 @@ public final class ExtensionThreads implements AutoCloseable {
 				this.tasks.clear();
 				return;
 			}
-			RequestMemory retained = (this.holder != null) ? this.holder.memory().retain(this.streamBytes.get()) : null;
+			RequestMemory retained = (this.tracker != null) ? this.tracker.memory().retain(this.streamBytes.get())
+					: null;
 			execute(() -> end(event));
 			if (retained != null) {
 				enqueue(retained::release);
@@ -280,26 +281,26 @@ public final class ExtensionThreads implements AutoCloseable {
 	}
 
 	/** Accounts for responses that are still queued for application interceptors. */
-	private record DelayedHolder(ResponseHolder holder, AtomicInteger messages) implements ResponseHolder {
+	private record DelayedTracker(CallMemoryTracker tracker, AtomicInteger messages) implements CallMemoryTracker {
 
 		@Override
 		public void hold(ResponseMemory taken) {
-			this.holder.hold(taken);
+			this.tracker.hold(taken);
 		}
 
 		@Override
-		public Holding holding() {
-			return this.holder.holding();
+		public MemoryAccount account() {
+			return this.tracker.account();
 		}
 
 		@Override
 		public CallMemory memory() {
-			return this.holder.memory();
+			return this.tracker.memory();
 		}
 
 		@Override
 		public boolean isDrained() {
-			return this.messages.get() == 0 && this.holder.isDrained();
+			return this.messages.get() == 0 && this.tracker.isDrained();
 		}
 
 	}
@@ -369,12 +370,12 @@ public final class ExtensionThreads implements AutoCloseable {
 
 		/** Counts a queued response; a unary one only after its call has ended. */
 		private @Nullable RequestMemory count(A message) {
-			ResponseHolder port = this.events.holder;
+			CallMemoryTracker port = this.events.tracker;
 			long bytes = size(message);
 			if (port == null || bytes <= RequestMemory.SMALL_BYTES) {
 				return null;
 			}
-			RequestMemory memory = new RequestMemory(port.memory().responses(), Holding.arrayBytes(bytes));
+			RequestMemory memory = new RequestMemory(port.memory().responses(), MemoryAccount.arrayBytes(bytes));
 			if (getMethodDescriptor().getType().serverSendsOneMessage()) {
 				this.events.context.addListener((ended) -> memory.take(), Runnable::run);
 			}

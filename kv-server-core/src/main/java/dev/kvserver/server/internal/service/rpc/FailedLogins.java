@@ -58,7 +58,7 @@ public final class FailedLogins implements KvLoginLimit {
 	/** Services of the application have no caller, and do not use the authenticator. */
 	private <Q, A> ServerCall.Listener<Q> acceptUser(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		boolean failed = Caller.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
+		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
 		return failed ? next.startCall(call, headers) : accept(call, headers, next);
 	}
 

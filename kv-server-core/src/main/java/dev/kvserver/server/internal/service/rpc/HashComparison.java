@@ -52,7 +52,7 @@ public final class HashComparison {
 	 * applied.
 	 */
 	void compare(HashKVResponse other, Completion completion) {
-		Attempt.on(this.jobs, completion, () -> {
+		RequestStep.on(this.jobs, completion, () -> {
 			AlarmMember alarm = AlarmMember.newBuilder()
 				.setMemberID(other.getHeader().getMemberId())
 				.setAlarm(AlarmType.CORRUPT)

@@ -9,9 +9,9 @@ import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.server.internal.store.auth.Credentials;
-import dev.kvserver.server.internal.store.lease.LateRenewal;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.lease.RenewalCallback;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
 	private final Consumer<KeepAliveStream> onEnd;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	/** Checks permissions for many keys. */
 	private final Executor readers;
@@ -58,14 +58,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	private @Nullable LateResponse late;
 
 	KeepAliveStream(Lessor lessor, ResponseHeaders headers, LeaseTimes times,
-			ServerCallStreamObserver<LeaseKeepAliveResponse> responses, Consumer<KeepAliveStream> onEnd, Access access,
-			Executor readers) {
+			ServerCallStreamObserver<LeaseKeepAliveResponse> responses, Consumer<KeepAliveStream> onEnd,
+			Authorizer authorizer, Executor readers) {
 		this.lessor = lessor;
 		this.headers = headers;
 		this.times = times;
 		this.responses = responses;
 		this.onEnd = onEnd;
-		this.access = access;
+		this.authorizer = authorizer;
 		this.readers = readers;
 		this.credentials = AuthInterceptor.credentials();
 	}
@@ -91,7 +91,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 			return;
 		}
 		Lease lease = this.lessor.find(request.getID());
-		if (lease != null && lease.keyCount() > LeaseService.SMALL_RESPONSE_MAX && this.access.state().enabled()) {
+		if (lease != null && lease.keyCount() > LeaseService.SMALL_RESPONSE_MAX && this.authorizer.state().enabled()) {
 			try {
 				this.readers.execute(() -> renew(lease, request.getID(), header, lateResponse));
 			}
@@ -107,7 +107,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	/** Checks the permission for all keys of the lease before the renewal. */
 	private void renew(@Nullable Lease lease, long id, ResponseHeader header, LateResponse lateResponse) {
 		try {
-			this.access.checkRenew(this.credentials, lease);
+			this.authorizer.checkRenew(this.credentials, lease);
 			long ttl = this.times.renew(id, lateResponse);
 			if (ttl != Lessor.LATER) {
 				respond(id, header, ttl);
@@ -195,7 +195,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 	 * drops the stream when that ends first, so that the lease does not keep streams of
 	 * disconnected clients in memory.
 	 */
-	private static final class LateResponse implements LateRenewal {
+	private static final class LateResponse implements RenewalCallback {
 
 		private final long id;
 

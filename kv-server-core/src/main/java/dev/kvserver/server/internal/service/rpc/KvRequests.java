@@ -17,8 +17,8 @@ import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.server.failure.StorageException;
-import dev.kvserver.server.internal.replication.apply.Cost;
 import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -67,9 +67,9 @@ public final class KvRequests {
 
 	private final KvWrites writes;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
-	private final Traffic traffic;
+	private final TrafficSampler traffic;
 
 	private final Credentials credentials;
 
@@ -83,10 +83,10 @@ public final class KvRequests {
 	 * @param quota the limit for the size of the store
 	 * @param readers executes large reads and those from the disk
 	 * @param memory the limit for the size of responses
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 */
 	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
-			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Access access) {
+			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
@@ -94,9 +94,9 @@ public final class KvRequests {
 		this.checks = new RequestChecks(options.maxTxnOps());
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
-		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, access);
-		this.access = access;
-		this.traffic = new Traffic(options.clock());
+		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, authorizer);
+		this.authorizer = authorizer;
+		this.traffic = new TrafficSampler(options.clock());
 		this.credentials = Credentials.NONE;
 	}
 
@@ -109,7 +109,7 @@ public final class KvRequests {
 		this.readers = other.readers;
 		this.large = other.large;
 		this.writes = other.writes;
-		this.access = other.access;
+		this.authorizer = other.authorizer;
 		this.traffic = other.traffic;
 		this.credentials = credentials;
 	}
@@ -128,14 +128,14 @@ public final class KvRequests {
 	 * @return an instance that uses its credentials
 	 */
 	public KvRequests ofCall() {
-		return as(this.access.ofCall());
+		return as(this.authorizer.ofCall());
 	}
 
 	/**
 	 * The samples of the requests of all callers.
 	 * @return the same object for each caller
 	 */
-	public Traffic traffic() {
+	public TrafficSampler traffic() {
 		return this.traffic;
 	}
 
@@ -146,14 +146,14 @@ public final class KvRequests {
 	 */
 	public void range(RangeRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> {
+		RequestStep.now(completion, () -> {
 			RequestChecks.check(request);
 			long begin = Histogram.begin();
 			if (request.getSerializable()) {
 				read(request, begin, completion);
 			}
 			else {
-				this.barrier.await(Attempt.afterBarrier(completion, () -> read(request, begin, completion)));
+				this.barrier.await(RequestStep.afterBarrier(completion, () -> read(request, begin, completion)));
 			}
 		});
 	}
@@ -164,7 +164,7 @@ public final class KvRequests {
 		RangeSize size;
 		try {
 			this.barrier.requireOpen();
-			info = this.access.checkRead(this.credentials, request);
+			info = this.authorizer.checkRead(this.credentials, request);
 			size = request.getRangeEnd().isEmpty() ? RangeSize.NONE : this.store.view().size(request);
 			found = isSmall(size.keys(), size.bytes()) ? readInMemory(request) : null;
 		}
@@ -238,7 +238,7 @@ public final class KvRequests {
 	}
 
 	private void completeRange(RangeResponse.Builder response, AuthInfo info, long begin, Completion completion) {
-		this.access.checkUnchanged(info);
+		this.authorizer.checkUnchanged(info);
 		this.store.metrics().read(StoreMetrics.RANGE, true, begin);
 		this.headers.complete(response.getHeaderBuilder());
 		completion.done(response.build());
@@ -251,7 +251,7 @@ public final class KvRequests {
 	 */
 	public void put(PutRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setPut(request),
+		RequestStep.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setPut(request),
 				this.credentials, completion));
 	}
 
@@ -262,7 +262,7 @@ public final class KvRequests {
 	 */
 	public void deleteRange(DeleteRangeRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setDeleteRange(request),
+		RequestStep.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setDeleteRange(request),
 				this.credentials, completion));
 	}
 
@@ -273,7 +273,7 @@ public final class KvRequests {
 	 */
 	public void txn(TxnRequest request, Completion caller) {
 		Completion completion = this.traffic.sample(request, caller);
-		Attempt.now(completion, () -> {
+		RequestStep.now(completion, () -> {
 			RequestChecks.checkNesting(request);
 			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setTxn(request);
 			if (!TxnReader.isReadOnly(request)) {
@@ -286,7 +286,7 @@ public final class KvRequests {
 			}
 			else {
 				this.barrier
-					.await(Attempt.afterBarrier(completion, () -> read(request, Histogram.begin(), completion)));
+					.await(RequestStep.afterBarrier(completion, () -> read(request, Histogram.begin(), completion)));
 			}
 		});
 	}
@@ -298,28 +298,28 @@ public final class KvRequests {
 		this.barrier.requireOpen();
 		Effect effect = KvWrites.effect(this.store, InternalRaftRequest.newBuilder().setTxn(request),
 				ExpensiveTxns.CHEAP_STEPS_MAX);
-		AuthInfo info = this.access.check(this.credentials, effect);
-		Cost cost = effect.cost();
+		AuthInfo info = this.authorizer.check(this.credentials, effect);
+		RequestCost cost = effect.cost();
 		boolean small = isSmall(cost.responseKeys(), cost.responseBytes());
 		TxnResponse.Builder found = (small && cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX)
-				? noted(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
+				? timed(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
 		if (found != null) {
 			completeTxn(found, info, begin, completion);
 			return;
 		}
 		Consumer<Completion> read = (counted) -> completeTxn(
-				noted(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory()))), info,
+				timed(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory()))), info,
 				begin, counted);
 		if (small) {
 			this.large.read(cost.responseBytes(), completion, read);
 		}
 		else {
-			Attempt.on(this.readers, completion,
+			RequestStep.on(this.readers, completion,
 					() -> this.large.read(KvWrites.responseBytes(this.store, request), completion, read));
 		}
 	}
 
-	private <T extends @Nullable Object> T noted(long begin, Supplier<T> read) {
+	private <T extends @Nullable Object> T timed(long begin, Supplier<T> read) {
 		try {
 			return read.get();
 		}
@@ -330,7 +330,7 @@ public final class KvRequests {
 	}
 
 	private void completeTxn(TxnResponse.Builder response, AuthInfo info, long begin, Completion completion) {
-		this.access.checkUnchanged(info);
+		this.authorizer.checkUnchanged(info);
 		this.store.metrics().read(StoreMetrics.READONLY_TXN, true, begin);
 		this.headers.complete(response.getHeaderBuilder());
 		completion.done(response.build());
@@ -342,9 +342,9 @@ public final class KvRequests {
 	 * @param completion receives a {@code CompactionResponse}
 	 */
 	public void compact(CompactionRequest request, Completion completion) {
-		Attempt.now(completion, () -> {
-			this.access.checkAdmin(this.credentials);
-			this.access.propose(this.proposer, this.credentials,
+		RequestStep.now(completion, () -> {
+			this.authorizer.checkAdmin(this.credentials);
+			this.authorizer.propose(this.proposer, this.credentials,
 					InternalRaftRequest.newBuilder().setCompaction(request), completion);
 		});
 	}

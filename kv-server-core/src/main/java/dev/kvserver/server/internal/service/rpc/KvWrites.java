@@ -7,8 +7,8 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.apply.Cost;
 import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.replication.log.Completion;
@@ -46,7 +46,7 @@ final class KvWrites {
 
 	private final ReadBarrier barrier;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final SpaceQuota quota;
 
@@ -65,11 +65,11 @@ final class KvWrites {
 	private final long copiedBytesMax;
 
 	KvWrites(MvccStore store, Proposer proposer, ReadBarrier barrier, KvServerOptions options, SpaceQuota quota,
-			Executor readers, MemoryBudget memory, Access access) {
+			Executor readers, MemoryBudget memory, Authorizer authorizer) {
 		this.store = store;
 		this.proposer = proposer;
 		this.barrier = barrier;
-		this.access = access;
+		this.authorizer = authorizer;
 		this.quota = quota;
 		this.readers = readers;
 		this.checks = new RequestChecks(options.maxTxnOps());
@@ -89,8 +89,8 @@ final class KvWrites {
 		this.quota.require(effect.cost().storedBytes());
 		this.checks.check(request);
 		// Authorize first: reading the index takes time and reveals data sizes.
-		Attempt.ifPermitted(this.barrier, completion, () -> this.access.checkWrite(caller, effect), (user) -> {
-			Cost cost = effect.cost();
+		RequestStep.ifPermitted(this.barrier, completion, () -> this.authorizer.checkWrite(caller, effect), (user) -> {
+			RequestCost cost = effect.cost();
 			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
 				cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
 			}
@@ -105,13 +105,13 @@ final class KvWrites {
 		});
 	}
 
-	private void awaitTurn(InternalRaftRequest request, Cost cost, Completion completion) {
+	private void awaitTurn(InternalRaftRequest request, RequestCost cost, Completion completion) {
 		if (cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX) {
 			awaitMemory(request, cost, completion);
 			return;
 		}
 		this.expensive.add(completion, (inTurn) -> {
-			Cost whole = effect(this.store, request, this.expensive.stepsMax()).cost();
+			RequestCost whole = effect(this.store, request, this.expensive.stepsMax()).cost();
 			if (whole.steps() > this.expensive.stepsMax()) {
 				// If the response is also too large, report that more helpful error.
 				this.large.requireFit(whole.responseBytes());
@@ -121,7 +121,7 @@ final class KvWrites {
 		});
 	}
 
-	private void awaitMemory(InternalRaftRequest request, Cost cost, Completion completion) {
+	private void awaitMemory(InternalRaftRequest request, RequestCost cost, Completion completion) {
 		if (cost.responseKeys() == 0) {
 			awaitRoom(request, cost, completion);
 			return;
@@ -131,13 +131,13 @@ final class KvWrites {
 			this.large.whenFree(cost.responseBytes(), completion, next);
 		}
 		else {
-			Attempt.on(this.readers, completion,
+			RequestStep.on(this.readers, completion,
 					() -> this.large.whenFree(responseBytes(this.store, request.getTxn()), completion, next));
 		}
 	}
 
 	/** Reserves for the worst case, since a value can grow before it is copied. */
-	private void awaitRoom(InternalRaftRequest request, Cost cost, Completion completion) {
+	private void awaitRoom(InternalRaftRequest request, RequestCost cost, Completion completion) {
 		long copiedAtMost = Math.min(cost.copies() * this.valueBytesMax,
 				Math.max(this.copiedBytesMax, this.valueBytesMax));
 		this.window.add(request, cost.storedBytes() + Math.max(cost.copiedBytes(), copiedAtMost), completion,

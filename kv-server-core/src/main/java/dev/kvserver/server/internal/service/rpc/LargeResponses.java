@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.MemoryShortageException;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
@@ -41,10 +41,11 @@ final class LargeResponses {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
 			return;
 		}
-		long reserved = Math.min(Math.min(Holding.arrayBytes(bytes), bytes + UNUSED_BYTES_MAX), this.budget.bytesMax());
+		long reserved = Math.min(Math.min(MemoryAccount.arrayBytes(bytes), bytes + UNUSED_BYTES_MAX),
+				this.budget.bytesMax());
 		MemoryBudget.Waiter waiter = this.budget.whenFree(reserved, () -> {
 			Completion counted = new CountedCompletion(completion, ResponseMemory.of(this.budget, reserved));
-			Attempt.now(counted, () -> step.accept(counted));
+			RequestStep.now(counted, () -> step.accept(counted));
 		});
 		if (waiter != null) {
 			completion.onAbandoned(() -> {
@@ -76,7 +77,7 @@ final class LargeResponses {
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
 	void read(long bytes, Completion completion, Consumer<Completion> read) {
-		whenFree(bytes, completion, (counted) -> Attempt.on(this.readers, counted, () -> {
+		whenFree(bytes, completion, (counted) -> RequestStep.on(this.readers, counted, () -> {
 			if (completion.isAbandoned()) {
 				throw EtcdError.TIMEOUT.exception();
 			}

@@ -68,12 +68,12 @@ public final class LeaderCalls implements LeaderCallHandler {
 	 */
 	@Override
 	public void handle(LeaderCall call, Message request, Completion completion) {
-		this.consensus.readIndex(Attempt.afterBarrier(completion, () -> {
+		this.consensus.readIndex(RequestStep.afterBarrier(completion, () -> {
 			if (!this.consensus.leadership().isLeading()) {
 				throw EtcdError.LEADER_CHANGED.exception();
 			}
 			switch (call) {
-				case RENEW -> renewHere(((LeaseKeepAliveRequest) request).getID(), completion);
+				case RENEW -> renewLocally(((LeaseKeepAliveRequest) request).getID(), completion);
 				case TIME_TO_LIVE -> completion.done(timeToLive((LeaseTimeToLiveRequest) request));
 				case COMPARE_HASH -> this.hashes.compare((HashKVResponse) request, completion);
 				case MAY_CHANGE_MEMBERS -> {
@@ -87,7 +87,7 @@ public final class LeaderCalls implements LeaderCallHandler {
 					}
 					completion.done(BoolValue.getDefaultInstance());
 				}
-				case WORKS_WELL -> throw new IllegalArgumentException("the consensus responds to " + call);
+				case IS_HEALTHY -> throw new IllegalArgumentException("the consensus responds to " + call);
 				case TIME -> {
 					Instant now = this.clock.now();
 					completion
@@ -97,7 +97,7 @@ public final class LeaderCalls implements LeaderCallHandler {
 		}));
 	}
 
-	private void renewHere(long id, Completion completion) {
+	private void renewLocally(long id, Completion completion) {
 		long ttl = this.lessor.renew(id, this.clock.nanoTime(),
 				(lateTtl, failure) -> renewed(id, lateTtl, failure, completion));
 		if (ttl != Lessor.LATER) {

@@ -24,7 +24,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseStatus;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import dev.kvserver.server.internal.replication.apply.Cost;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
 import dev.kvserver.server.internal.replication.apply.SpaceQuota;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.Proposer;
@@ -63,7 +63,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	private final LargeResponses large;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	/** The open keep-alive streams. */
 	private final Set<KeepAliveStream> streams = ConcurrentHashMap.newKeySet();
@@ -79,10 +79,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 * @param quota the limit for the size of the store
 	 * @param readers builds large responses; bounded, may reject tasks
 	 * @param memory the limit for the size of responses
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 */
 	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
-			Executor readers, MemoryBudget memory, Access access) {
+			Executor readers, MemoryBudget memory, Authorizer authorizer) {
 		this.lessor = lessor;
 		this.proposer = proposer;
 		this.headers = headers;
@@ -90,7 +90,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		this.quota = quota;
 		this.readers = readers;
 		this.large = new LargeResponses(memory, readers);
-		this.access = access;
+		this.authorizer = authorizer;
 	}
 
 	/**
@@ -112,9 +112,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	@Override
 	public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
 		UnaryCompletion<LeaseGrantResponse> completion = new UnaryCompletion<>(observer);
-		Credentials caller = this.access.ofCall();
+		Credentials caller = this.authorizer.ofCall();
 		grant(request, this.lessor, this.quota,
-				(grant) -> this.access.propose(this.proposer, caller, grant, completion), completion);
+				(grant) -> this.authorizer.propose(this.proposer, caller, grant, completion), completion);
 	}
 
 	/**
@@ -128,9 +128,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	 */
 	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
 			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
-		Attempt.now(completion, () -> {
-			quota.require(Cost.LEASE.storedBytes());
-			quota.add(Cost.LEASE.storedBytes());
+		RequestStep.now(completion, () -> {
+			quota.require(RequestCost.LEASE.storedBytes());
+			quota.add(RequestCost.LEASE.storedBytes());
 			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
 			if (request.getID() == 0) {
 				complete.setID(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
@@ -144,13 +144,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		UnaryCompletion<LeaseRevokeResponse> completion = new UnaryCompletion<>(observer);
 		InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request);
 		RevocationCondition.current().addTo(entry);
-		Attempt.now(completion, () -> this.access.propose(this.proposer, this.access.ofCall(), entry, completion));
+		RequestStep.now(completion,
+				() -> this.authorizer.propose(this.proposer, this.authorizer.ofCall(), entry, completion));
 	}
 
 	@Override
 	public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
 		KeepAliveStream stream = new KeepAliveStream(this.lessor, this.headers, this.times,
-				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.access,
+				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.authorizer,
 				this.readers);
 		this.streams.add(stream);
 		stream.open();
@@ -162,7 +163,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	@Override
 	public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-		Credentials credentials = this.access.ofCall();
+		Credentials credentials = this.authorizer.ofCall();
 		Completion completion = new UnaryCompletion<>(observer);
 		if (this.times.requestTimeToLive(request,
 				Completion.of(
@@ -178,25 +179,25 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			run(lease.keyCount(), completion, () -> respondWithKeys(time, lease::keys, credentials, completion));
 		}
 		else {
-			Attempt.now(completion, () -> completion.done(time));
+			RequestStep.now(completion, () -> completion.done(time));
 		}
 	}
 
 	@Override
 	public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
-		Credentials credentials = this.access.ofCall();
+		Credentials credentials = this.authorizer.ofCall();
 		// With auth, all keys of the leases are checked.
-		int size = this.access.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
+		int size = this.authorizer.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
 		Completion completion = new UnaryCompletion<>(observer);
 		run(size, completion, () -> {
-			this.access.checkLeases(credentials, this.lessor.leases());
+			this.authorizer.checkLeases(credentials, this.lessor.leases());
 			long bytes = this.lessor.count() * ELEMENT_BYTES;
 			if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
 				completion.done(leases());
 			}
 			else {
 				this.large.read(bytes, completion, (counted) -> {
-					this.access.checkLeases(credentials, this.lessor.leases());
+					this.authorizer.checkLeases(credentials, this.lessor.leases());
 					counted.memory().add(this.lessor.count() * ELEMENT_BYTES);
 					counted.done(leases());
 				});
@@ -208,7 +209,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 	private void respondWithKeys(LeaseTimeToLiveResponse time, Supplier<List<byte[]>> source, Credentials credentials,
 			Completion completion) {
 		List<byte[]> keys = source.get();
-		this.access.checkKeys(credentials, keys);
+		this.authorizer.checkKeys(credentials, keys);
 		long bytes = memoryBytes(keys);
 		if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
 			completion.done(withKeys(time, keys));
@@ -216,7 +217,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 		}
 		this.large.read(bytes, completion, (counted) -> {
 			List<byte[]> current = source.get();
-			this.access.checkKeys(credentials, current);
+			this.authorizer.checkKeys(credentials, current);
 			counted.memory().add(memoryBytes(current));
 			counted.done(withKeys(time, current));
 		});
@@ -249,10 +250,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
 	private void run(int size, Completion completion, Runnable step) {
 		if (size <= SMALL_RESPONSE_MAX) {
-			Attempt.now(completion, step);
+			RequestStep.now(completion, step);
 		}
 		else {
-			Attempt.on(this.readers, completion, step);
+			RequestStep.on(this.readers, completion, step);
 		}
 	}
 
@@ -266,7 +267,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 			completion.done(response.setHeader(this.headers.current()).build());
 			return;
 		}
-		this.times.whenFresh(completion, () -> Attempt.on(this.readers, completion, () -> {
+		this.times.whenFresh(completion, () -> RequestStep.on(this.readers, completion, () -> {
 			Lease lease = this.lessor.find(response.getID());
 			respondWithKeys(ofLeader, (lease != null) ? lease::keys : List::of, credentials, completion);
 		}));

@@ -10,9 +10,9 @@ import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.consensus.LeaderCall;
 import dev.kvserver.server.internal.replication.log.Completion;
-import dev.kvserver.server.internal.store.lease.LateRenewal;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.lease.RenewalCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ public final class LeaseTimes {
 	public LeaseTimes(Lessor lessor, Clock clock, @Nullable Consensus consensus) {
 		this.lessor = lessor;
 		this.clock = clock;
-		this.cluster = (consensus != null && !consensus.leadership().isAlone()) ? consensus : null;
+		this.cluster = (consensus != null && !consensus.leadership().isStandalone()) ? consensus : null;
 	}
 
 	/**
@@ -45,7 +45,7 @@ public final class LeaseTimes {
 	 * @param late receives the result if this method returns {@link Lessor#LATER}
 	 * @return as {@link Lessor#renew}
 	 */
-	public long renew(long id, LateRenewal late) {
+	public long renew(long id, RenewalCallback late) {
 		if (this.cluster == null) {
 			return this.lessor.renew(id, this.clock.nanoTime(), late);
 		}
@@ -93,7 +93,7 @@ public final class LeaseTimes {
 			next.run();
 		}
 		else {
-			this.cluster.readIndex(Attempt.afterBarrier(completion, next));
+			this.cluster.readIndex(RequestStep.afterBarrier(completion, next));
 		}
 	}
 

@@ -25,7 +25,7 @@ public final class LimitedReads {
 	/** While auth is disabled, all callers are one user. */
 	private static final int OF_USER_MAX = 16;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final LargeResponses large;
 
@@ -34,12 +34,12 @@ public final class LimitedReads {
 
 	/**
 	 * Creates an instance with its own limit for each user.
-	 * @param access identifies callers
+	 * @param authorizer identifies callers
 	 * @param pool executes the reads
 	 * @param memory the limit for the size of responses
 	 */
-	public LimitedReads(Access access, Executor pool, MemoryBudget memory) {
-		this.access = access;
+	public LimitedReads(Authorizer authorizer, Executor pool, MemoryBudget memory) {
+		this.authorizer = authorizer;
 		this.large = new LargeResponses(memory, pool);
 	}
 
@@ -53,14 +53,14 @@ public final class LimitedReads {
 	 */
 	public <T extends Message> void respond(StreamObserver<T> observer, Function<CallerRanges, T> read) {
 		Completion call = new UnaryCompletion<>(observer);
-		Credentials credentials = this.access.ofCall();
-		Attempt.now(call, () -> {
-			Completion admitted = admit(this.access.identify(credentials).user(), call);
-			Attempt.now(admitted, () -> this.large.read(0, admitted, (counted) -> {
-				CallerRanges caller = this.access.ranges(credentials);
+		Credentials credentials = this.authorizer.ofCall();
+		RequestStep.now(call, () -> {
+			Completion admitted = admit(this.authorizer.identify(credentials).user(), call);
+			RequestStep.now(admitted, () -> this.large.read(0, admitted, (counted) -> {
+				CallerRanges caller = this.authorizer.ranges(credentials);
 				T response = read.apply(caller);
 				counted.memory().add(response.getSerializedSize());
-				this.access.checkUnchanged(caller.info());
+				this.authorizer.checkUnchanged(caller.info());
 				counted.done(response);
 			}));
 		});

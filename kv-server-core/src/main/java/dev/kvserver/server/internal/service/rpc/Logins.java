@@ -62,12 +62,12 @@ public final class Logins {
 
 	/** Authenticates a user; the completion receives an {@code AuthenticateResponse}. */
 	void authenticate(AuthenticateRequest request, Completion completion) {
-		this.barrier.await(Attempt.afterBarrier(completion, () -> check(request, completion)));
+		this.barrier.await(RequestStep.afterBarrier(completion, () -> check(request, completion)));
 	}
 
 	/** Hashes a password on the pool and passes the hash on. */
 	void hash(String password, Completion completion, Consumer<String> next) {
-		Attempt.on(this.pool, completion, () -> next.accept(this.passwords.hash(password)));
+		RequestStep.on(this.pool, completion, () -> next.accept(this.passwords.hash(password)));
 	}
 
 	private void check(AuthenticateRequest request, Completion completion) {
@@ -85,7 +85,7 @@ public final class Logins {
 			proceed(known, state, request, completion);
 		}
 		else {
-			Attempt.on(this.pool, completion,
+			RequestStep.on(this.pool, completion,
 					() -> proceed(this.passwords.check(hash, request.getPassword()), state, request, completion));
 		}
 	}
@@ -107,13 +107,13 @@ public final class Logins {
 	private void logged(AuthenticateRequest request, long revision, AuthenticateResponse logged,
 			Completion completion) {
 		if (this.auth.state().revision() != revision) {
-			Attempt.on(this.pool, completion, () -> check(request, completion));
+			RequestStep.on(this.pool, completion, () -> check(request, completion));
 		}
 		else if (!logged.getToken().isEmpty()) {
 			completion.done(logged);
 		}
 		else {
-			Attempt.on(this.pool, completion, () -> issue(request, logged, revision, completion));
+			RequestStep.on(this.pool, completion, () -> issue(request, logged, revision, completion));
 		}
 	}
 

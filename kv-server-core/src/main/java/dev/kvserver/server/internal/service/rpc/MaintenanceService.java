@@ -41,7 +41,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
 	private final String version;
 
-	private final MaintenanceParts state;
+	private final MaintenanceComponents state;
 
 	private final Proposer proposer;
 
@@ -49,7 +49,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
 	private final Executor jobs;
 
-	private final Snapshots snapshots;
+	private final SnapshotStreams snapshots;
 
 	private final Downgrades downgrades;
 
@@ -62,8 +62,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 	 * @param jobs runs long operations one at a time; bounded, may reject them
 	 * @param snapshots executes Snapshot calls
 	 */
-	public MaintenanceService(String version, MaintenanceParts state, Proposer proposer, ResponseHeaders headers,
-			Executor jobs, Snapshots snapshots) {
+	public MaintenanceService(String version, MaintenanceComponents state, Proposer proposer, ResponseHeaders headers,
+			Executor jobs, SnapshotStreams snapshots) {
 		this.version = version;
 		this.state = state;
 		this.proposer = proposer;
@@ -121,7 +121,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 			case GET -> {
 				UnaryCompletion<AlarmResponse> completion = new UnaryCompletion<>(observer);
 				this.state.consensus()
-					.readIndex(Attempt.afterLoggedRead(completion,
+					.readIndex(RequestStep.afterLoggedRead(completion,
 							() -> completion.done(AlarmResponse.newBuilder()
 								.setHeader(this.headers.current())
 								.addAllAlarms(this.state.alarms().active(request.getAlarm()))
@@ -189,7 +189,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 	}
 
 	private void later(UnaryCompletion<?> completion, Supplier<Message> work) {
-		Attempt.on(this.jobs, completion, () -> completion.done(work.get()));
+		RequestStep.on(this.jobs, completion, () -> completion.done(work.get()));
 	}
 
 	private HashKVResponse hash(HashKVRequest request) {

@@ -36,7 +36,7 @@ final class MemberChecks {
 	}
 
 	void check(InternalRaftRequest change) {
-		if (!this.membership.isFounded()) {
+		if (!this.membership.isBootstrapped()) {
 			throw EtcdError.UNHEALTHY.exception();
 		}
 		if (change.hasMemberAdd()) {

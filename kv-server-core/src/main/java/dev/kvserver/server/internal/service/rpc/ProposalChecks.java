@@ -4,9 +4,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
-import dev.kvserver.server.internal.replication.log.Nesting;
+import dev.kvserver.server.internal.replication.log.NestingLimit;
 import dev.kvserver.server.internal.replication.log.RequestKind;
 
 /**
@@ -29,7 +29,7 @@ public final class ProposalChecks {
 	 * @throws dev.kvserver.api.EtcdException if a service would have rejected it
 	 */
 	public static void check(InternalRaftRequest request) {
-		require(Nesting.fits(request), "is nested too deeply");
+		require(NestingLimit.fits(request), "is nested too deeply");
 		if (request.hasMemberAdd() || request.hasMemberRemove() || request.hasMemberUpdate()) {
 			// With two requests, Raft would change its voters but the store would not.
 			require(request.getAllFields().keySet().stream().filter(ProposalChecks::isRequest).count() == 1,
@@ -38,7 +38,7 @@ public final class ProposalChecks {
 			return;
 		}
 		require(RequestKind.of(request) != RequestKind.MEMBERS || request.hasRecovery(), "has no known request");
-		request.getRecovery().getReplacedList().forEach(History::decode);
+		request.getRecovery().getReplacedList().forEach(EpochHistory::decode);
 		// The member that received the request has already limited its operations.
 		new RequestChecks(Integer.MAX_VALUE).check(request);
 		require(!request.hasLeaseGrant() || request.getLeaseGrant().getID() != 0, "grants a lease without an id");

@@ -63,7 +63,7 @@ final class RangeStream implements ReadBarrier.Reader {
 
 	private final RangeRequest request;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	private final Credentials credentials;
 
@@ -94,7 +94,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	private long chunkKeys = FIRST_CHUNK_KEYS;
 
 	RangeStream(MvccStore store, ResponseHeaders headers, Executor readers, int chunkBytes, MemoryBudget memory,
-			RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer, Access access) {
+			RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer, Authorizer authorizer) {
 		this.store = store;
 		this.headers = headers;
 		this.readers = readers;
@@ -102,8 +102,8 @@ final class RangeStream implements ReadBarrier.Reader {
 		this.memory = memory;
 		this.turnBytes = Math.min(2L * chunkBytes, memory.bytesMax());
 		this.request = request;
-		this.access = access;
-		this.credentials = access.ofCall();
+		this.authorizer = authorizer;
+		this.credentials = authorizer.ofCall();
 		this.observer = observer;
 		this.position = request.getKey();
 	}
@@ -112,7 +112,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	@Override
 	public void ready() {
 		try {
-			this.caller = this.access.checkRead(this.credentials, this.request);
+			this.caller = this.authorizer.checkRead(this.credentials, this.request);
 		}
 		catch (EtcdException ex) {
 			failed(ex);
@@ -276,7 +276,7 @@ final class RangeStream implements ReadBarrier.Reader {
 	 * As in etcd, the call fails at its end if permissions have changed since it started.
 	 */
 	private void end() {
-		this.access.checkUnchanged(this.caller);
+		this.authorizer.checkUnchanged(this.caller);
 		this.ended = true;
 		this.observer.onCompleted();
 	}

@@ -35,7 +35,7 @@ public final class RangeStreams {
 
 	private final MemoryBudget memory;
 
-	private final Access access;
+	private final Authorizer authorizer;
 
 	/**
 	 * Creates an instance.
@@ -46,17 +46,17 @@ public final class RangeStreams {
 	 * @param requestBytesMax the maximum size of a request, on which the size of chunks
 	 * depends
 	 * @param memory the limit for the size of responses
-	 * @param access checks permissions
+	 * @param authorizer checks permissions
 	 */
 	public RangeStreams(MvccStore store, ReadBarrier barrier, ResponseHeaders headers, Executor readers,
-			int requestBytesMax, MemoryBudget memory, Access access) {
+			int requestBytesMax, MemoryBudget memory, Authorizer authorizer) {
 		this.store = store;
 		this.barrier = barrier;
 		this.headers = headers;
 		this.readers = readers;
 		this.chunkBytes = requestBytesMax;
 		this.memory = memory;
-		this.access = access;
+		this.authorizer = authorizer;
 	}
 
 	void start(RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer) {
@@ -74,7 +74,7 @@ public final class RangeStreams {
 			return;
 		}
 		RangeStream stream = new RangeStream(this.store, this.headers, this.readers, this.chunkBytes, this.memory,
-				request, observer, this.access);
+				request, observer, this.authorizer);
 		observer.setOnReadyHandler(stream::onReady);
 		observer.setOnCancelHandler(stream::onCancel);
 		observer.setOnCloseHandler(stream::onClose);

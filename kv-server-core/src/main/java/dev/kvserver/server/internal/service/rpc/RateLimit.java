@@ -79,7 +79,7 @@ public final class RateLimit implements KvServerInterceptor {
 	}
 
 	static String user(ServerCall<?, ?> call, Metadata headers) {
-		Caller caller = Caller.CURRENT.get();
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
 		try {
 			return (caller != null) ? caller.user(call, headers) : "";
 		}

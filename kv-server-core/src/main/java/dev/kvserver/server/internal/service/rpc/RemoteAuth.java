@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.server.internal.store.auth.Credentials;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
  * Takes the place of the {@link AuthInterceptor} on a replica that forwards calls, and
@@ -97,18 +97,19 @@ public final class RemoteAuth {
 
 	/**
 	 * Returns the interceptor that precedes those of the application, and provides the
-	 * {@link Caller}. They have to run on {@link ExtensionThreads}, since it blocks. It
-	 * also notes a login before a large request asks for memory.
+	 * {@link CallerIdentity}. They have to run on {@link ExtensionThreads}, since it
+	 * blocks. It also notes a login before a large request asks for memory.
 	 */
 	public ServerInterceptor first() {
-		return this::introduce;
+		return this::attachIdentity;
 	}
 
-	private <Q, A> ServerCall.Listener<Q> introduce(ServerCall<Q, A> call, Metadata headers,
+	private <Q, A> ServerCall.Listener<Q> attachIdentity(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
 		noteLogin(ReportedCaller.of(this.reader.shown(call, headers)));
-		return Contexts.interceptCall(Context.current().withValue(Caller.CURRENT, new Caller(this::user)), call,
-				headers, next);
+		return Contexts.interceptCall(
+				Context.current().withValue(CallerIdentity.CURRENT, new CallerIdentity(this::user)), call, headers,
+				next);
 	}
 
 	private String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known) {
@@ -128,7 +129,7 @@ public final class RemoteAuth {
 
 	public ReportedCaller report(ServerCall<?, ?> call, Metadata headers) {
 		Credentials credentials = this.reader.read(call, headers);
-		Caller current = Caller.CURRENT.get();
+		CallerIdentity current = CallerIdentity.CURRENT.get();
 		if (current != null) {
 			current.setChecked(credentials);
 		}
@@ -140,16 +141,16 @@ public final class RemoteAuth {
 	/** Marks the call as authenticated, which allows it to use more memory. */
 	@SuppressWarnings("FutureReturnValueIgnored") // on failure, it stays anonymous
 	private void noteLogin(ReportedCaller caller) {
-		ResponseHolder holder = ResponseHolder.CURRENT.get();
-		if (holder == null || holder.holding().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
+		CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
+		if (tracker == null || tracker.account().isLoggedIn() || caller.equals(ReportedCaller.ANONYMOUS)
 				|| (this.unanswered.get() >= UNANSWERED_MAX && !this.users.containsKey(caller))) {
 			return;
 		}
 		// The response can come after the end of the call, and must not reference it.
-		Holding holding = holder.holding();
+		MemoryAccount account = tracker.account();
 		identify(caller).thenAccept((user) -> {
 			if (!user.isEmpty()) {
-				holding.logIn();
+				account.logIn();
 			}
 		});
 	}

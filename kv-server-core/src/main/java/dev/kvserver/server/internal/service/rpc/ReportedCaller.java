@@ -86,11 +86,11 @@ public record ReportedCaller(@Nullable String token, @Nullable String user) {
 	}
 
 	/** Returns the implementation of {@link #SERVICE}. */
-	public static ServerServiceDefinition service(Access access) {
+	public static ServerServiceDefinition service(Authorizer authorizer) {
 		return ServerServiceDefinition.builder(SERVICE)
 			.addMethod(IDENTIFY, ServerCalls.asyncUnaryCall((request, observer) -> {
 				try {
-					observer.onNext(StringValue.of(access.identify(access.ofCall()).user()));
+					observer.onNext(StringValue.of(authorizer.identify(authorizer.ofCall()).user()));
 					observer.onCompleted();
 				}
 				catch (EtcdException ex) {

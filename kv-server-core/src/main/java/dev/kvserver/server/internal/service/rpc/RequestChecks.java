@@ -10,7 +10,7 @@ import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.server.internal.replication.log.Nesting;
+import dev.kvserver.server.internal.replication.log.NestingLimit;
 
 /**
  * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check
@@ -54,7 +54,7 @@ public final class RequestChecks {
 
 	/** Must be the first check of a txn, since the others are recursive. */
 	public static void checkNesting(TxnRequest request) {
-		if (!Nesting.fits(request)) {
+		if (!NestingLimit.fits(request)) {
 			throw EtcdError.NESTED_TOO_DEEP.exception();
 		}
 	}

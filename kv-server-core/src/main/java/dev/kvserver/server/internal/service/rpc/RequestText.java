@@ -14,8 +14,9 @@ import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
- * Formats requests for the audit log and {@link SlowCalls}, without values and passwords.
- * Only the fields listed here are included, so that new ones are omitted by default.
+ * Formats requests for the audit log and {@link SlowCallLogger}, without values and
+ * passwords. Only the fields listed here are included, so that new ones are omitted by
+ * default.
  */
 public final class RequestText {
 

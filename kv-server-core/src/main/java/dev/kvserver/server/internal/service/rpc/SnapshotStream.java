@@ -32,7 +32,7 @@ final class SnapshotStream {
 	private static final Status STALLED = Status.ABORTED
 		.withDescription("etcdserver: snapshot aborted, the client does not read");
 
-	private final Snapshots snapshots;
+	private final SnapshotStreams snapshots;
 
 	private final ServerCallStreamObserver<SnapshotResponse> observer;
 
@@ -55,7 +55,7 @@ final class SnapshotStream {
 	/** The remaining bytes at the last check. */
 	private long checkedBytes = -1;
 
-	SnapshotStream(Snapshots snapshots, ServerCallStreamObserver<SnapshotResponse> observer) {
+	SnapshotStream(SnapshotStreams snapshots, ServerCallStreamObserver<SnapshotResponse> observer) {
 		this.snapshots = snapshots;
 		this.observer = observer;
 	}

@@ -16,7 +16,7 @@ import dev.kvserver.server.internal.store.key.KeyRange;
 import dev.kvserver.server.internal.store.mvcc.FolderReader;
 
 /**
- * Estimates from the samples of {@link Traffic}. Immutable. The methods visit some
+ * Estimates from the samples of {@link TrafficSampler}. Immutable. The methods visit some
  * thousand samples, so they are not for an event loop.
  */
 public final class TrafficReport {

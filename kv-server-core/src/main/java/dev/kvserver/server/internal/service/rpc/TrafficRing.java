@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest samples of {@link Traffic}, and how many requests the next one stands for.
- * That weight follows the load, so that about 500 samples are taken in a second.
+ * The latest samples of {@link TrafficSampler}, and how many requests the next one stands
+ * for. That weight follows the load, so that about 500 samples are taken in a second.
  * Thread-safe.
  */
 final class TrafficRing {
@@ -59,11 +59,11 @@ final class TrafficRing {
 	/** Also adapts the weight, since there may be no sample after the load has fallen. */
 	synchronized TrafficReport report(long nowNanos) {
 		adapt(nowNanos);
-		while (!this.samples.isEmpty() && nowNanos - this.samples.element().timeNanos() > Traffic.WINDOW_NANOS) {
+		while (!this.samples.isEmpty() && nowNanos - this.samples.element().timeNanos() > TrafficSampler.WINDOW_NANOS) {
 			this.samples.remove();
 		}
 		return new TrafficReport(List.copyOf(this.samples), nowNanos,
-				Math.min(Traffic.WINDOW_NANOS, nowNanos - this.completeNanos));
+				Math.min(TrafficSampler.WINDOW_NANOS, nowNanos - this.completeNanos));
 	}
 
 	private void adapt(long nowNanos) {

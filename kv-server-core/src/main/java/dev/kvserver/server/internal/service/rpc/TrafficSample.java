@@ -17,7 +17,7 @@ import dev.kvserver.server.internal.replication.apply.TxnReader;
 import dev.kvserver.server.internal.store.key.Bytes;
 
 /**
- * A request that {@link Traffic} has sampled.
+ * A request that {@link TrafficSampler} has sampled.
  *
  * @param timeNanos when it was completed
  * @param durationNanos how long it took

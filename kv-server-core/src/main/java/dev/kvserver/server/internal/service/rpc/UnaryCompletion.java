@@ -20,7 +20,7 @@ final class UnaryCompletion<T extends Message> implements Completion {
 
 	private final Context context = Context.current();
 
-	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get(this.context);
+	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get(this.context);
 
 	UnaryCompletion(StreamObserver<T> caller) {
 		this.caller = caller;
@@ -44,11 +44,11 @@ final class UnaryCompletion<T extends Message> implements Completion {
 
 	@Override
 	public void done(Message response, ResponseMemory taken) {
-		if (this.holder == null) {
+		if (this.tracker == null) {
 			Completion.super.done(response, taken);
 			return;
 		}
-		this.holder.hold(taken);
+		this.tracker.hold(taken);
 		done(response);
 	}
 

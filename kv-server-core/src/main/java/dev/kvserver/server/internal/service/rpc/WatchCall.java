@@ -49,7 +49,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	private final WatchStream stream;
 
-	private final @Nullable ResponseHolder holder = ResponseHolder.CURRENT.get();
+	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
 
 	/** Whether the transport supports {@link EncodedMessages}. */
 	private final boolean takesMany;
@@ -91,8 +91,8 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public void keep(long bytes) {
-		if (this.holder != null) {
-			this.holder.holding().keep(bytes);
+		if (this.tracker != null) {
+			this.tracker.account().keep(bytes);
 		}
 	}
 
@@ -113,7 +113,7 @@ final class WatchCall extends ServerCall.Listener<WatchRequest> implements Watch
 
 	@Override
 	public boolean isDrained() {
-		return this.holder != null && this.holder.isDrained();
+		return this.tracker != null && this.tracker.isDrained();
 	}
 
 	@Override

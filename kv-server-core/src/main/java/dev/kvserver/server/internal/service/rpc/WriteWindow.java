@@ -145,7 +145,7 @@ final class WriteWindow {
 		}
 
 		void start() {
-			Attempt.now(this, () -> this.propose.accept(this));
+			RequestStep.now(this, () -> this.propose.accept(this));
 		}
 
 		@Override

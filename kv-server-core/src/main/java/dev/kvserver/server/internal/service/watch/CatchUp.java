@@ -53,7 +53,7 @@ final class CatchUp {
 	private final Deque<WatchStream> waiting = new ArrayDeque<>();
 
 	/** The matching events of the current round for each range. */
-	private RangeIndex<Matches> matches = new RangeIndex<>();
+	private RangeIndex<EventMatches> matches = new RangeIndex<>();
 
 	/** All events of the current round. */
 	private List<WatchEvent> events = new ArrayList<>();
@@ -214,7 +214,7 @@ final class CatchUp {
 	private long gather(List<Watcher> chosen, StoredHistory.Chunk chunk, long from, long bytesMax) {
 		for (int i = 0; i < chosen.size(); i++) {
 			if (this.matches.get(chosen.get(i).range()) == null) {
-				this.matches.put(chosen.get(i).range(), new Matches());
+				this.matches.put(chosen.get(i).range(), new EventMatches());
 			}
 		}
 		long bytes = 0;
@@ -241,7 +241,7 @@ final class CatchUp {
 		WatchStream stream = watcher.stream();
 		List<WatchEvent> rest = fromCursor(watcher);
 		while (last >= watcher.cursor() && this.outbox.isOpen(stream)) {
-			int count = rest.isEmpty() ? 0 : this.writer.fitting(watcher, rest, this.loop.position(), view);
+			int count = rest.isEmpty() ? 0 : this.writer.countThatFits(watcher, rest, this.loop.position(), view);
 			this.writer.events(watcher, rest.subList(0, count), watcher.cursor(), this.loop.position(), view);
 			watcher.advance((count < rest.size()) ? rest.get(count).revision() : last + 1);
 			rest = rest.subList(count, rest.size());

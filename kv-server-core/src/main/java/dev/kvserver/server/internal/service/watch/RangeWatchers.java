@@ -15,7 +15,7 @@ final class RangeWatchers {
 	private int size;
 
 	/** The matching events of the current revision. */
-	private final Matches matches = new Matches();
+	private final EventMatches matches = new EventMatches();
 
 	void add(Watcher watcher) {
 		if (this.size == this.watchers.length) {
@@ -51,7 +51,7 @@ final class RangeWatchers {
 		return watcher;
 	}
 
-	Matches matches() {
+	EventMatches matches() {
 		return this.matches;
 	}
 

@@ -113,7 +113,7 @@ final class ResponseWriter {
 	 * @param events at least one event, all in the range of the watcher
 	 * @param revision the revision for the header
 	 */
-	int fitting(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
+	int countThatFits(Watcher watcher, List<WatchEvent> events, long revision, StoreView view) {
 		prepareHeader(revision);
 		long bytesMax = watcher.wantsFragments() ? this.options.chunkBytesMax() : this.options.responseBytesMax();
 		long size = (long) this.header.length + idBytes(watcher.id());

@@ -64,13 +64,13 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final WatcherGroup group = new WatcherGroup();
 
-	private final Delivery delivery;
+	private final EventDispatcher delivery;
 
 	private final WatchRequests requests;
 
 	private final CatchUp catchUp;
 
-	private final ProgressTicks ticks;
+	private final ProgressNotifier ticks;
 
 	private final Set<WatchStream> streams = new LinkedHashSet<>();
 
@@ -78,7 +78,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private final AtomicLong streamNumbers = new AtomicLong();
 
-	private final Queue<SlowestQuery<?>> queries = new ConcurrentLinkedQueue<>();
+	private final Queue<SlowWatcherQuery<?>> queries = new ConcurrentLinkedQueue<>();
 
 	private final long watchersBytesMax;
 
@@ -123,10 +123,10 @@ public final class WatchLoop implements Agent, EventSink {
 		this.stored = new StoredHistory(options.chunkRevisionsMax(), options.chunkBytesMax());
 		this.outbox = new Outbox(options.batchBytesMax(), this.metrics);
 		this.writer = new ResponseWriter(header, options, this.encoder, this.outbox, this.metrics);
-		this.delivery = new Delivery(this, this.group, this.outbox, this.writer);
+		this.delivery = new EventDispatcher(this, this.group, this.outbox, this.writer);
 		this.requests = new WatchRequests(this, this.outbox, this.writer);
 		this.catchUp = new CatchUp(this, this.outbox, this.writer, this.history, this.stored, options);
-		this.ticks = new ProgressTicks(options.progressIntervalNanos(), seed);
+		this.ticks = new ProgressNotifier(options.progressIntervalNanos(), seed);
 	}
 
 	/**
@@ -195,7 +195,7 @@ public final class WatchLoop implements Agent, EventSink {
 	 * if the loop has ended
 	 */
 	public CompletableFuture<List<SlowWatcher>> slowest(int max) {
-		return ask(SlowestQuery.ofSlow(max));
+		return ask(SlowWatcherQuery.ofSlow(max));
 	}
 
 	/**
@@ -204,10 +204,10 @@ public final class WatchLoop implements Agent, EventSink {
 	 * @return the watchers, with the first 256 bytes of their keys
 	 */
 	public CompletableFuture<List<WatcherState>> watchers(int max) {
-		return ask(SlowestQuery.ofAll(max));
+		return ask(SlowWatcherQuery.ofAll(max));
 	}
 
-	private <T> CompletableFuture<List<T>> ask(SlowestQuery<T> query) {
+	private <T> CompletableFuture<List<T>> ask(SlowWatcherQuery<T> query) {
 		this.queries.add(query);
 		this.wakeUp.run();
 		if (this.closed) {
@@ -218,7 +218,7 @@ public final class WatchLoop implements Agent, EventSink {
 
 	private int completeQueries() {
 		int completed = 0;
-		for (SlowestQuery<?> query = this.queries.poll(); query != null; query = this.queries.poll()) {
+		for (SlowWatcherQuery<?> query = this.queries.poll(); query != null; query = this.queries.poll()) {
 			query.complete(this.streams, newest().revision());
 			completed++;
 		}

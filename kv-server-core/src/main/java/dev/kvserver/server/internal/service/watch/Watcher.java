@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.service.watch;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvserver.server.internal.store.key.KeyRange;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
  * A watcher: what it requested, and how far it is. Loop thread.
@@ -80,8 +80,8 @@ final class Watcher {
 	/** The approximate memory use of a watcher of this range. */
 	static long heapBytes(KeyRange range) {
 		byte[] end = range.isSingle() ? null : range.end();
-		return OBJECT_BYTES + Holding.arrayBytes(range.start().length)
-				+ ((end != null) ? Holding.arrayBytes(end.length) : 0);
+		return OBJECT_BYTES + MemoryAccount.arrayBytes(range.start().length)
+				+ ((end != null) ? MemoryAccount.arrayBytes(end.length) : 0);
 	}
 
 	WatchStream stream() {

@@ -64,7 +64,7 @@ final class AuthBuckets {
 	}
 
 	static void deleteUser(WriteBatch batch, String name) {
-		batch.delete(Bucket.AUTH_USERS, Names.bytes(name));
+		batch.delete(Bucket.AUTH_USERS, NameOrder.bytes(name));
 	}
 
 	static void put(WriteBatch batch, Role role) {
@@ -72,7 +72,7 @@ final class AuthBuckets {
 	}
 
 	static void deleteRole(WriteBatch batch, String name) {
-		batch.delete(Bucket.AUTH_ROLES, Names.bytes(name));
+		batch.delete(Bucket.AUTH_ROLES, NameOrder.bytes(name));
 	}
 
 }

@@ -269,7 +269,7 @@ public final class AuthState {
 
 	private static List<String> sorted(Map<String, ?> byName) {
 		List<String> names = new ArrayList<>(byName.keySet());
-		names.sort(Names.ORDER);
+		names.sort(NameOrder.ORDER);
 		return Collections.unmodifiableList(names);
 	}
 

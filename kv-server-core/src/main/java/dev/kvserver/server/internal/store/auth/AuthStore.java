@@ -127,7 +127,7 @@ public final class AuthStore {
 		if (!state.enabled()) {
 			return AuthInfo.ANONYMOUS;
 		}
-		if (credentials.isEmbedder()) {
+		if (credentials.isEmbedded()) {
 			return AuthInfo.EMBEDDER;
 		}
 		String token = credentials.token();
@@ -327,7 +327,7 @@ public final class AuthStore {
 		}
 		List<String> roles = new ArrayList<>(user.getRolesList());
 		roles.add(role);
-		roles.sort(Names.ORDER);
+		roles.sort(NameOrder.ORDER);
 		putUser(user.toBuilder().clearRoles().addAllRoles(roles).build(), batch);
 	}
 

@@ -47,7 +47,7 @@ public final class Credentials {
 	}
 
 	/** Whether the caller is the application that embeds the server. */
-	public boolean isEmbedder() {
+	public boolean isEmbedded() {
 		return this.embedder;
 	}
 

@@ -51,14 +51,14 @@ final class DeclarationPlan {
 
 	private final AuthState state;
 
-	private final DeclarationNotes notes;
+	private final DeclarationMetadata notes;
 
 	private final Map<String, DeclaredSecret> passwords;
 
 	private final List<DeclarationSteps.Step> steps = new ArrayList<>();
 
 	/** The last argument has the declared passwords by the name of their user. */
-	DeclarationPlan(AuthState state, DeclarationNotes notes, Map<String, DeclaredSecret> passwords) {
+	DeclarationPlan(AuthState state, DeclarationMetadata notes, Map<String, DeclaredSecret> passwords) {
 		this.state = state;
 		this.notes = notes;
 		this.passwords = passwords;
@@ -72,19 +72,19 @@ final class DeclarationPlan {
 		if (this.state.role(ROOT) == null) {
 			add("", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(ROOT)));
 		}
-		add("", DeclarationNotes.put(note, value));
+		add("", DeclarationMetadata.put(note, value));
 	}
 
 	void removeNote(String note) {
 		if (this.notes.has(note)) {
-			add("", DeclarationNotes.remove(note));
+			add("", DeclarationMetadata.remove(note));
 		}
 	}
 
 	/** Enables auth, which needs a root. */
 	void enable() {
-		if (!this.notes.has(DeclarationNotes.ENABLED)) {
-			putNote(DeclarationNotes.ENABLED, ByteString.EMPTY);
+		if (!this.notes.has(DeclarationMetadata.ENABLED)) {
+			putNote(DeclarationMetadata.ENABLED, ByteString.EMPTY);
 		}
 		if (this.state.user(ROOT) == null) {
 			addUser(ROOT, DeclaredUser.NO_PASSWORD);
@@ -97,18 +97,18 @@ final class DeclarationPlan {
 
 	/** Disables auth if a declaration has enabled it. */
 	void disable() {
-		if (this.state.enabled() && this.notes.has(DeclarationNotes.ENABLED)) {
+		if (this.state.enabled() && this.notes.has(DeclarationMetadata.ENABLED)) {
 			add("authentication disabled", request().setAuthDisable(AuthDisableRequest.getDefaultInstance()));
 		}
-		removeNote(DeclarationNotes.ENABLED);
+		removeNote(DeclarationMetadata.ENABLED);
 	}
 
 	/** Removes old users and passwords first, so that they get no new permission. */
 	void reach(AuthDeclaration declaration) {
-		for (String name : this.notes.names(DeclarationNotes.USER)) {
+		for (String name : this.notes.names(DeclarationMetadata.USER)) {
 			if (!declaration.users().containsKey(name)) {
 				deleteUser(name);
-				removeNote(DeclarationNotes.USER + name);
+				removeNote(DeclarationMetadata.USER + name);
 			}
 		}
 		declaration.users().forEach(this::setUser);
@@ -129,10 +129,10 @@ final class DeclarationPlan {
 			}
 		});
 		declaration.users().forEach((name, user) -> revokeOtherRoles(name, roles(name, user)));
-		for (String name : this.notes.names(DeclarationNotes.ROLE)) {
+		for (String name : this.notes.names(DeclarationMetadata.ROLE)) {
 			if (!declaration.roles().containsKey(name)) {
 				deleteRole(name);
-				removeNote(DeclarationNotes.ROLE + name);
+				removeNote(DeclarationMetadata.ROLE + name);
 			}
 		}
 		this.notes.ofFormerMembers().forEach(this::removeNote);
@@ -159,7 +159,7 @@ final class DeclarationPlan {
 
 	private void setUser(String name, DeclaredUser user) {
 		User stored = this.state.user(name);
-		claim(DeclarationNotes.USER + name, (stored != null) ? "existing user '" + name + "' taken over" : "");
+		claim(DeclarationMetadata.USER + name, (stored != null) ? "existing user '" + name + "' taken over" : "");
 		if (stored == null) {
 			addUser(name, user);
 		}
@@ -179,7 +179,7 @@ final class DeclarationPlan {
 
 	private void claim(String note, String subject) {
 		if (!this.notes.has(note)) {
-			add(subject, DeclarationNotes.put(note, ByteString.EMPTY));
+			add(subject, DeclarationMetadata.put(note, ByteString.EMPTY));
 		}
 	}
 
@@ -240,7 +240,7 @@ final class DeclarationPlan {
 
 	private void addRole(String name) {
 		boolean exists = this.state.role(name) != null;
-		claim(DeclarationNotes.ROLE + name, exists ? "existing role '" + name + "' taken over" : "");
+		claim(DeclarationMetadata.ROLE + name, exists ? "existing role '" + name + "' taken over" : "");
 		if (!exists) {
 			add("role '" + name + "'", request().setAuthRoleAdd(AuthRoleAddRequest.newBuilder().setName(name)));
 		}
@@ -287,7 +287,7 @@ final class DeclarationPlan {
 			return Permission.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
 		}
 		// The increment cannot overflow, since UTF-8 never contains the byte 0xff.
-		byte[] end = Names.bytes(prefix);
+		byte[] end = NameOrder.bytes(prefix);
 		end[end.length - 1]++;
 		return Permission.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFrom(end));
 	}

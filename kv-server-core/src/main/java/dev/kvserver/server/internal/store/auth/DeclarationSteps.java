@@ -88,8 +88,9 @@ public final class DeclarationSteps {
 	 * @param state users and roles
 	 * @return {@code false} if this member declares nothing, and has noted nothing
 	 */
-	public boolean concerns(AuthState state) {
-		return !this.undeclared || new DeclarationNotes(state, List.of()).has(DeclarationNotes.member(this.memberId));
+	public boolean hasWork(AuthState state) {
+		return !this.undeclared
+				|| new DeclarationMetadata(state, List.of()).has(DeclarationMetadata.member(this.memberId));
 	}
 
 	/**
@@ -99,12 +100,12 @@ public final class DeclarationSteps {
 	 * @return the step, {@code null} if this member has nothing to do
 	 */
 	public @Nullable Step next(AuthState state, List<Long> memberIds) {
-		if (!concerns(state) || !memberIds.contains(this.memberId)) {
+		if (!hasWork(state) || !memberIds.contains(this.memberId)) {
 			return null;
 		}
-		DeclarationNotes notes = new DeclarationNotes(state, memberIds);
+		DeclarationMetadata notes = new DeclarationMetadata(state, memberIds);
 		DeclarationPlan plan = new DeclarationPlan(state, notes, this.passwords);
-		String own = DeclarationNotes.member(this.memberId);
+		String own = DeclarationMetadata.member(this.memberId);
 		if (!this.declaration.enabled()) {
 			plan.removeNote(own);
 			if (!this.undeclared && notes.fingerprints().isEmpty()) {
@@ -131,10 +132,10 @@ public final class DeclarationSteps {
 	 * @return {@code true} if only a change of other members can put them in force
 	 */
 	public boolean lacksMajority(AuthState state, List<Long> memberIds) {
-		return this.declaration.enabled() && !hasMajority(new DeclarationNotes(state, memberIds));
+		return this.declaration.enabled() && !hasMajority(new DeclarationMetadata(state, memberIds));
 	}
 
-	private boolean hasMajority(DeclarationNotes notes) {
+	private boolean hasMajority(DeclarationMetadata notes) {
 		List<ByteString> all = notes.fingerprints();
 		return 2 * all.stream().filter(this.fingerprint::matches).count() > all.size();
 	}
@@ -146,14 +147,14 @@ public final class DeclarationSteps {
 	 * @param memberIds the ids of the current members
 	 * @return a text for the log, empty if there is nothing
 	 */
-	public String obstacle(AuthState state, List<Long> memberIds) {
+	public String blocker(AuthState state, List<Long> memberIds) {
 		if (this.undeclared) {
 			return "";
 		}
-		DeclarationNotes notes = new DeclarationNotes(state, memberIds);
+		DeclarationMetadata notes = new DeclarationMetadata(state, memberIds);
 		if (!this.declaration.enabled()) {
 			return !state.enabled() ? "" : "Authentication stays enabled, since "
-					+ (notes.has(DeclarationNotes.ENABLED) ? "other members declare it" : "a client has enabled it");
+					+ (notes.has(DeclarationMetadata.ENABLED) ? "other members declare it" : "a client has enabled it");
 		}
 		if (!hasMajority(notes)) {
 			return "The users and roles that this member declares take effect when most members declare the same";

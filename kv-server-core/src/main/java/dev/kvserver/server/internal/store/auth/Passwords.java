@@ -30,7 +30,7 @@ public final class Passwords {
 
 	private final ByteString dummyHash;
 
-	private final CheckedPasswords checked;
+	private final PasswordCache checked;
 
 	/**
 	 * Creates an instance with an empty cache.
@@ -40,7 +40,7 @@ public final class Passwords {
 	public Passwords(int cost, byte[] secret) {
 		this.cost = cost;
 		this.dummyHash = ByteString.copyFromUtf8("$2a$%02d$%s".formatted(cost, ZEROS));
-		this.checked = new CheckedPasswords(secret);
+		this.checked = new PasswordCache(secret);
 	}
 
 	/**

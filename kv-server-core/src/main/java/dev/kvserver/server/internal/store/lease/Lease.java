@@ -37,7 +37,7 @@ public final class Lease {
 
 	private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
-	private static final Waiter GONE = new Waiter((ttl, failure) -> {
+	private static final Waiter REMOVED = new Waiter((ttl, failure) -> {
 	}, null);
 
 	private static final AtomicLongFieldUpdater<Lease> DEADLINE = AtomicLongFieldUpdater.newUpdater(Lease.class,
@@ -260,10 +260,10 @@ public final class Lease {
 	 * Completes a renewal when the lease is removed; returns false if it is removed
 	 * already.
 	 */
-	boolean whenGone(LateRenewal late) {
+	boolean whenRemoved(RenewalCallback late) {
 		while (true) {
 			Waiter first = this.waiters;
-			if (first == GONE) {
+			if (first == REMOVED) {
 				return false;
 			}
 			if (WAITERS.compareAndSet(this, first, new Waiter(late, first))) {
@@ -286,14 +286,14 @@ public final class Lease {
 	 * Starts the time to live again, even if the lease has expired. Never shortens the
 	 * remaining time.
 	 */
-	void prolong(long nowNanos) {
-		long prolonged = deadlineAfter(secondsAtStart(), nowNanos);
+	void extend(long nowNanos) {
+		long extended = deadlineAfter(secondsAtStart(), nowNanos);
 		long deadline;
 		do {
 			deadline = this.deadlineNanos;
 		}
-		while ((deadline == NOT_STARTED || deadline == EXPIRED || deadline - prolonged < 0)
-				&& !DEADLINE.compareAndSet(this, deadline, prolonged));
+		while ((deadline == NOT_STARTED || deadline == EXPIRED || deadline - extended < 0)
+				&& !DEADLINE.compareAndSet(this, deadline, extended));
 		refuseWaiters();
 	}
 
@@ -312,8 +312,8 @@ public final class Lease {
 		do {
 			first = this.waiters;
 		}
-		while (first != null && first != GONE && !WAITERS.compareAndSet(this, first, null));
-		if (first != null && first != GONE) {
+		while (first != null && first != REMOVED && !WAITERS.compareAndSet(this, first, null));
+		if (first != null && first != REMOVED) {
 			complete(first, EtcdError.LEADER_CHANGED.exception());
 		}
 	}
@@ -345,21 +345,21 @@ public final class Lease {
 		return (deadline == EXPIRED) ? nowNanos : deadline;
 	}
 
-	boolean isGone() {
-		return this.waiters == GONE;
+	boolean isRemoved() {
+		return this.waiters == REMOVED;
 	}
 
 	/**
 	 * Completes waiting renewals after the lease and its keys were removed for all
 	 * readers.
 	 */
-	void gone() {
-		complete(WAITERS.getAndSet(this, GONE), null);
+	void removed() {
+		complete(WAITERS.getAndSet(this, REMOVED), null);
 	}
 
 	/** Fails waiting renewals, since the lease thread ends. */
 	void abandon() {
-		complete(WAITERS.getAndSet(this, GONE), EtcdError.STOPPED.exception());
+		complete(WAITERS.getAndSet(this, REMOVED), EtcdError.STOPPED.exception());
 	}
 
 	private static void complete(@Nullable Waiter first, @Nullable Throwable failure) {
@@ -375,11 +375,11 @@ public final class Lease {
 	/** A renewal that waits until the lease is removed. */
 	private static final class Waiter {
 
-		private final LateRenewal late;
+		private final RenewalCallback late;
 
 		private final @Nullable Waiter next;
 
-		Waiter(LateRenewal late, @Nullable Waiter next) {
+		Waiter(RenewalCallback late, @Nullable Waiter next) {
 			this.late = late;
 			this.next = next;
 		}

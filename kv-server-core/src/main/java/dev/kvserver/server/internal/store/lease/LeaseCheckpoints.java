@@ -62,7 +62,7 @@ public final class LeaseCheckpoints implements Agent {
 	private @Nullable Iterator<Lease> round;
 
 	/** Whether a checkpoint is proposed and not applied yet. There is one at a time. */
-	private volatile boolean underWay;
+	private volatile boolean inFlight;
 
 	/**
 	 * Creates the agent with etcd's interval of five minutes.
@@ -105,12 +105,12 @@ public final class LeaseCheckpoints implements Agent {
 	@Override
 	public int doWork() {
 		int work = resetCheckpoints();
-		return (this.wanted && !this.underWay) ? work + checkpoint() : work;
+		return (this.wanted && !this.inFlight) ? work + checkpoint() : work;
 	}
 
 	@Override
 	public long idleNanos() {
-		if (!this.wanted || this.underWay) {
+		if (!this.wanted || this.inFlight) {
 			return Long.MAX_VALUE;
 		}
 		return (this.round != null) ? 1 : Math.max(1, this.nextRoundNanos - this.clock.nanoTime());
@@ -176,11 +176,11 @@ public final class LeaseCheckpoints implements Agent {
 		if (leases.isEmpty()) {
 			return;
 		}
-		this.underWay = true;
+		this.inFlight = true;
 		long[] ids = leases.stream().mapToLong(Lease::id).toArray();
 		this.log.checkpoint(ids, remainingSeconds, (failure) -> {
 			leases.forEach((lease) -> lease.endCheckpoint(failure == null));
-			this.underWay = false;
+			this.inFlight = false;
 			this.lessor.changed();
 		});
 	}

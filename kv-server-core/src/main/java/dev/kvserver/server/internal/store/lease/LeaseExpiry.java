@@ -27,7 +27,7 @@ public final class LeaseExpiry implements Agent {
 	public static final int BATCH_MAX = 500;
 
 	/** The default of the maximum number of pending entries. */
-	public static final int BATCHES_UNDER_WAY_MAX = 4;
+	public static final int BATCHES_IN_FLIGHT_MAX = 4;
 
 	private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -43,11 +43,11 @@ public final class LeaseExpiry implements Agent {
 
 	private final int batchMax;
 
-	private final int batchesUnderWayMax;
+	private final int batchesInFlightMax;
 
 	private final LeaseDeadlines deadlines;
 
-	private final Deque<Batch> underWay = new ArrayDeque<>();
+	private final Deque<Batch> inFlight = new ArrayDeque<>();
 
 	/** Whether this member lets leases expire. */
 	private boolean leading = true;
@@ -59,7 +59,7 @@ public final class LeaseExpiry implements Agent {
 	 * @param revoker proposes revocations
 	 */
 	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker) {
-		this(lessor, clock, revoker, BATCH_MAX, BATCHES_UNDER_WAY_MAX);
+		this(lessor, clock, revoker, BATCH_MAX, BATCHES_IN_FLIGHT_MAX);
 	}
 
 	/**
@@ -68,14 +68,14 @@ public final class LeaseExpiry implements Agent {
 	 * @param clock the clock for leases, the same as for renewals
 	 * @param revoker proposes revocations
 	 * @param batchMax the maximum number of leases that one entry revokes, at least 1
-	 * @param batchesUnderWayMax the maximum number of pending entries, at least 1
+	 * @param batchesInFlightMax the maximum number of pending entries, at least 1
 	 */
-	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker, int batchMax, int batchesUnderWayMax) {
+	public LeaseExpiry(Lessor lessor, Clock clock, LeaseRevoker revoker, int batchMax, int batchesInFlightMax) {
 		this.lessor = lessor;
 		this.clock = clock;
 		this.revoker = revoker;
 		this.batchMax = batchMax;
-		this.batchesUnderWayMax = batchesUnderWayMax;
+		this.batchesInFlightMax = batchesInFlightMax;
 		this.deadlines = new LeaseDeadlines(clock.nanoTime());
 	}
 
@@ -88,11 +88,11 @@ public final class LeaseExpiry implements Agent {
 	 */
 	public void lead(long extensionNanos) {
 		this.leading = true;
-		this.underWay.clear();
+		this.inFlight.clear();
 		this.deadlines.clear();
 		long nowNanos = this.clock.nanoTime();
 		for (Lease lease : this.lessor.leases()) {
-			lease.prolong(nowNanos + extensionNanos);
+			lease.extend(nowNanos + extensionNanos);
 			this.deadlines.add(lease, nowNanos);
 		}
 	}
@@ -104,7 +104,7 @@ public final class LeaseExpiry implements Agent {
 	 */
 	public void follow() {
 		this.leading = false;
-		this.underWay.clear();
+		this.inFlight.clear();
 		while (takeChanges() > 0) {
 			// Drain the pending changes, which could otherwise restart lease timers.
 		}
@@ -123,10 +123,10 @@ public final class LeaseExpiry implements Agent {
 	public long idleNanos() {
 		long nowNanos = this.clock.nanoTime();
 		long idle = Long.MAX_VALUE;
-		if (this.underWay.size() < this.batchesUnderWayMax) {
+		if (this.inFlight.size() < this.batchesInFlightMax) {
 			idle = this.deadlines.nextNanos(nowNanos);
 		}
-		for (Batch batch : this.underWay) {
+		for (Batch batch : this.inFlight) {
 			idle = Math.min(idle, Math.max(1, batch.repeatAtNanos - nowNanos));
 		}
 		return idle;
@@ -164,14 +164,14 @@ public final class LeaseExpiry implements Agent {
 		List<Lease> revoked = changes.revoked();
 		for (int i = 0; i < revoked.size(); i++) {
 			this.deadlines.remove(revoked.get(i));
-			revoked.get(i).gone();
+			revoked.get(i).removed();
 		}
 	}
 
 	/** Removes batches that were applied, and proposes the others again when due. */
 	private int settle(long nowNanos) {
 		int work = 0;
-		for (Iterator<Batch> batches = this.underWay.iterator(); batches.hasNext();) {
+		for (Iterator<Batch> batches = this.inFlight.iterator(); batches.hasNext();) {
 			Batch batch = batches.next();
 			if (batch.isSettled()) {
 				batches.remove();
@@ -187,12 +187,12 @@ public final class LeaseExpiry implements Agent {
 
 	private int expire(long nowNanos) {
 		int work = 0;
-		while (this.underWay.size() < this.batchesUnderWayMax) {
+		while (this.inFlight.size() < this.batchesInFlightMax) {
 			Batch batch = nextBatch(nowNanos);
 			if (batch == null) {
 				break;
 			}
-			this.underWay.add(batch);
+			this.inFlight.add(batch);
 			propose(batch, nowNanos);
 			work += batch.leases.size();
 		}
@@ -231,7 +231,7 @@ public final class LeaseExpiry implements Agent {
 		}
 
 		boolean isSettled() {
-			while (this.firstLeft < this.leases.size() && this.leases.get(this.firstLeft).isGone()) {
+			while (this.firstLeft < this.leases.size() && this.leases.get(this.firstLeft).isRemoved()) {
 				this.firstLeft++;
 			}
 			return this.firstLeft == this.leases.size();
@@ -241,7 +241,7 @@ public final class LeaseExpiry implements Agent {
 			long[] ids = new long[this.leases.size() - this.firstLeft];
 			int count = 0;
 			for (int i = this.firstLeft; i < this.leases.size(); i++) {
-				if (!this.leases.get(i).isGone()) {
+				if (!this.leases.get(i).isRemoved()) {
 					ids[count++] = this.leases.get(i).id();
 				}
 			}

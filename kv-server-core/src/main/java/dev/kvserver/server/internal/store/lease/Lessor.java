@@ -283,13 +283,13 @@ public final class Lessor {
 	 * @return the TTL from now on in seconds; 0 if the lease does not exist; or
 	 * {@link #LATER}
 	 */
-	public long renew(long id, long nowNanos, LateRenewal late) {
+	public long renew(long id, long nowNanos, RenewalCallback late) {
 		Lease lease = find(id);
 		if (lease == null) {
 			return 0;
 		}
 		if (!lease.renew(nowNanos)) {
-			return lease.whenGone(late) ? LATER : 0;
+			return lease.whenRemoved(late) ? LATER : 0;
 		}
 		this.metrics.renewed().increment();
 		if (lease.isCheckpointed()) {

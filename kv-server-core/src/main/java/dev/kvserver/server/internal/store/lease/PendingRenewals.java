@@ -17,7 +17,7 @@ final class PendingRenewals {
 
 	private volatile boolean closed;
 
-	void add(Lease lease, LateRenewal late) {
+	void add(Lease lease, RenewalCallback late) {
 		this.waiting.add(new PendingRenewal(lease, late));
 		if (this.closed) {
 			refuseAll();
@@ -47,7 +47,7 @@ final class PendingRenewals {
 	 * @param lease the lease, which already has its new deadline
 	 * @param late called when the renewal would survive a restart
 	 */
-	record PendingRenewal(Lease lease, LateRenewal late) {
+	record PendingRenewal(Lease lease, RenewalCallback late) {
 	}
 
 }

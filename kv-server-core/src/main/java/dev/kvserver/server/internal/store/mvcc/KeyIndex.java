@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.store.mvcc;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.proto.mvccpb.KeyValue;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 /**
  * The index entry of one key: its latest change in full, and the revisions of earlier
@@ -23,10 +23,10 @@ import dev.kvserver.server.internal.support.memory.Holding;
  * </pre> The value is a cache of the stored value of the latest change. It may be dropped
  * and loaded again at any time, since the value of a revision never changes.
  * <p>
- * The accessors of this class return what applies to a deleted key. {@link FullState}
+ * The accessors of this class return what applies to a deleted key. {@link FullKeyIndex}
  * overrides them.
  */
-public abstract sealed class KeyIndex permits FullState, Tombstone {
+public abstract sealed class KeyIndex permits FullKeyIndex, Tombstone {
 
 	/** The bits of a pair's second number below the size of the value. */
 	private static final int SUB_BITS = 31;
@@ -75,7 +75,7 @@ public abstract sealed class KeyIndex permits FullState, Tombstone {
 	/** A state from a checkpoint; version 0 is a tombstone. */
 	static KeyIndex restored(byte[] key, long modRevision, int sub, long createRevision, long version, long lease,
 			int valueBytes, long[] older) {
-		return new FullState(key, modRevision, sub, createRevision, version, lease,
+		return new FullKeyIndex(key, modRevision, sub, createRevision, version, lease,
 				(version != 0) ? key.length + valueBytes : 0, older, older.length / 2);
 	}
 
@@ -100,7 +100,7 @@ public abstract sealed class KeyIndex permits FullState, Tombstone {
 	 * been compacted.
 	 */
 	KeyIndex storedPut(long main, int sub, long createRevision, long version, long lease, int valueBytes) {
-		return new FullState(this.key, main, sub, createRevision, version, lease, this.key.length + valueBytes,
+		return new FullKeyIndex(this.key, main, sub, createRevision, version, lease, this.key.length + valueBytes,
 				full().appended(), olderCount() + 1);
 	}
 
@@ -110,7 +110,7 @@ public abstract sealed class KeyIndex permits FullState, Tombstone {
 	}
 
 	/** This state as one that does not depend on another. Only for the newest state. */
-	abstract FullState full();
+	abstract FullKeyIndex full();
 
 	/** The {@code i}th number in the pairs of the earlier changes. */
 	abstract long older(int i);
@@ -284,7 +284,7 @@ public abstract sealed class KeyIndex permits FullState, Tombstone {
 	}
 
 	private long keyHeapBytes() {
-		return OBJECT_BYTES + ARRAY_BYTES + Holding.arrayBytes(this.key.length);
+		return OBJECT_BYTES + ARRAY_BYTES + MemoryAccount.arrayBytes(this.key.length);
 	}
 
 	private int liveExtraBytes() {

@@ -20,7 +20,7 @@ public final class KeySearch {
 
 	private final VisibleKeys keys;
 
-	private final Values values;
+	private final ValueReader values;
 
 	private final SearchRequest request;
 

@@ -51,11 +51,11 @@ public final class MvccStore implements AutoCloseable {
 
 	private final StagedChanges staged = new StagedChanges();
 
-	private final Values stagedValues;
+	private final ValueReader stagedValues;
 
-	private final Values publishedValues;
+	private final ValueReader publishedValues;
 
-	private final Values valuesInMemory;
+	private final ValueReader valuesInMemory;
 
 	private final WriteBatch batch;
 
@@ -119,8 +119,8 @@ public final class MvccStore implements AutoCloseable {
 		this.options = options;
 		this.cache = new ValueCache(options.valueCacheBytes());
 		this.replaced = new ReplacedStates(this.cache);
-		this.stagedValues = new Values(storage, this.cache, this.staged);
-		this.publishedValues = new Values(storage, this.cache, (main, sub) -> null);
+		this.stagedValues = new ValueReader(storage, this.cache, this.staged);
+		this.publishedValues = new ValueReader(storage, this.cache, (main, sub) -> null);
 		this.valuesInMemory = this.publishedValues.inMemory();
 		this.batch = storage.newBatch();
 		this.sharedBatch = this.batch;
@@ -453,7 +453,7 @@ public final class MvccStore implements AutoCloseable {
 	 * The compaction then has none. Apply thread; after {@link #commit}.
 	 * @return whether {@link #compactSome} has anything to do
 	 */
-	public boolean hurryCompaction() {
+	public boolean expediteCompaction() {
 		this.compaction.skipHash();
 		return isCompacting();
 	}
@@ -520,7 +520,7 @@ public final class MvccStore implements AutoCloseable {
 		return this.index.peek();
 	}
 
-	Values stagedValues() {
+	ValueReader stagedValues() {
 		return this.stagedValues;
 	}
 

@@ -33,7 +33,7 @@ final class RangeReader {
 
 	private final TreeIndex index;
 
-	private final Values values;
+	private final ValueReader values;
 
 	private final long currentRevision;
 
@@ -52,7 +52,7 @@ final class RangeReader {
 	/** The size of values that are only in memory for sorting. */
 	private long sortingBytes;
 
-	RangeReader(TreeIndex index, Values values, long currentRevision, long compactRevision, RangeRequest request,
+	RangeReader(TreeIndex index, ValueReader values, long currentRevision, long compactRevision, RangeRequest request,
 			ResponseMemory memory) {
 		this.index = index;
 		this.values = values;

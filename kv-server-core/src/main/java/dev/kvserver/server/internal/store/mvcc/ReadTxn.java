@@ -5,11 +5,11 @@ final class ReadTxn extends TxnRead {
 
 	private final StoreView view;
 
-	private final Values values;
+	private final ValueReader values;
 
 	private int ranges;
 
-	ReadTxn(StoreView view, Values values) {
+	ReadTxn(StoreView view, ValueReader values) {
 		this.view = view;
 		this.values = values;
 	}
@@ -40,7 +40,7 @@ final class ReadTxn extends TxnRead {
 	}
 
 	@Override
-	Values values() {
+	ValueReader values() {
 		return this.values;
 	}
 

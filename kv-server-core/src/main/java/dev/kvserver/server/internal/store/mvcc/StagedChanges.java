@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the same batch read earlier changes here, since the storage only gets them at the end
  * of the batch. Apply thread only.
  */
-final class StagedChanges implements Values.Staged {
+final class StagedChanges implements ValueReader.Staged {
 
 	private static final int CAPACITY_FIRST = 64;
 

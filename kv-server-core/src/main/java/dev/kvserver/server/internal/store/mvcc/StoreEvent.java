@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreEvent {
 
-	private final Values values;
+	private final ValueReader values;
 
 	private final KeyIndex current;
 
@@ -20,7 +20,7 @@ public final class StoreEvent {
 
 	private final byte @Nullable [] previousValue;
 
-	StoreEvent(Values values, KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {
+	StoreEvent(ValueReader values, KeyIndex current, byte @Nullable [] value, @Nullable KeyIndex previous) {
 		this.values = values;
 		this.current = current;
 		this.value = value;

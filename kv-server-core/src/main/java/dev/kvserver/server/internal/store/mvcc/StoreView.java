@@ -18,7 +18,7 @@ import dev.kvserver.server.internal.store.storage.Storage;
  */
 public final class StoreView {
 
-	private final Values values;
+	private final ValueReader values;
 
 	private final TreeIndex index;
 
@@ -30,7 +30,7 @@ public final class StoreView {
 
 	private final long appliedTerm;
 
-	StoreView(Values values, TreeIndex index, long revision, long compactRevision, long appliedIndex,
+	StoreView(ValueReader values, TreeIndex index, long revision, long compactRevision, long appliedIndex,
 			long appliedTerm) {
 		this.values = values;
 		this.index = index;
@@ -188,7 +188,7 @@ public final class StoreView {
 		return this.index;
 	}
 
-	Values values() {
+	ValueReader values() {
 		return this.values;
 	}
 

@@ -10,16 +10,16 @@ final class Tombstone extends KeyIndex {
 	/** The size of this object. */
 	static final int BYTES = 32;
 
-	private final FullState before;
+	private final FullKeyIndex before;
 
-	Tombstone(FullState before, long main, int sub) {
+	Tombstone(FullKeyIndex before, long main, int sub) {
 		super(before.key(), main, sub);
 		this.before = before;
 	}
 
 	@Override
-	FullState full() {
-		return new FullState(key(), modRevision(), sub(), 0, 0, 0, 0, this.before.appended(), olderCount());
+	FullKeyIndex full() {
+		return new FullKeyIndex(key(), modRevision(), sub(), 0, 0, 0, 0, this.before.appended(), olderCount());
 	}
 
 	@Override

@@ -33,7 +33,7 @@ public abstract class TxnRead {
 
 	abstract TreeIndex index();
 
-	abstract Values values();
+	abstract ValueReader values();
 
 	/**
 	 * The latest state of a key.

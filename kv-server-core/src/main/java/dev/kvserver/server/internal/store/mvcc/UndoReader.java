@@ -27,7 +27,7 @@ public final class UndoReader {
 
 	private final VisibleKeys keys;
 
-	private final Values values;
+	private final ValueReader values;
 
 	/** What was read for the current key. */
 	private long readBytes;

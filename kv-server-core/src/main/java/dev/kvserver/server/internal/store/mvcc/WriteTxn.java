@@ -48,7 +48,7 @@ public final class WriteTxn extends TxnRead {
 	}
 
 	@Override
-	Values values() {
+	ValueReader values() {
 		return this.store.stagedValues();
 	}
 

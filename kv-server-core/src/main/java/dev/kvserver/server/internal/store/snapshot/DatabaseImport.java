@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.RestoreException;
 import dev.kvserver.server.internal.store.bolt.BoltFormatException;
 import dev.kvserver.server.internal.store.bolt.BoltReader;
@@ -79,7 +79,7 @@ public final class DatabaseImport implements AutoCloseable {
 	private final long bumpRevision;
 
 	/** None unless the file was restored from backups. */
-	private @Nullable History history;
+	private @Nullable EpochHistory history;
 
 	private final DatabaseCheck check;
 
@@ -318,7 +318,7 @@ public final class DatabaseImport implements AutoCloseable {
 			StoredEpochs.putOtherWrites(batch, 1);
 			StoredEpochs.put(batch,
 					EpochState.newBuilder()
-						.setEnded(((this.history != null) ? this.history : History.BLANK).epochs())
+						.setEnded(((this.history != null) ? this.history : EpochHistory.BLANK).epochs())
 						.setOpenId(origin)
 						.setRecoveryDue(recovering && this.history == null)
 						.build());
@@ -345,7 +345,7 @@ public final class DatabaseImport implements AutoCloseable {
 
 	private void add(WriteBatch batch, DatabaseBucket bucket, byte[] key, byte[] value) {
 		if (bucket == DatabaseBucket.META && MetaNames.REPLACED.equals(new String(key, StandardCharsets.ISO_8859_1))) {
-			this.history = History.decode(new String(value, StandardCharsets.ISO_8859_1));
+			this.history = EpochHistory.decode(new String(value, StandardCharsets.ISO_8859_1));
 		}
 		Bucket stored = (bucket == DatabaseBucket.META && isCompaction(key)) ? Bucket.META : bucket.copyOf();
 		if (stored != null) {

@@ -20,7 +20,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.StoredChange;
 import dev.kvserver.server.internal.store.bolt.BoltLayout;
 import dev.kvserver.server.internal.store.bolt.BoltWriter;
@@ -77,7 +77,7 @@ public final class SnapshotMerge {
 
 	/** See {@code KvSnapshotFiles.merge}. */
 	public static void write(Path snapshot, Consumer<Consumer<StoredChange>> changes, long revision,
-			@Nullable History history, Path target, LongConsumer progress) throws IOException {
+			@Nullable EpochHistory history, Path target, LongConsumer progress) throws IOException {
 		SnapshotMerge merge = new SnapshotMerge(snapshot, changes, revision, progress);
 		try (Storage others = new MemoryStorage();
 				FileChannel file = FileChannel.open(target,

@@ -4,7 +4,7 @@ import java.time.Instant;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 
 /**
  * What a data directory contains, as far as that can be seen without opening it.
@@ -18,11 +18,11 @@ import dev.kvserver.server.backup.History;
  * @param forceDone the name in a request to force that has been dealt with, or nothing
  */
 public record DirectoryState(Kind kind, @Nullable MemberIdentity identity, @Nullable MemberProgress progress,
-		History history, Instant lastWrite, boolean forcing, String forceDone) {
+		EpochHistory history, Instant lastWrite, boolean forcing, String forceDone) {
 
 	/** The state of a server without a data directory. */
-	public static final DirectoryState NONE = new DirectoryState(Kind.EMPTY, null, null, History.BLANK, Instant.EPOCH,
-			false, "");
+	public static final DirectoryState NONE = new DirectoryState(Kind.EMPTY, null, null, EpochHistory.BLANK,
+			Instant.EPOCH, false, "");
 
 	/** Whether it belongs to a member of a cluster, even if a part of it was lost. */
 	public boolean isOfMember() {

@@ -1,10 +1,10 @@
 package dev.kvserver.server.internal.store.storage;
 
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 
 /**
- * A {@link History} in the form that is cheap to update with each write.
+ * A {@link EpochHistory} in the form that is cheap to update with each write.
  *
  * @param state the epochs that have ended, and the id of the open one
  * @param revision the revision of the keys
@@ -12,8 +12,8 @@ import dev.kvserver.server.backup.History;
  */
 public record EpochPosition(EpochState state, long revision, long otherWrites) {
 
-	public History history() {
-		return new History(this.state.getEnded()).then(this.state.getOpenId(), this.revision, this.otherWrites);
+	public EpochHistory history() {
+		return new EpochHistory(this.state.getEnded()).then(this.state.getOpenId(), this.revision, this.otherWrites);
 	}
 
 }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 
 /**
- * Keeps the furthest {@link History} that a member has applied. Its store lacks the last
- * writes after a crash, and cannot be read while the member is closed or damaged.
+ * Keeps the furthest {@link EpochHistory} that a member has applied. Its store lacks the
+ * last writes after a crash, and cannot be read while the member is closed or damaged.
  * <p>
  * The file is replaced when an epoch begins. Each batch of writes overwrites its head,
  * without a sync. So after a power failure it can be behind, but never ahead.
@@ -68,7 +68,7 @@ public final class HistoryFile implements AutoCloseable {
 		}
 	}
 
-	public History history() {
+	public EpochHistory history() {
 		return this.content.position.history();
 	}
 

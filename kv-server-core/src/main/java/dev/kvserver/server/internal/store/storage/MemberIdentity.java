@@ -64,10 +64,10 @@ public record MemberIdentity(long clusterId, long memberId) {
 		return idOf(peerUrls, Long.toString(epochSecond));
 	}
 
-	private static long idOf(List<String> peerUrls, String distinction) {
+	private static long idOf(List<String> peerUrls, String salt) {
 		List<String> sorted = new ArrayList<>(peerUrls);
 		Collections.sort(sorted);
-		return firstBytesOfSha1((String.join("", sorted) + distinction).getBytes(StandardCharsets.UTF_8));
+		return firstBytesOfSha1((String.join("", sorted) + salt).getBytes(StandardCharsets.UTF_8));
 	}
 
 	private static long firstBytesOfSha1(byte[] content) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 
 import static java.util.Objects.requireNonNull;
 
@@ -137,7 +137,7 @@ public final class MemoryStorage implements Storage {
 	}
 
 	private static long unusedBytes(byte @Nullable [] value) {
-		return (value != null) ? Holding.arrayBytes(value.length) - value.length : 0;
+		return (value != null) ? MemoryAccount.arrayBytes(value.length) - value.length : 0;
 	}
 
 	@Override
@@ -157,7 +157,7 @@ public final class MemoryStorage implements Storage {
 
 	@Override
 	public long entryHeapBytes(int sizeBytes) {
-		return OVERHEAD_BYTES + Holding.arrayBytes(sizeBytes);
+		return OVERHEAD_BYTES + MemoryAccount.arrayBytes(sizeBytes);
 	}
 
 	@Override

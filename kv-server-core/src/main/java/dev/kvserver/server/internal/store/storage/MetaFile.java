@@ -131,7 +131,7 @@ final class MetaFile {
 	}
 
 	private static StorageException damaged(Path file, int offset, String what) {
-		return Damage.ofServer("%s is damaged at offset %d: %s".formatted(file, offset, what));
+		return CorruptionErrors.ofServer("%s is damaged at offset %d: %s".formatted(file, offset, what));
 	}
 
 }

@@ -73,7 +73,7 @@ public final class ProgressFiles implements AutoCloseable {
 
 	private static void requireFile(Path path) {
 		if (!Files.exists(path)) {
-			throw Damage.ofMember(path + " is missing, so this member has lost a part of its data");
+			throw CorruptionErrors.ofMember(path + " is missing, so this member has lost a part of its data");
 		}
 	}
 
@@ -92,11 +92,12 @@ public final class ProgressFiles implements AutoCloseable {
 			Copy copy = read(disk, path);
 			// The ids of a member can change until its first election.
 			if (copy.progress.term() > 0 && !copy.identity.equals(identity)) {
-				throw Damage.ofMember(
+				throw CorruptionErrors.ofMember(
 						"%s belongs to %s, but the data directory to %s".formatted(path, copy.identity, identity));
 			}
 			if (merged != null && merged.owner() != copy.progress.owner()) {
-				throw Damage.ofMember("%s and %s come from different data directories".formatted(paths.get(0), path));
+				throw CorruptionErrors
+					.ofMember("%s and %s come from different data directories".formatted(paths.get(0), path));
 			}
 			merged = (merged != null) ? merged.merge(copy.progress) : copy.progress;
 		}
@@ -108,7 +109,7 @@ public final class ProgressFiles implements AutoCloseable {
 		try (DiskFile file = disk.open(path)) {
 			if (file.size() != BYTES || file.read(in, 0) != BYTES
 					|| in.getInt(CHECKED_BYTES) != Checksums.crc32c(in, CHECKED_BYTES)) {
-				throw Damage.ofMember(path + " is damaged: its checksum is wrong");
+				throw CorruptionErrors.ofMember(path + " is damaged: its checksum is wrong");
 			}
 		}
 		in.flip();

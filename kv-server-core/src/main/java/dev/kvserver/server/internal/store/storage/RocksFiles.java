@@ -54,7 +54,7 @@ final class RocksFiles implements AutoCloseable {
 	private RocksFiles(Path directory, RocksOptions options, boolean readOnly) throws RocksDBException {
 		try {
 			Cache cache = own(new LRUCache(options.blockCacheBytes()));
-			this.limiter = own(new RateLimiter(MergePace.UNLIMITED, REFILL_MICROS));
+			this.limiter = own(new RateLimiter(RocksCompactionThrottle.UNLIMITED, REFILL_MICROS));
 			DBOptions dbOptions = own(dbOptions(options)).setRateLimiter(this.limiter);
 			ColumnFamilyOptions keyOptions = own(familyOptions(cache, options.writeBufferBytes()));
 			ColumnFamilyOptions metaOptions = own(familyOptions(cache, META_WRITE_BUFFER_BYTES));

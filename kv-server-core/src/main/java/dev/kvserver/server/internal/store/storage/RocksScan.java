@@ -43,7 +43,7 @@ final class RocksScan implements Storage.Scan {
 
 	private ByteBuffer borrowed = ByteBuffer.allocate(0);
 
-	private final ScanPace pace;
+	private final ScanThrottle throttle;
 
 	private boolean started;
 
@@ -55,7 +55,7 @@ final class RocksScan implements Storage.Scan {
 	RocksScan(RocksStorage storage, RocksDB db, ColumnFamilyHandle family, Bucket bucket, byte[] from,
 			byte @Nullable [] end, @Nullable Snapshot snapshot) {
 		this.storage = storage;
-		this.pace = new ScanPace(storage::writes, Clock.system(), LockSupport::parkNanos);
+		this.throttle = new ScanThrottle(storage::writes, Clock.system(), LockSupport::parkNanos);
 		this.from = RocksKeys.stored(bucket, from);
 		this.skipped = this.from.length - from.length;
 		byte[] storedEnd = RocksKeys.storedEnd(bucket, end);
@@ -124,7 +124,7 @@ final class RocksScan implements Storage.Scan {
 
 	@Override
 	public ByteBuffer borrowValue() {
-		this.pace.read(this.borrowed.limit());
+		this.throttle.read(this.borrowed.limit());
 		long stamp = this.storage.holdOpen();
 		try {
 			requireEntry();

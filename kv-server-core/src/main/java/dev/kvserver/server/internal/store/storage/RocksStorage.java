@@ -37,7 +37,7 @@ public final class RocksStorage implements Storage {
 
 	private final RocksFiles files;
 
-	private final RocksDamage damage;
+	private final RocksCorruption damage;
 
 	private final RocksDB db;
 
@@ -61,7 +61,7 @@ public final class RocksStorage implements Storage {
 		.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kSkip)
 		.setExclusiveManualCompaction(false);
 
-	private final MergePace merges;
+	private final RocksCompactionThrottle merges;
 
 	private final AtomicLong writes = new AtomicLong();
 
@@ -82,12 +82,12 @@ public final class RocksStorage implements Storage {
 	private RocksStorage(Path directory, RocksFiles files) {
 		this.directory = directory;
 		this.files = files;
-		this.damage = new RocksDamage(directory);
+		this.damage = new RocksCorruption(directory);
 		this.db = files.db();
 		this.keyFamily = files.keyFamily();
 		this.metaFamily = files.metaFamily();
 		this.metaFamilyId = this.metaFamily.getID();
-		this.merges = new MergePace(files.limiter()::setBytesPerSecond, this::newFiles, Clock.system());
+		this.merges = new RocksCompactionThrottle(files.limiter()::setBytesPerSecond, this::newFiles, Clock.system());
 	}
 
 	/**
@@ -112,7 +112,7 @@ public final class RocksStorage implements Storage {
 			return new RocksStorage(directory, RocksFiles.open(directory, options));
 		}
 		catch (RocksDBException ex) {
-			throw new RocksDamage(directory).failed("opening the store in " + directory, ex);
+			throw new RocksCorruption(directory).failed("opening the store in " + directory, ex);
 		}
 	}
 

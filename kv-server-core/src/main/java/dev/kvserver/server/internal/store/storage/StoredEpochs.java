@@ -6,10 +6,10 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.StorageException;
 
-/** The {@link History} in {@link Bucket#META}. Writes of keys do not change it. */
+/** The {@link EpochHistory} in {@link Bucket#META}. Writes of keys do not change it. */
 public final class StoredEpochs {
 
 	/** The key in the store. Snapshots do not have it, so they equal those of etcd. */

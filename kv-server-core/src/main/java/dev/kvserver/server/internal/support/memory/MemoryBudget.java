@@ -24,7 +24,7 @@ public final class MemoryBudget {
 	private static final Logger logger = LoggerFactory.getLogger(MemoryBudget.class);
 
 	/** How long a client may read nothing while others wait for its memory. */
-	private static final int PATIENCE_SECONDS = 5;
+	private static final int STALL_TIMEOUT_SECONDS = 5;
 
 	private final long bytesMax;
 
@@ -42,7 +42,7 @@ public final class MemoryBudget {
 	private long overtakenBytes;
 
 	/** Whether a client has stalled since the queue was last empty. */
-	private volatile boolean impatient;
+	private volatile boolean stallDetected;
 
 	/** The size of the queue, so that the lock is not needed while it is empty. */
 	private volatile int waiting;
@@ -93,10 +93,10 @@ public final class MemoryBudget {
 	 * @return {@code true} if others need its memory now
 	 */
 	public boolean givesUpAfter(int stalledSeconds) {
-		boolean due = this.waiting > 0 && stalledSeconds > (this.impatient ? 1 : PATIENCE_SECONDS);
+		boolean due = this.waiting > 0 && stalledSeconds > (this.stallDetected ? 1 : STALL_TIMEOUT_SECONDS);
 		if (due) {
 			synchronized (this.waiters) {
-				this.impatient = this.waiting > 0;
+				this.stallDetected = this.waiting > 0;
 			}
 		}
 		return due;
@@ -224,7 +224,7 @@ public final class MemoryBudget {
 			this.waiting = this.waiters.size();
 			if (this.waiters.isEmpty()) {
 				this.overtakenBytes = 0;
-				this.impatient = false;
+				this.stallDetected = false;
 			}
 			return removed;
 		}

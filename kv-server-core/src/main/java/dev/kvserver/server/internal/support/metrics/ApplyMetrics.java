@@ -19,7 +19,8 @@ public record ApplyMetrics(OutcomeHistograms operations, List<String> kinds, Slo
 	 * @return all at 0
 	 */
 	public static ApplyMetrics create(List<String> kinds) {
-		return new ApplyMetrics(Durations.ofSteps(kinds), List.copyOf(kinds), new SlowRequests("A request of kind"));
+		return new ApplyMetrics(DurationHistograms.ofSteps(kinds), List.copyOf(kinds),
+				new SlowRequests("A request of kind"));
 	}
 
 	/**

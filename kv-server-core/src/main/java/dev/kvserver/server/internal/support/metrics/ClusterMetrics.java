@@ -30,9 +30,9 @@ public final class ClusterMetrics {
 
 	private final Counter failedReads = new Counter();
 
-	private final Histogram marks = Durations.ofDisk();
+	private final Histogram marks = DurationHistograms.ofDisk();
 
-	private final Histogram fileSyncs = Durations.ofDisk();
+	private final Histogram fileSyncs = DurationHistograms.ofDisk();
 
 	private final Histogram downloads = Histogram.ofSeconds(.1, 10);
 

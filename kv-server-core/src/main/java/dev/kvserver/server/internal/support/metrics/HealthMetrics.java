@@ -52,9 +52,9 @@ public final class HealthMetrics {
 
 		private final String name;
 
-		private final Counter good = new Counter();
+		private final Counter successes = new Counter();
 
-		private final Counter bad = new Counter();
+		private final Counter failures = new Counter();
 
 		private volatile boolean last;
 
@@ -65,12 +65,12 @@ public final class HealthMetrics {
 
 		void record(boolean success) {
 			this.last = success;
-			(success ? this.good : this.bad).increment();
+			(success ? this.successes : this.failures).increment();
 		}
 
 		void total(SampleSink sink) {
-			total(sink, this.bad, "error");
-			total(sink, this.good, "success");
+			total(sink, this.failures, "error");
+			total(sink, this.successes, "success");
 		}
 
 		private void total(SampleSink sink, Counter count, String status) {

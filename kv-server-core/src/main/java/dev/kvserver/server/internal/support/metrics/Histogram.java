@@ -39,7 +39,7 @@ public final class Histogram {
 
 	/** For nanoseconds, reported in seconds; each bound is twice the one before. */
 	static Histogram ofSeconds(double first, int count) {
-		return new Histogram(doubling(first, count), NANOS_PER_SECOND);
+		return new Histogram(exponentialBounds(first, count), NANOS_PER_SECOND);
 	}
 
 	/** For nanoseconds, reported in seconds. */
@@ -49,15 +49,15 @@ public final class Histogram {
 
 	/** For nanoseconds, reported in milliseconds; each bound is twice the one before. */
 	static Histogram ofMillis(double first, int count) {
-		return new Histogram(doubling(first, count), NANOS_PER_MILLI);
+		return new Histogram(exponentialBounds(first, count), NANOS_PER_MILLI);
 	}
 
 	/** For numbers without a unit; each bound is twice the one before. */
 	static Histogram ofNumbers(double first, int count) {
-		return new Histogram(doubling(first, count), 1);
+		return new Histogram(exponentialBounds(first, count), 1);
 	}
 
-	private static double[] doubling(double first, int count) {
+	private static double[] exponentialBounds(double first, int count) {
 		double[] bounds = new double[count];
 		bounds[0] = first;
 		for (int i = 1; i < count; i++) {

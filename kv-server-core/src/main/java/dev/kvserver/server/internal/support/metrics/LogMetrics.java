@@ -14,7 +14,7 @@ public record LogMetrics(Histogram writes, Histogram syncs, Counter bytes) {
 	 * @return all at 0
 	 */
 	public static LogMetrics create() {
-		return new LogMetrics(Durations.ofDisk(), Durations.ofDisk(), new Counter());
+		return new LogMetrics(DurationHistograms.ofDisk(), DurationHistograms.ofDisk(), new Counter());
 	}
 
 	void register(MetricRegistry registry) {

@@ -15,13 +15,13 @@ public final class OutcomeHistograms {
 
 	private final Histogram[] failed;
 
-	OutcomeHistograms(List<String> names, Supplier<Histogram> maker) {
+	OutcomeHistograms(List<String> names, Supplier<Histogram> factory) {
 		this.names = List.copyOf(names);
 		this.succeeded = new Histogram[names.size()];
 		this.failed = new Histogram[names.size()];
 		for (int i = 0; i < this.succeeded.length; i++) {
-			this.succeeded[i] = maker.get();
-			this.failed[i] = maker.get();
+			this.succeeded[i] = factory.get();
+			this.failed[i] = factory.get();
 		}
 	}
 

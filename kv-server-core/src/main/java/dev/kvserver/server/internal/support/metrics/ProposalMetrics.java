@@ -19,7 +19,7 @@ public record ProposalMetrics(OutcomeHistograms requests, Counter pending, Count
 	 * @return all at 0
 	 */
 	public static ProposalMetrics create(List<String> kinds) {
-		return new ProposalMetrics(Durations.ofRequests(kinds), new Counter(), new Counter());
+		return new ProposalMetrics(DurationHistograms.ofRequests(kinds), new Counter(), new Counter());
 	}
 
 	void register(MetricRegistry registry, StoreMetrics store) {

@@ -3,12 +3,12 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.ArrayList;
 import java.util.List;
 
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 
 /** Collects the samples of one family. Used by one thread. */
 public final class SampleSink {
 
-	private final List<Sample> samples = new ArrayList<>();
+	private final List<MetricSample> samples = new ArrayList<>();
 
 	SampleSink() {
 	}
@@ -28,7 +28,7 @@ public final class SampleSink {
 	 * @param labels names and values alternately, ordered by name
 	 */
 	public void add(double value, String... labels) {
-		this.samples.add(new Sample("", List.of(labels), value));
+		this.samples.add(new MetricSample("", List.of(labels), value));
 	}
 
 	/**
@@ -40,10 +40,11 @@ public final class SampleSink {
 		long count = 0;
 		for (int i = 0; i < histogram.buckets(); i++) {
 			count += histogram.countIn(i);
-			this.samples.add(new Sample("_bucket", with(labels, GoNumbers.format(histogram.bound(i))), (double) count));
+			this.samples
+				.add(new MetricSample("_bucket", with(labels, GoNumbers.format(histogram.bound(i))), (double) count));
 		}
 		count += histogram.countIn(histogram.buckets());
-		this.samples.add(new Sample("_bucket", with(labels, "+Inf"), (double) count));
+		this.samples.add(new MetricSample("_bucket", with(labels, "+Inf"), (double) count));
 		addSum(histogram.sum(), count, labels);
 	}
 
@@ -54,8 +55,8 @@ public final class SampleSink {
 	 * @param labels names and values alternately, ordered by name
 	 */
 	public void addSum(double sum, long count, String... labels) {
-		this.samples.add(new Sample("_sum", List.of(labels), sum));
-		this.samples.add(new Sample("_count", List.of(labels), (double) count));
+		this.samples.add(new MetricSample("_sum", List.of(labels), sum));
+		this.samples.add(new MetricSample("_count", List.of(labels), (double) count));
 	}
 
 	private static List<String> with(String[] labels, String bound) {
@@ -65,7 +66,7 @@ public final class SampleSink {
 		return List.copyOf(all);
 	}
 
-	List<Sample> samples() {
+	List<MetricSample> samples() {
 		return List.copyOf(this.samples);
 	}
 

@@ -36,9 +36,10 @@ public record StoreMetrics(OperationMetrics operations, OutcomeHistograms reads,
 	 * @return all at 0
 	 */
 	public static StoreMetrics create() {
-		return new StoreMetrics(OperationMetrics.create(), Durations.ofRequests(READS), Durations.ofSteps(List.of("")),
-				new SlowRequests("A request of kind"), Durations.ofDisk(), Histogram.ofSeconds(.01, 15),
-				Histogram.ofSeconds(.01, 15), CompactionMetrics.create(), MaintenanceMetrics.create());
+		return new StoreMetrics(OperationMetrics.create(), DurationHistograms.ofRequests(READS),
+				DurationHistograms.ofSteps(List.of("")), new SlowRequests("A request of kind"),
+				DurationHistograms.ofDisk(), Histogram.ofSeconds(.01, 15), Histogram.ofSeconds(.01, 15),
+				CompactionMetrics.create(), MaintenanceMetrics.create());
 	}
 
 	/**

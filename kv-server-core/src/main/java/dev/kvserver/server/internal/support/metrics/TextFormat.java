@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.List;
 
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
-import dev.kvserver.server.report.Sample;
 
 /**
  * Formats metrics as text: in Prometheus' text format 0.0.4, as etcd does, or in
@@ -64,7 +64,7 @@ public enum TextFormat {
 			.append(escape(family.help(), this == OPEN_METRICS))
 			.append('\n');
 		text.append("# TYPE ").append(name).append(' ').append(family.type().text()).append('\n');
-		for (Sample sample : family.samples()) {
+		for (MetricSample sample : family.samples()) {
 			text.append(name).append(counted ? TOTAL : sample.suffix());
 			labels(sample.labels(), text);
 			text.append(' ').append(GoNumbers.format(sample.value())).append('\n');

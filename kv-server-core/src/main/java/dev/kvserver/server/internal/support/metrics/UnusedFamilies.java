@@ -28,11 +28,12 @@ final class UnusedFamilies {
 	private void disk() {
 		String commit = "etcd_debugging_disk_backend_commit_";
 		this.registry.histogram(commit + "rebalance_duration_seconds",
-				"The latency distributions of commit.rebalance called by bboltdb backend.", Durations.ofDisk());
+				"The latency distributions of commit.rebalance called by bboltdb backend.",
+				DurationHistograms.ofDisk());
 		this.registry.histogram(commit + "spill_duration_seconds",
-				"The latency distributions of commit.spill called by bboltdb backend.", Durations.ofDisk());
+				"The latency distributions of commit.spill called by bboltdb backend.", DurationHistograms.ofDisk());
 		this.registry.histogram("etcd_debugging_snap_save_marshalling_duration_seconds",
-				"The marshalling cost distributions of save called by snapshot.", Durations.ofDisk());
+				"The marshalling cost distributions of save called by snapshot.", DurationHistograms.ofDisk());
 	}
 
 	private void proxy() {

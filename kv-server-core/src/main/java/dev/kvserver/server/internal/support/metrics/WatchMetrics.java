@@ -17,8 +17,8 @@ public record WatchMetrics(Histogram events, Histogram perEvent, Histogram contr
 	 * @return all at 0
 	 */
 	public static WatchMetrics create() {
-		return new WatchMetrics(Durations.ofDisk(), Durations.ofDisk(), Durations.ofDisk(), Durations.ofDisk(),
-				new Counter());
+		return new WatchMetrics(DurationHistograms.ofDisk(), DurationHistograms.ofDisk(), DurationHistograms.ofDisk(),
+				DurationHistograms.ofDisk(), new Counter());
 	}
 
 	/**

@@ -25,16 +25,16 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
 import dev.kvserver.server.extension.HttpBody;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.ServiceCalls;
 import dev.kvserver.server.extension.ServiceCalls.Part;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.transport.http.HeldBody;
+import dev.kvserver.server.internal.transport.http.AccountedBody;
 
 import static java.util.Objects.requireNonNull;
 
@@ -57,13 +57,13 @@ final class ApiCalls implements ServiceCalls {
 
 	private final Map<String, GatewayMethod<?, ?>> methods;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final MemoryBudget memory;
 
 	private final Executor threads;
 
-	private final HttpQuery query;
+	private final KvHttpRequest query;
 
 	/** The request headers, which each call converts to its metadata. */
 	private final Map<String, List<String>> headers;
@@ -81,14 +81,14 @@ final class ApiCalls implements ServiceCalls {
 
 	private volatile boolean cancelled;
 
-	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, HttpQuery query, MemoryBudget memory, Executor threads) {
+	ApiCalls(Map<String, GatewayMethod<?, ?>> methods, KvHttpRequest query, MemoryBudget memory, Executor threads) {
 		this.threads = threads;
 		this.requestBytes = query.body().size();
 		this.methods = methods;
-		this.holding = ((HeldBody) query.content()).holding();
+		this.account = ((AccountedBody) query.content()).account();
 		this.memory = memory;
 		this.headers = new LinkedHashMap<>(query.headers());
-		this.query = new HttpQuery(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
+		this.query = new KvHttpRequest(query.method(), query.path(), Map.of(), this.headers, ByteString.EMPTY,
 				HttpBody.of(ByteString.EMPTY), query.client(), query.target());
 	}
 
@@ -120,19 +120,20 @@ final class ApiCalls implements ServiceCalls {
 	}
 
 	@Override
-	public HttpReply withBody(HttpReply head, Iterable<String> text) {
+	public KvHttpResponse withBody(KvHttpResponse head, Iterable<String> text) {
 		disconnect();
 		Iterator<String> rest = text.iterator();
-		String first = PacedBody.chunk(rest);
+		String first = BackpressuredBody.chunk(rest);
 		if (!rest.hasNext()) {
-			return new HttpReply(head.status(), head.headers(), ByteString.copyFromUtf8(first));
+			return new KvHttpResponse(head.status(), head.headers(), ByteString.copyFromUtf8(first));
 		}
-		keep(this.keptBytes + Holding.arrayBytes(this.requestBytes));
-		PacedBody paced = new PacedBody(MoreExecutors.newSequentialExecutor(this.threads), this.memory, this.holding);
-		paced.add(Iterators.concat(List.of(first).iterator(), rest), handOverMemory());
-		paced.end();
-		track(paced::abandon);
-		return new HttpReply(head.status(), head.headers(), ByteString.EMPTY, paced);
+		keep(this.keptBytes + MemoryAccount.arrayBytes(this.requestBytes));
+		BackpressuredBody backpressured = new BackpressuredBody(MoreExecutors.newSequentialExecutor(this.threads),
+				this.memory, this.account);
+		backpressured.add(Iterators.concat(List.of(first).iterator(), rest), handOverMemory());
+		backpressured.end();
+		track(backpressured::abandon);
+		return new KvHttpResponse(head.status(), head.headers(), ByteString.EMPTY, backpressured);
 	}
 
 	private GatewayMethod<?, ?> find(MethodDescriptor<?, ?> method) {
@@ -143,7 +144,7 @@ final class ApiCalls implements ServiceCalls {
 		return found;
 	}
 
-	private HttpReply await(GatewayCall<?, ?> call, Message request, Runnable end) {
+	private KvHttpResponse await(GatewayCall<?, ?> call, Message request, Runnable end) {
 		disconnect();
 		if (this.responseBytes > Math.max(this.keptBytes, GatewayCall.LARGE_BYTES)) {
 			keep(this.responseBytes);
@@ -153,13 +154,13 @@ final class ApiCalls implements ServiceCalls {
 		if (this.cancelled) {
 			throw GatewayCall.DISCONNECTED.asRuntimeException();
 		}
-		CompletionStage<HttpReply> reply = call.respond(request);
+		CompletionStage<KvHttpResponse> reply = call.respond(request);
 		track(end);
 		return reply.toCompletableFuture().join();
 	}
 
 	private void keep(long bytes) {
-		this.holding.keep(bytes - this.keptBytes);
+		this.account.keep(bytes - this.keptBytes);
 		this.keptBytes = bytes;
 	}
 
@@ -197,8 +198,8 @@ final class ApiCalls implements ServiceCalls {
 		long taken = this.responseBytes;
 		this.keptBytes = 0;
 		this.responseBytes = 0;
-		return () -> this.holding.afterSubmitted(() -> {
-			this.holding.keep(-kept);
+		return () -> this.account.afterSubmitted(() -> {
+			this.account.keep(-kept);
 			this.memory.release(taken);
 		});
 	}
@@ -206,8 +207,8 @@ final class ApiCalls implements ServiceCalls {
 	/** Capped at the budget, since exceeding the budget would stall all streams. */
 	private long heapBytes(Message response) {
 		long more = keys(response)
-			.mapToLong((each) -> KEY_BYTES + 2L * each.getKey().size() + Holding.arrayBytes(each.getValue().size())
-					- each.getValue().size())
+			.mapToLong((each) -> KEY_BYTES + 2L * each.getKey().size()
+					+ MemoryAccount.arrayBytes(each.getValue().size()) - each.getValue().size())
 			.sum();
 		return Math.min(response.getSerializedSize() + more, this.memory.bytesMax());
 	}
@@ -229,7 +230,7 @@ final class ApiCalls implements ServiceCalls {
 		private @Nullable Status status;
 
 		Unary(GatewayMethod<Q, S> method) {
-			super(method, ApiCalls.this.query, ApiCalls.this.holding);
+			super(method, ApiCalls.this.query, ApiCalls.this.account);
 		}
 
 		@Override
@@ -270,7 +271,8 @@ final class ApiCalls implements ServiceCalls {
 
 		private final Function<A, @Nullable Part> encoder;
 
-		private final PacedBody body = new PacedBody(this::execute, ApiCalls.this.memory, ApiCalls.this.holding);
+		private final BackpressuredBody body = new BackpressuredBody(this::execute, ApiCalls.this.memory,
+				ApiCalls.this.account);
 
 		private final AtomicInteger unsentParts = new AtomicInteger();
 
@@ -278,7 +280,7 @@ final class ApiCalls implements ServiceCalls {
 		private volatile Status status = overloaded();
 
 		Streaming(GatewayMethod<Q, S> method, MethodDescriptor<?, A> typed, Function<A, @Nullable Part> encoder) {
-			super(method, ApiCalls.this.query, ApiCalls.this.holding);
+			super(method, ApiCalls.this.query, ApiCalls.this.account);
 			this.typed = typed;
 			this.encoder = encoder;
 		}

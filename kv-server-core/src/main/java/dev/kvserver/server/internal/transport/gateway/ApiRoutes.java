@@ -11,9 +11,9 @@ import com.google.common.primitives.Longs;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvHttpApi;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.loop.CallbackThreads;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.http.Exchange;
@@ -100,17 +100,17 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 		return this.route;
 	}
 
-	private CompletionStage<HttpReply> handle(HttpQuery query) {
-		ApiCalls calls = new ApiCalls(this.methods, query, this.responses, this.threads);
+	private CompletionStage<KvHttpResponse> handle(KvHttpRequest request) {
+		ApiCalls calls = new ApiCalls(this.methods, request, this.responses, this.threads);
 		long bytesMax = this.requests.bytesMax();
-		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(query), bytesMax / REQUESTS_MAX,
-				bytesMax);
+		long bytes = Longs.constrainToRange(REQUEST_BYTES + COPIES * Exchange.sizeBytes(request),
+				bytesMax / REQUESTS_MAX, bytesMax);
 		AtomicReference<Runnable> cancel = new AtomicReference<>(calls::cancel);
 		PendingReply reply = new PendingReply(() -> requireNonNull(cancel.get()).run(), true);
 		MemoryBudget.Waiter waiter = this.requests.whenFree(bytes, () -> this.threads.execute(() -> {
 			boolean streamed = false;
 			try {
-				HttpReply result = this.api.handle(query, calls);
+				KvHttpResponse result = this.api.handle(request, calls);
 				streamed = result.stream() != null;
 				reply.complete(result);
 			}
@@ -126,7 +126,7 @@ public final class ApiRoutes implements HttpTree, AutoCloseable {
 			cancel.set(() -> {
 				calls.cancel();
 				if (waiter.cancel()) {
-					reply.complete(HttpReply.error(503, "Service Unavailable"));
+					reply.complete(KvHttpResponse.error(503, "Service Unavailable"));
 				}
 			});
 		}

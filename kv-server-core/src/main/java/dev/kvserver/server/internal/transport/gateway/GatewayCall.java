@@ -24,14 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-
-import dev.kvserver.server.internal.service.rpc.ResponseParts;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.ResponseParts;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
@@ -78,9 +77,9 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 
 	private final GatewayRequests requests;
 
-	private final HttpQuery query;
+	private final KvHttpRequest query;
 
-	private final @Nullable Holding holding;
+	private final @Nullable MemoryAccount account;
 
 	/** The size of the body so far, if the method has a single request. */
 	private long requestBytes;
@@ -111,14 +110,14 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * Creates a call.
 	 * @param method the method
 	 * @param query the HTTP request
-	 * @param holding counts what is kept for the call, {@code null} for none
+	 * @param account counts what is kept for the call, {@code null} for none
 	 */
-	GatewayCall(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
+	GatewayCall(GatewayMethod<Q, S> method, KvHttpRequest query, @Nullable MemoryAccount account) {
 		this.method = method;
 		this.query = query;
-		this.holding = holding;
-		this.requests = method.requests(query, holding);
-		this.context = ((holding != null) ? Context.ROOT.withValue(ResponseHolder.CURRENT, new Holder(holding))
+		this.account = account;
+		this.requests = method.requests(query, account);
+		this.context = ((account != null) ? Context.ROOT.withValue(CallMemoryTracker.CURRENT, new Tracker(account))
 				: Context.ROOT)
 			.withCancellation();
 	}
@@ -215,8 +214,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 */
 	final void releaseAfterHandoff(long bytes) {
 		MemoryBudget budget = jobs().memory();
-		if (this.holding != null) {
-			this.holding.afterSubmitted(() -> budget.release(bytes));
+		if (this.account != null) {
+			this.account.afterSubmitted(() -> budget.release(bytes));
 		}
 		else {
 			budget.release(bytes);
@@ -232,7 +231,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	 * Starts the call. The reply can be large, so the call only references it until it is
 	 * complete.
 	 */
-	final CompletionStage<HttpReply> respond() {
+	final CompletionStage<KvHttpResponse> respond() {
 		PendingReply pending = new PendingReply(() -> cancel(DISCONNECTED));
 		this.reply = pending;
 		start();
@@ -240,7 +239,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	/** Starts a call whose body is empty, with a request from elsewhere. */
-	final CompletionStage<HttpReply> respond(Message request) {
+	final CompletionStage<KvHttpResponse> respond(Message request) {
 		this.one = request;
 		this.givenBytes = request.getSerializedSize();
 		return respond();
@@ -428,7 +427,7 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		return this.method.definition().getMethodDescriptor();
 	}
 
-	final void complete(HttpReply with) {
+	final void complete(KvHttpResponse with) {
 		if (!this.requests.isStream() && with.stream() == null) {
 			this.requests.release();
 		}
@@ -452,12 +451,12 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 	}
 
 	/** Counts the memory of the call for its service. */
-	private final class Holder implements ResponseHolder, CallMemory {
+	private final class Tracker implements CallMemoryTracker, CallMemory {
 
-		private final Holding holding;
+		private final MemoryAccount account;
 
-		Holder(Holding holding) {
-			this.holding = holding;
+		Tracker(MemoryAccount account) {
+			this.account = account;
 		}
 
 		@Override
@@ -470,8 +469,8 @@ abstract class GatewayCall<Q, S> extends ServerCall<Q, S> {
 		}
 
 		@Override
-		public Holding holding() {
-			return this.holding;
+		public MemoryAccount account() {
+			return this.account;
 		}
 
 		@Override

@@ -4,7 +4,7 @@ import java.util.Map;
 
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import io.grpc.Status;
 
 /** Converts the status of a call to an HTTP response (etcd-contract section 4.2). */
@@ -13,9 +13,9 @@ final class GatewayErrors {
 	private GatewayErrors() {
 	}
 
-	static HttpReply reply(Status status) {
-		HttpReply reply = new HttpReply(httpStatus(status.getCode()), Map.of("Content-Type", "application/json"),
-				ByteString.copyFromUtf8(json(status)));
+	static KvHttpResponse reply(Status status) {
+		KvHttpResponse reply = new KvHttpResponse(httpStatus(status.getCode()),
+				Map.of("Content-Type", "application/json"), ByteString.copyFromUtf8(json(status)));
 		return (status.getCode() == Status.Code.UNAUTHENTICATED) ? reply.with("WWW-Authenticate", text(status)) : reply;
 	}
 

@@ -8,11 +8,11 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.kvserver.server.extension.HttpHandler;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
-import dev.kvserver.server.internal.transport.http.HeldBody;
+import dev.kvserver.server.internal.transport.http.AccountedBody;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
@@ -60,8 +60,8 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	@Override
-	public CompletionStage<HttpReply> handle(HttpQuery sent) {
-		HttpQuery query = sent;
+	public CompletionStage<KvHttpResponse> handle(KvHttpRequest sent) {
+		KvHttpRequest query = sent;
 		String otherMethod = query.header("x-http-method-override");
 		if (!otherMethod.isEmpty() && query.header("content-type").equals(FORM)) {
 			if (!otherMethod.equalsIgnoreCase("POST")) {
@@ -69,9 +69,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 			}
 			query = sent.withoutBody();
 		}
-		Holding holding = (sent.content() instanceof HeldBody held) ? held.holding() : null;
-		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query, holding)
-				: new GatewayUnary<>(this, query, holding);
+		MemoryAccount account = (sent.content() instanceof AccountedBody held) ? held.account() : null;
+		GatewayCall<Q, S> call = isStreaming() ? new GatewayStream<>(this, query, account)
+				: new GatewayUnary<>(this, query, account);
 		return call.respond();
 	}
 
@@ -99,9 +99,9 @@ final class GatewayMethod<Q, S> implements HttpHandler {
 	}
 
 	/** Creates the reader for the requests in a body. */
-	GatewayRequests requests(HttpQuery query, @Nullable Holding holding) {
+	GatewayRequests requests(KvHttpRequest query, @Nullable MemoryAccount account) {
 		return new GatewayRequests(query.content(), this.requestPrototype, this.maxBodyBytes,
-				this.descriptor.isClientStreaming(), holding);
+				this.descriptor.isClientStreaming(), account);
 	}
 
 	@SuppressWarnings("unchecked") // it was created from the request's prototype

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /** Creates successful responses. */
 final class GatewayReplies {
@@ -22,8 +22,8 @@ final class GatewayReplies {
 	}
 
 	/** The response of a stream that ended without messages. */
-	static HttpReply empty() {
-		return new HttpReply(200, Map.of(), ByteString.EMPTY, new HttpStream() {
+	static KvHttpResponse empty() {
+		return new KvHttpResponse(200, Map.of(), ByteString.EMPTY, new HttpStream() {
 
 			@Override
 			public void start(HttpSink sink) {
@@ -43,12 +43,12 @@ final class GatewayReplies {
 		});
 	}
 
-	static HttpReply stream(HttpStream stream) {
-		return new HttpReply(200, HEADERS, ByteString.EMPTY, stream);
+	static KvHttpResponse stream(HttpStream stream) {
+		return new KvHttpResponse(200, HEADERS, ByteString.EMPTY, stream);
 	}
 
-	static HttpReply ok(ByteString json) {
-		return new HttpReply(200, HEADERS, json);
+	static KvHttpResponse ok(ByteString json) {
+		return new KvHttpResponse(200, HEADERS, json);
 	}
 
 }

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.extension.HttpBody;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ final class GatewayRequests {
 	/** Whether the rest of the body is ignored. */
 	private boolean ended;
 
-	private final @Nullable Holding holding;
+	private final @Nullable MemoryAccount account;
 
 	/**
 	 * The counted memory: the incomplete request of a stream, or the objects of a single
@@ -54,14 +54,14 @@ final class GatewayRequests {
 	 * @param prototype an empty request
 	 * @param maxBytes the maximum size of a request in JSON
 	 * @param stream whether the method has request streaming
-	 * @param holding counts the memory of requests, {@code null} for none
+	 * @param account counts the memory of requests, {@code null} for none
 	 */
-	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, @Nullable Holding holding) {
+	GatewayRequests(HttpBody body, Message prototype, int maxBytes, boolean stream, @Nullable MemoryAccount account) {
 		this.body = body;
 		this.prototype = prototype;
 		this.splitter = new JsonSplitter(maxBytes);
 		this.stream = stream;
-		this.holding = holding;
+		this.account = account;
 	}
 
 	/** Whether the method has request streaming. */
@@ -113,8 +113,8 @@ final class GatewayRequests {
 
 	private void keep(long bytes) {
 		long more = bytes - this.keptBytes.getAndSet(bytes);
-		if (this.holding != null && more != 0) {
-			this.holding.keep(more);
+		if (this.account != null && more != 0) {
+			this.account.keep(more);
 		}
 	}
 

@@ -77,7 +77,7 @@ public final class GatewayRoutes implements HttpTree {
 	}
 
 	@Override
-	public boolean speaksWebSocket() {
+	public boolean supportsWebSocket() {
 		return true;
 	}
 

@@ -10,13 +10,13 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.service.watch.ResponsePart;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 
 /**
@@ -65,8 +65,8 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 
 	private boolean closed;
 
-	GatewayStream(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
-		super(method, query, holding);
+	GatewayStream(GatewayMethod<Q, S> method, KvHttpRequest request, @Nullable MemoryAccount account) {
+		super(method, request, account);
 	}
 
 	@Override
@@ -210,12 +210,12 @@ class GatewayStream<Q, S> extends GatewayCall<Q, S> implements HttpStream {
 		target.end();
 	}
 
-	private HttpReply notBegun(Status status) {
+	private KvHttpResponse notBegun(Status status) {
 		if (status.isOk()) {
 			return GatewayReplies.empty();
 		}
-		HttpReply plain = GatewayErrors.reply(status);
-		return new HttpReply(plain.status(), plain.headers(), encodeError(status));
+		KvHttpResponse plain = GatewayErrors.reply(status);
+		return new KvHttpResponse(plain.status(), plain.headers(), encodeError(status));
 	}
 
 	ByteString encodeError(Status status) {

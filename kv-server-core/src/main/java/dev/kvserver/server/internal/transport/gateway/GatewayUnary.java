@@ -4,9 +4,9 @@ import java.util.concurrent.Executor;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.Message;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +21,8 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 
 	private volatile @Nullable Message response;
 
-	GatewayUnary(GatewayMethod<Q, S> method, HttpQuery query, @Nullable Holding holding) {
-		super(method, query, holding);
+	GatewayUnary(GatewayMethod<Q, S> method, KvHttpRequest request, @Nullable MemoryAccount account) {
+		super(method, request, account);
 	}
 
 	@Override
@@ -51,8 +51,8 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 	}
 
 	private void completeLarge(Message message) {
-		HttpReply reply = reply(message);
-		long bytes = Holding.arrayBytes(reply.body().size());
+		KvHttpResponse reply = reply(message);
+		long bytes = MemoryAccount.arrayBytes(reply.body().size());
 		jobs().memory().take(bytes);
 		try {
 			complete(reply);
@@ -62,7 +62,7 @@ final class GatewayUnary<Q, S> extends GatewayCall<Q, S> {
 		}
 	}
 
-	private static HttpReply reply(Message message) {
+	private static KvHttpResponse reply(Message message) {
 		return GatewayReplies.ok(JsonText.of("", message, ""));
 	}
 

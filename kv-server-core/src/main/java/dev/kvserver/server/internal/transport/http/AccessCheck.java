@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -47,12 +47,12 @@ final class AccessCheck {
 	/**
 	 * The response to a request for an unknown host; {@code null} if the host is allowed.
 	 */
-	@Nullable HttpReply misdirected(HttpRequest head) {
+	@Nullable KvHttpResponse checkHost(HttpRequest head) {
 		String host = host(authority(head));
 		if (this.hosts.isEmpty() || this.hosts.contains(HttpAccess.ALL) || this.hosts.contains(host)) {
 			return null;
 		}
-		return HttpReply.error(421, """
+		return KvHttpResponse.error(421, """
 
 				etcd received your request, but the Host header was unrecognized.
 
@@ -74,12 +74,12 @@ final class AccessCheck {
 	 * @param loopback whether it was received at a loopback address
 	 * @param checked whether a name has to be checked for the target of the request
 	 */
-	@Nullable HttpReply rebound(HttpRequest head, boolean loopback, Predicate<String> checked) {
+	@Nullable KvHttpResponse checkDnsRebinding(HttpRequest head, boolean loopback, Predicate<String> checked) {
 		String host = host(authority(head)).toLowerCase(Locale.ROOT);
 		if (!checked.test(host) || isOwnHost(host) || !(isOfBrowser(head) || (loopback && host.contains(".")))) {
 			return null;
 		}
-		return HttpReply.error(421, """
+		return KvHttpResponse.error(421, """
 				Refused: a web page could have made this request by DNS rebinding. If '%1$s' is a name of this server,
 				set 'kv.server.http.host-whitelist' (etcd: --host-whitelist) to '*,%1$s', or use TLS.\
 				""".formatted(host));
@@ -101,13 +101,13 @@ final class AccessCheck {
 	 * @param head the request
 	 * @param secure whether the request was received over TLS
 	 */
-	@Nullable HttpReply crossOrigin(HttpRequest head, boolean secure) {
+	@Nullable KvHttpResponse crossOrigin(HttpRequest head, boolean secure) {
 		String origin = origin(head, secure);
 		if (allowsAll() || (origin != null && isListed(origin)) || isNavigation(head)
 				|| isSameOrigin(head, origin, secure)) {
 			return null;
 		}
-		return HttpReply.error(403, """
+		return KvHttpResponse.error(403, """
 				Refused: the request was made by a web page of another origin%s.
 
 				To allow this origin, add it to 'kv.server.http.cors' (etcd: --cors).\

@@ -6,14 +6,15 @@ import java.util.concurrent.TimeUnit;
 
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 
 /**
  * Lets a large body wait for a reservation, so that concurrent ones do not evict each
  * other. The reservation ends with the response, or after a second without progress, so
  * that stalled senders and waiting locks do not keep it. That is safe, since the
- * {@link Holding} counts the body in any case. Confined to the connection's event loop.
+ * {@link MemoryAccount} counts the body in any case. Confined to the connection's event
+ * loop.
  */
 final class BodyAdmission {
 
@@ -25,7 +26,7 @@ final class BodyAdmission {
 
 	private final ScheduledExecutorService loop;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final RequestMemory reservation;
 
@@ -37,15 +38,15 @@ final class BodyAdmission {
 	/** Received since the last check. */
 	private long progressBytes;
 
-	BodyAdmission(ScheduledExecutorService loop, Holding holding, long bytes) {
+	BodyAdmission(ScheduledExecutorService loop, MemoryAccount account, long bytes) {
 		this.loop = loop;
-		this.holding = holding;
-		this.reservation = new RequestMemory(holding.bodyBudget(), bytes);
+		this.account = account;
+		this.reservation = new RequestMemory(account.bodyBudget(), bytes);
 	}
 
 	/** Reserves the memory. The callback is only used if the body has to wait. */
 	void begin(Runnable later) {
-		if (this.reservation.reserve(() -> this.holding.afterSubmitted(this::admit))) {
+		if (this.reservation.reserve(() -> this.account.afterSubmitted(this::admit))) {
 			schedule(this::checkProgress, 1);
 			return;
 		}

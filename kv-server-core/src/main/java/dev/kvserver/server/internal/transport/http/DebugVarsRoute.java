@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * {@code GET /debug/vars} (etcd-contract section 4.4): the command line, the memory and
@@ -33,7 +33,7 @@ public final class DebugVarsRoute {
 	public static HttpRoute of(Supplier<String> raftStatus) {
 		return HttpRoute.get("/debug/vars",
 				(query) -> CompletableFuture
-					.completedFuture(new HttpReply(200, Map.of("Content-Type", "application/json; charset=utf-8"),
+					.completedFuture(new KvHttpResponse(200, Map.of("Content-Type", "application/json; charset=utf-8"),
 							ByteString.copyFromUtf8(variables(raftStatus.get())))));
 	}
 

@@ -18,10 +18,10 @@ import io.netty.handler.codec.http.HttpUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
@@ -53,7 +53,7 @@ public final class Exchange {
 
 	private final RequestFilter filter;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final HttpTransport transport;
 
@@ -78,14 +78,15 @@ public final class Exchange {
 	 * @param channel the connection
 	 * @param head the head, in the form of HTTP/1
 	 * @param filter decides which requests of the connection are served
-	 * @param holding counts the body
+	 * @param account counts the body
 	 * @param transport sends the response
 	 */
-	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, Holding holding, HttpTransport transport) {
+	public Exchange(Channel channel, HttpRequest head, RequestFilter filter, MemoryAccount account,
+			HttpTransport transport) {
 		this.channel = channel;
 		this.head = head;
 		this.filter = filter;
-		this.holding = holding;
+		this.account = account;
 		this.transport = transport;
 	}
 
@@ -106,9 +107,9 @@ public final class Exchange {
 			refuse((malformed != null) ? malformed : HeadCheck.BAD_REQUEST);
 			return;
 		}
-		HttpReply refusal = this.filter.refusal(this.head, target);
+		KvHttpResponse refusal = this.filter.refusal(this.head, target);
 		HttpRoute route = (refusal != null) ? HttpRoute.always(refusal) : router.apply(this.head, target);
-		RequestBody body = new RequestBody(this.channel, this.head, route, this.holding, this.transport::onPartWanted);
+		RequestBody body = new RequestBody(this.channel, this.head, route, this.account, this.transport::onPartWanted);
 		this.routed = new Routed(target, route, body, (refusal != null) ? null : this.filter.origin(this.head, target));
 		boolean waits = HttpUtil.is100ContinueExpected(this.head);
 		boolean skipsBody = body.isTooLong() || (waits && !body.isWanted());
@@ -140,7 +141,7 @@ public final class Exchange {
 	}
 
 	/** Returns the size of a request's target, headers and collected body. */
-	public static long sizeBytes(HttpQuery query) {
+	public static long sizeBytes(KvHttpRequest query) {
 		long bytes = (long) query.target().length() + query.body().size();
 		for (Map.Entry<String, List<String>> header : query.headers().entrySet()) {
 			bytes += header.getKey().length() + header.getValue().stream().mapToLong(String::length).sum();
@@ -172,11 +173,11 @@ public final class Exchange {
 
 	private void handle(Routed request) {
 		if (request.body().isWanted() && request.body().isTooLong()) {
-			send(request, HttpReply.error(413, "Request Entity Too Large"));
+			send(request, KvHttpResponse.error(413, "Request Entity Too Large"));
 			return;
 		}
 		this.phase = Phase.HANDLING;
-		CompletionStage<HttpReply> result = callHandler(request);
+		CompletionStage<KvHttpResponse> result = callHandler(request);
 		this.finite = result instanceof PendingReply later && later.isFinite();
 		onAbandoned((result instanceof PendingReply pending) ? pending::abandon : null);
 		result.whenComplete((reply, failure) -> {
@@ -189,14 +190,14 @@ public final class Exchange {
 		});
 	}
 
-	private CompletionStage<HttpReply> callHandler(Routed request) {
+	private CompletionStage<KvHttpResponse> callHandler(Routed request) {
 		try {
 			ByteString collected = request.body().collected();
 			return request.route()
 				.handler()
-				.handle(new HttpQuery(this.head.method().name(), request.target().path(), request.target().parameters(),
-						headers(), collected, request.body().content(collected), this.channel.remoteAddress(),
-						request.target().text()));
+				.handle(new KvHttpRequest(this.head.method().name(), request.target().path(),
+						request.target().parameters(), headers(), collected, request.body().content(collected),
+						this.channel.remoteAddress(), request.target().text()));
 		}
 		catch (Throwable ex) {
 			return CompletableFuture.failedFuture(ex);
@@ -212,7 +213,7 @@ public final class Exchange {
 		return headers;
 	}
 
-	private void onReply(Routed request, @Nullable HttpReply reply, @Nullable Throwable failure) {
+	private void onReply(Routed request, @Nullable KvHttpResponse reply, @Nullable Throwable failure) {
 		if (this.phase != Phase.HANDLING) {
 			return;
 		}
@@ -220,11 +221,11 @@ public final class Exchange {
 			FAILURES.report("Failed to respond to " + this.head.method() + " " + request.target().escapedPath(),
 					requireNonNull(failure));
 		}
-		send(request, (reply != null) ? reply : HttpReply.error(500, "Internal Server Error"));
+		send(request, (reply != null) ? reply : KvHttpResponse.error(500, "Internal Server Error"));
 	}
 
-	private void send(Routed request, HttpReply given) {
-		HttpReply reply = this.filter.complete(request.target(), given);
+	private void send(Routed request, KvHttpResponse given) {
+		KvHttpResponse reply = this.filter.complete(request.target(), given);
 		request.body().release();
 		this.onAbandoned = null;
 		HttpStream streamed = reply.stream();

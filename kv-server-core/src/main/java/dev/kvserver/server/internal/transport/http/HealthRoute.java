@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**
@@ -24,25 +24,25 @@ public final class HealthRoute {
 	 * @return the route
 	 */
 	public static HttpRoute of(HealthCheck check, HealthMetrics metrics) {
-		return HttpRoute.get("/health", (query) -> respond(check, query).thenApply((reply) -> {
+		return HttpRoute.get("/health", (request) -> respond(check, request).thenApply((reply) -> {
 			metrics.health(reply.status() == 200);
 			return reply;
 		}));
 	}
 
-	private static CompletionStage<HttpReply> respond(HealthCheck check, HttpQuery query) {
-		List<String> excluded = query.all("exclude");
+	private static CompletionStage<KvHttpResponse> respond(HealthCheck check, KvHttpRequest request) {
+		List<String> excluded = request.all("exclude");
 		for (AlarmType alarm : check.alarms()) {
 			if (!excluded.contains(alarm.name())) {
 				return CompletableFuture.completedFuture(unhealthy(reason(alarm)));
 			}
 		}
-		boolean serializable = query.first("serializable").equals("true");
+		boolean serializable = request.first("serializable").equals("true");
 		if (!serializable && !check.hasLeader()) {
 			return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER"));
 		}
 		return check.readError(serializable)
-			.thenApply((error) -> error.isEmpty() ? HttpReply.text(200, body("true", ""))
+			.thenApply((error) -> error.isEmpty() ? KvHttpResponse.text(200, body("true", ""))
 					: unhealthy("RANGE ERROR:" + error));
 	}
 
@@ -54,8 +54,8 @@ public final class HealthRoute {
 		};
 	}
 
-	private static HttpReply unhealthy(String reason) {
-		return HttpReply.error(503, body("false", reason));
+	private static KvHttpResponse unhealthy(String reason) {
+		return KvHttpResponse.error(503, body("false", reason));
 	}
 
 	private static String body(String health, String reason) {

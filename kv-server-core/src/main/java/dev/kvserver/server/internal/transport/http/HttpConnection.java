@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -74,7 +74,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	private final HttpAccess access;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final RequestDecoder decoder;
 
@@ -115,11 +115,11 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	/** Whether all further input is discarded. */
 	private boolean ended;
 
-	private HttpConnection(HttpRoutes routes, HttpOptions options, Holding holding) {
+	private HttpConnection(HttpRoutes routes, HttpOptions options, MemoryAccount account) {
 		this.routes = routes;
 		this.idleNanos = options.idleTimeout().toNanos();
 		this.access = options.access();
-		this.holding = holding;
+		this.account = account;
 		this.decoder = new RequestDecoder(options.maxHeadBytes());
 	}
 
@@ -128,13 +128,13 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 	 * @param pipeline the pipeline, at the end of which they are added
 	 * @param routes the routes
 	 * @param options the options
-	 * @param holding counts what is kept for the connection
+	 * @param account counts what is kept for the connection
 	 */
-	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options, Holding holding) {
+	public static void addTo(ChannelPipeline pipeline, HttpRoutes routes, HttpOptions options, MemoryAccount account) {
 		pipeline.channel().config().setAutoRead(false);
 		pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-		HttpConnection connection = new HttpConnection(routes, options, holding);
-		pipeline.addLast(new UnreadResponses(options.memory(), holding), connection.decoder, new HttpResponseEncoder(),
+		HttpConnection connection = new HttpConnection(routes, options, account);
+		pipeline.addLast(new UnreadResponses(options.memory(), account), connection.decoder, new HttpResponseEncoder(),
 				connection);
 	}
 
@@ -163,14 +163,14 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 
 	@Override
 	public void channelReadComplete(ChannelHandlerContext context) {
-		this.holding.touch(System.nanoTime());
+		this.account.touch(System.nanoTime());
 		count();
-		this.holding.evictIfNeeded();
+		this.account.evictIfNeeded();
 	}
 
 	private void count() {
 		long bytes = this.requestBytes + this.queuedBytes + this.decoder.heapBytes();
-		this.holding.keep(bytes - this.keptBytes);
+		this.account.keep(bytes - this.keptBytes);
 		this.keptBytes = bytes;
 	}
 
@@ -295,7 +295,7 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 		boolean isFirst = this.first;
 		this.first = false;
 		this.upgrade = null;
-		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.holding,
+		Exchange current = new Exchange(context.channel(), head, requireNonNull(this.filter), this.account,
 				new Response(context, HttpUtil.isKeepAlive(head)));
 		this.exchange = current;
 		if (this.inputEnded) {
@@ -311,10 +311,10 @@ public final class HttpConnection extends ChannelInboundHandlerAdapter {
 			return requireNonNull(this.filter).route(head, target);
 		}
 		WebSocketUpgrade request = new WebSocketUpgrade(head);
-		HttpReply refused = request.refusal();
+		KvHttpResponse refused = request.refusal();
 		if (refused == null) {
 			this.upgrade = () -> WebSocketConnection.takeOver(context, request, webSocketRoute, target, this.idleNanos,
-					this.holding);
+					this.account);
 		}
 		return HttpRoute.always((refused != null) ? refused : WebSocketUpgrade.TOO_EARLY);
 	}

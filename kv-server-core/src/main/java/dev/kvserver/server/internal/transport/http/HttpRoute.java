@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.server.extension.HttpHandler;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * A method and a path, and the handler for them.
@@ -34,7 +34,7 @@ public record HttpRoute(String method, String path, int maxBodyBytes, boolean re
 	static final String ANY = "*";
 
 	/** A route with a fixed response, for any method and path. */
-	public static HttpRoute always(HttpReply reply) {
+	public static HttpRoute always(KvHttpResponse reply) {
 		return new HttpRoute("", "", 0, (query) -> CompletableFuture.completedFuture(reply));
 	}
 

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.HttpAccess;
 import org.jspecify.annotations.Nullable;
 
@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpRoutes {
 
-	private static final HttpReply NO_CONTENT = new HttpReply(200, Map.of(), ByteString.EMPTY);
+	private static final KvHttpResponse NO_CONTENT = new KvHttpResponse(200, Map.of(), ByteString.EMPTY);
 
-	private static final HttpReply NOT_FOUND = HttpReply.error(404, "404 page not found");
+	private static final KvHttpResponse NOT_FOUND = KvHttpResponse.error(404, "404 page not found");
 
-	private static final HttpReply STARTING = HttpReply.error(503, "the application is starting");
+	private static final KvHttpResponse STARTING = KvHttpResponse.error(503, "the application is starting");
 
 	private static final String OLD_PREFIX = "/v3beta/";
 
 	private static final String GATEWAY = "/v3/";
 
-	private static final HttpReply NAME_IGNORED = HttpReply.error(400,
+	private static final KvHttpResponse NAME_IGNORED = KvHttpResponse.error(400,
 			"CommonName of client sending a request against gateway will be ignored and not used as expected");
 
 	private static final Pattern METRICS = Pattern.compile("/metrics|/health|/(livez|readyz)(/.*)?");
@@ -186,7 +186,7 @@ public final class HttpRoutes {
 	 * certificate
 	 * @return the response if the client is refused, {@code null} otherwise
 	 */
-	@Nullable HttpReply refusal(RequestTarget target, @Nullable String commonName) {
+	@Nullable KvHttpResponse refusal(RequestTarget target, @Nullable String commonName) {
 		boolean refused = commonName != null && !commonName.isEmpty() && current(target.routed()).startsWith(GATEWAY)
 				&& this.table.tree(GATEWAY) != null && this.authEnabled.getAsBoolean();
 		return refused ? NAME_IGNORED : null;
@@ -203,11 +203,11 @@ public final class HttpRoutes {
 	 */
 	@Nullable HttpRoute findForWebSocket(RequestTarget target) {
 		HttpTree tree = (target.redirect() == null) ? this.table.tree(current(target.routed())) : null;
-		return (tree != null && tree.speaksWebSocket()) ? tree.find("POST", current(target.path())) : null;
+		return (tree != null && tree.supportsWebSocket()) ? tree.find("POST", current(target.path())) : null;
 	}
 
-	private static HttpReply redirect(String method, String location) {
-		HttpReply bare = new HttpReply(307, Map.of(), ByteString.EMPTY).with("Location", location);
+	private static KvHttpResponse redirect(String method, String location) {
+		KvHttpResponse bare = new KvHttpResponse(307, Map.of(), ByteString.EMPTY).with("Location", location);
 		if (!isRead(method)) {
 			return bare;
 		}
@@ -216,7 +216,7 @@ public final class HttpRoutes {
 			.replace(">", "&gt;")
 			.replace("\"", "&#34;")
 			.replace("'", "&#39;");
-		return new HttpReply(307, bare.headers(),
+		return new KvHttpResponse(307, bare.headers(),
 				ByteString.copyFromUtf8("<a href=\"" + escaped + "\">Temporary Redirect</a>.\n\n"))
 			.with("Content-Type", "text/html; charset=utf-8");
 	}
@@ -225,8 +225,8 @@ public final class HttpRoutes {
 		return method.equals("GET") || method.equals("HEAD");
 	}
 
-	private static HttpReply methodNotAllowed(Map<String, HttpRoute> byMethod) {
-		return HttpReply.error(405, "Method Not Allowed").with("Allow", String.join(", ", byMethod.keySet()));
+	private static KvHttpResponse methodNotAllowed(Map<String, HttpRoute> byMethod) {
+		return KvHttpResponse.error(405, "Method Not Allowed").with("Allow", String.join(", ", byMethod.keySet()));
 	}
 
 	/**
@@ -262,7 +262,7 @@ public final class HttpRoutes {
 			return null;
 		}
 
-		HttpReply nothing() {
+		KvHttpResponse nothing() {
 			return this.expectsMore ? STARTING : NOT_FOUND;
 		}
 

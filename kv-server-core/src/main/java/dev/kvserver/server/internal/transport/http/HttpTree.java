@@ -13,7 +13,7 @@ public interface HttpTree {
 	String prefix();
 
 	/** Whether the routes are also available over WebSocket. */
-	default boolean speaksWebSocket() {
+	default boolean supportsWebSocket() {
 		return false;
 	}
 

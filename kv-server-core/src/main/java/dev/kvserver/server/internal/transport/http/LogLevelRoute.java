@@ -9,7 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.LogLevels;
 
 /**
@@ -39,7 +39,7 @@ public final class LogLevelRoute {
 				(query) -> CompletableFuture.completedFuture(respond(levels, query.body())));
 	}
 
-	private static HttpReply respond(LogLevels levels, ByteString body) {
+	private static KvHttpResponse respond(LogLevels levels, ByteString body) {
 		String wanted = "";
 		try {
 			Struct.Builder json = Struct.newBuilder();
@@ -58,11 +58,11 @@ public final class LogLevelRoute {
 			return refusal("Invalid log level " + wanted);
 		}
 		levels.set(level);
-		return new HttpReply(204, Map.of(), ByteString.EMPTY);
+		return new KvHttpResponse(204, Map.of(), ByteString.EMPTY);
 	}
 
-	private static HttpReply refusal(String message) {
-		return new HttpReply(400, Map.of("Content-Type", "application/json"),
+	private static KvHttpResponse refusal(String message) {
+		return new KvHttpResponse(400, Map.of("Content-Type", "application/json"),
 				ByteString.copyFromUtf8("{\"message\":" + Json.quote(message) + '}'));
 	}
 

@@ -11,8 +11,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.zip.GZIPOutputStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import dev.kvserver.server.internal.support.metrics.TextFormat;
@@ -50,32 +50,32 @@ public final class MetricsRoute {
 		return HttpRoute.any("/metrics", new MetricsRoute(registry, scrapes, openMetrics, executor)::respond);
 	}
 
-	private CompletionStage<HttpReply> respond(HttpQuery query) {
+	private CompletionStage<KvHttpResponse> respond(KvHttpRequest request) {
 		this.scrapes.inFlight().increment();
 		try {
-			return CompletableFuture.supplyAsync(() -> gather(query), this.executor).whenComplete(this::ended);
+			return CompletableFuture.supplyAsync(() -> gather(request), this.executor).whenComplete(this::ended);
 		}
 		catch (RejectedExecutionException ex) {
 			this.scrapes.inFlight().add(-1);
 			this.scrapes.refused().increment();
-			return CompletableFuture.completedFuture(HttpReply.error(503, "too many requests"));
+			return CompletableFuture.completedFuture(KvHttpResponse.error(503, "too many requests"));
 		}
 	}
 
-	private void ended(HttpReply reply, Throwable failure) {
+	private void ended(KvHttpResponse reply, Throwable failure) {
 		this.scrapes.inFlight().add(-1);
 		((failure == null) ? this.scrapes.answered() : this.scrapes.failed()).increment();
 	}
 
-	private HttpReply gather(HttpQuery query) {
-		boolean open = this.openMetrics && query.header("accept").contains("application/openmetrics-text");
+	private KvHttpResponse gather(KvHttpRequest request) {
+		boolean open = this.openMetrics && request.header("accept").contains("application/openmetrics-text");
 		TextFormat format = open ? TextFormat.OPEN_METRICS : TextFormat.PROMETHEUS;
 		ByteString text = ByteString.copyFromUtf8(format.write(this.registry.gather()));
-		HttpReply plain = new HttpReply(200, Map.of("Content-Type", format.contentType()), text);
-		if (!takesGzip(query.header("accept-encoding"))) {
+		KvHttpResponse plain = new KvHttpResponse(200, Map.of("Content-Type", format.contentType()), text);
+		if (!takesGzip(request.header("accept-encoding"))) {
 			return plain;
 		}
-		return new HttpReply(200, plain.headers(), zipped(text)).with("Content-Encoding", "gzip");
+		return new KvHttpResponse(200, plain.headers(), zipped(text)).with("Content-Encoding", "gzip");
 	}
 
 	private static boolean takesGzip(String accepted) {

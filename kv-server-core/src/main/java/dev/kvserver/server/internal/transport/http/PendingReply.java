@@ -2,12 +2,12 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * A response that may take long, and is not needed if the client disconnects.
  */
-public final class PendingReply extends CompletableFuture<HttpReply> {
+public final class PendingReply extends CompletableFuture<KvHttpResponse> {
 
 	private final Runnable onAbandoned;
 

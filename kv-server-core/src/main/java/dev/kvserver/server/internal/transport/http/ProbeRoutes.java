@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 import dev.kvserver.proto.etcdserverpb.AlarmType;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
 
 /**
@@ -24,7 +24,7 @@ public final class ProbeRoutes {
 	private static final CompletionStage<String> PASSED = CompletableFuture.completedFuture("");
 
 	/** Not a check of etcd, so it is only mentioned when it fails. */
-	private static final HttpReply STARTING = HttpReply.error(503,
+	private static final KvHttpResponse STARTING = KvHttpResponse.error(503,
 			"[-]application failed: the application is starting\n");
 
 	private final List<HttpRoute> routes = new ArrayList<>();
@@ -68,20 +68,20 @@ public final class ProbeRoutes {
 			this.metrics.check(path.substring(1), name, error.isEmpty());
 			return error;
 		})));
-		this.routes.add(HttpRoute.get(path, (query) -> {
-			if (starting.getAsBoolean() && !query.all("exclude").contains("application")) {
+		this.routes.add(HttpRoute.get(path, (request) -> {
+			if (starting.getAsBoolean() && !request.all("exclude").contains("application")) {
 				return CompletableFuture.completedFuture(STARTING);
 			}
 			Map<String, Check> included = new LinkedHashMap<>(counted);
-			query.all("exclude").forEach(included::remove);
-			return respond(included, query);
+			request.all("exclude").forEach(included::remove);
+			return respond(included, request);
 		}));
 		counted.forEach((name, check) -> this.routes
-			.add(HttpRoute.get(path + '/' + name, (query) -> respond(Map.of(name, check), query))));
+			.add(HttpRoute.get(path + '/' + name, (request) -> respond(Map.of(name, check), request))));
 	}
 
-	private static CompletionStage<HttpReply> respond(Map<String, Check> checks, HttpQuery query) {
-		boolean verbose = query.parameters().containsKey("verbose");
+	private static CompletionStage<KvHttpResponse> respond(Map<String, Check> checks, KvHttpRequest request) {
+		boolean verbose = request.parameters().containsKey("verbose");
 		CompletionStage<Outcome> outcome = CompletableFuture.completedFuture(new Outcome("", false));
 		for (Map.Entry<String, Check> check : checks.entrySet()) {
 			outcome = outcome.thenCompose(
@@ -106,12 +106,12 @@ public final class ProbeRoutes {
 			return new Outcome(this.lines + line, this.failed || !error.isEmpty());
 		}
 
-		HttpReply respond(boolean verbose) {
+		KvHttpResponse respond(boolean verbose) {
 			if (this.failed) {
-				return HttpReply.error(503, this.lines);
+				return KvHttpResponse.error(503, this.lines);
 			}
 			// Go's http.Error writes plain text with a newline, for any status.
-			return HttpReply.error(200, (verbose ? this.lines : "") + "ok");
+			return KvHttpResponse.error(200, (verbose ? this.lines : "") + "ok");
 		}
 
 	}

@@ -20,8 +20,8 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 
@@ -74,31 +74,31 @@ public final class ProfileRoutes {
 	 */
 	public static List<HttpRoute> of(Executor executor) {
 		ProfileRoutes routes = new ProfileRoutes(executor);
-		return List.of(HttpRoute.any(PREFIX, (query) -> completed(typed("text/html; charset=utf-8", INDEX))),
+		return List.of(HttpRoute.any(PREFIX, (request) -> completed(typed("text/html; charset=utf-8", INDEX))),
 				HttpRoute.any(PREFIX + "cmdline",
-						(query) -> completed(
-								HttpReply.text(200, String.join("\0", PublicCommandLine.ofThisProcess())))),
-				HttpRoute.any(PREFIX + "goroutine", (query) -> routes.diagnose("threadPrint")),
+						(request) -> completed(
+								KvHttpResponse.text(200, String.join("\0", PublicCommandLine.ofThisProcess())))),
+				HttpRoute.any(PREFIX + "goroutine", (request) -> routes.diagnose("threadPrint")),
 				HttpRoute.any(PREFIX + "heap", routes::heap), HttpRoute.any(PREFIX + "profile", routes::profile));
 	}
 
-	private static CompletionStage<HttpReply> completed(HttpReply reply) {
+	private static CompletionStage<KvHttpResponse> completed(KvHttpResponse reply) {
 		return CompletableFuture.completedFuture(reply);
 	}
 
-	private static HttpReply typed(String type, String body) {
-		return new HttpReply(200, Map.of("Content-Type", type), ByteString.copyFromUtf8(body));
+	private static KvHttpResponse typed(String type, String body) {
+		return new KvHttpResponse(200, Map.of("Content-Type", type), ByteString.copyFromUtf8(body));
 	}
 
 	/** Includes garbage, unless it is collected first. */
-	private CompletionStage<HttpReply> heap(HttpQuery query) {
-		boolean collect = query.first("gc").equals("1");
+	private CompletionStage<KvHttpResponse> heap(KvHttpRequest request) {
+		boolean collect = request.first("gc").equals("1");
 		return collect ? diagnose("gcClassHistogram") : diagnose("gcClassHistogram", "-all");
 	}
 
-	private CompletionStage<HttpReply> diagnose(String command, String... options) {
-		return exclusively(
-				() -> CompletableFuture.supplyAsync(() -> HttpReply.text(200, run(command, options)), this.executor));
+	private CompletionStage<KvHttpResponse> diagnose(String command, String... options) {
+		return exclusively(() -> CompletableFuture.supplyAsync(() -> KvHttpResponse.text(200, run(command, options)),
+				this.executor));
 	}
 
 	private static String run(String command, String[] options) {
@@ -113,10 +113,10 @@ public final class ProfileRoutes {
 		}
 	}
 
-	private CompletionStage<HttpReply> profile(HttpQuery query) {
-		int seconds = seconds(query.first("seconds"));
+	private CompletionStage<KvHttpResponse> profile(KvHttpRequest request) {
+		int seconds = seconds(request.first("seconds"));
 		if (seconds < 0) {
-			return completed(HttpReply.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
+			return completed(KvHttpResponse.error(400, "seconds: a number from 1 to " + SECONDS_MAX + " is expected"));
 		}
 		return exclusively(() -> CompletableFuture.supplyAsync(ProfileRoutes::startRecording, this.executor)
 			.thenCompose((recording) -> CompletableFuture.supplyAsync(() -> end(recording),
@@ -142,16 +142,16 @@ public final class ProfileRoutes {
 	}
 
 	/** Refuses further requests until the work is done. */
-	private CompletionStage<HttpReply> exclusively(Supplier<CompletableFuture<HttpReply>> work) {
+	private CompletionStage<KvHttpResponse> exclusively(Supplier<CompletableFuture<KvHttpResponse>> work) {
 		if (!this.busy.compareAndSet(false, true)) {
-			return completed(HttpReply.error(503, "another profile is being created"));
+			return completed(KvHttpResponse.error(503, "another profile is being created"));
 		}
 		try {
 			return work.get().whenComplete((reply, failure) -> this.busy.set(false));
 		}
 		catch (RejectedExecutionException ex) {
 			this.busy.set(false);
-			return completed(HttpReply.error(503, "too many requests"));
+			return completed(KvHttpResponse.error(503, "too many requests"));
 		}
 	}
 
@@ -171,13 +171,13 @@ public final class ProfileRoutes {
 		}
 	}
 
-	private static HttpReply end(Recording recording) {
+	private static KvHttpResponse end(Recording recording) {
 		try (recording) {
 			recording.stop();
 			Path file = Files.createTempFile("profile", ".jfr");
 			try {
 				recording.dump(file);
-				return new HttpReply(200, Map.of("Content-Type", "application/octet-stream", "Content-Disposition",
+				return new KvHttpResponse(200, Map.of("Content-Type", "application/octet-stream", "Content-Disposition",
 						"attachment; filename=\"profile.jfr\""), ByteString.copyFrom(Files.readAllBytes(file)));
 			}
 			finally {

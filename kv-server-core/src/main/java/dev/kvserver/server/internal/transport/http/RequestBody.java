@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.server.extension.HttpBody;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
@@ -43,7 +43,7 @@ final class RequestBody {
 	/** The parts as they have arrived, since a growing buffer would be partly empty. */
 	private ByteString collected = ByteString.EMPTY;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	/** Memory taken for the body. */
 	private long takenBytes;
@@ -63,16 +63,16 @@ final class RequestBody {
 	 * @param channel the connection
 	 * @param head a head that has passed {@link HeadCheck}
 	 * @param route its route
-	 * @param holding counts the body
+	 * @param account counts the body
 	 * @param onWanted called when the handler requests a part of the body, and when the
 	 * body no longer waits for memory
 	 */
-	RequestBody(Channel channel, HttpRequest head, HttpRoute route, Holding holding, Runnable onWanted) {
+	RequestBody(Channel channel, HttpRequest head, HttpRoute route, MemoryAccount account, Runnable onWanted) {
 		this.declaredBytes = HttpUtil.getContentLength(head, 0L);
 		this.channel = channel;
 		this.onWanted = onWanted;
 		this.route = route;
-		this.holding = holding;
+		this.account = account;
 		this.streamed = route.readsBody() ? new StreamedBody(channel, onWanted) : null;
 	}
 
@@ -82,7 +82,7 @@ final class RequestBody {
 		boolean large = declared ? this.declaredBytes > SMALL_BYTES : this.receivedBytes > UNDECLARED_SMALL_BYTES;
 		if (large && this.admission == null && isWanted()) {
 			long bytes = declared ? this.declaredBytes : this.route.maxBodyBytes();
-			this.admission = new BodyAdmission(this.channel.eventLoop(), this.holding, COPIES * bytes);
+			this.admission = new BodyAdmission(this.channel.eventLoop(), this.account, COPIES * bytes);
 			this.admission.begin(this.onWanted);
 		}
 	}
@@ -127,7 +127,7 @@ final class RequestBody {
 		this.receivedBytes += part.readableBytes();
 		this.complete = last;
 		if (this.streamed != null) {
-			this.streamed.give(ByteString.copyFrom(part.nioBuffer()), last);
+			this.streamed.deliver(ByteString.copyFrom(part.nioBuffer()), last);
 		}
 		else if (isWanted() && !isTooLong()) {
 			copy(part);
@@ -141,12 +141,12 @@ final class RequestBody {
 
 	/** The body as the handler reads it, given the result of {@link #collected()}. */
 	HttpBody content(ByteString collected) {
-		return new HeldBody((this.streamed != null) ? this.streamed : HttpBody.of(collected), this.holding);
+		return new AccountedBody((this.streamed != null) ? this.streamed : HttpBody.of(collected), this.account);
 	}
 
 	/** Releases the memory of the body. Has no effect if called again. */
 	void release() {
-		this.holding.keep(-this.takenBytes);
+		this.account.keep(-this.takenBytes);
 		this.takenBytes = 0;
 		if (this.admission != null) {
 			this.admission.release();
@@ -155,7 +155,7 @@ final class RequestBody {
 
 	private void copy(ByteBuf part) {
 		long bytes = (long) COPIES * part.readableBytes();
-		this.holding.keep(bytes);
+		this.account.keep(bytes);
 		this.takenBytes += bytes;
 		if (this.admission != null) {
 			this.admission.onReceived(part.readableBytes());

@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.net.InetSocketAddress;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.TlsContext;
 import io.netty.channel.Channel;
@@ -54,13 +54,15 @@ public final class RequestFilter {
 	}
 
 	/** The response to a refused request, {@code null} if the request is accepted. */
-	@Nullable HttpReply refusal(HttpRequest head, RequestTarget target) {
+	@Nullable KvHttpResponse refusal(HttpRequest head, RequestTarget target) {
 		if (!this.routes.areForBrowsers()) {
 			return null;
 		}
-		HttpReply refused = this.secure ? this.routes.refusal(target, this.commonName) : this.access.misdirected(head);
+		KvHttpResponse refused = this.secure ? this.routes.refusal(target, this.commonName)
+				: this.access.checkHost(head);
 		if (refused == null && !this.secure) {
-			refused = this.access.rebound(head, this.loopback, (host) -> this.routes.checksHost(target, host));
+			refused = this.access.checkDnsRebinding(head, this.loopback,
+					(host) -> this.routes.checksHost(target, host));
 		}
 		return (refused != null) ? refused : access(target).crossOrigin(head, this.secure);
 	}
@@ -71,7 +73,7 @@ public final class RequestFilter {
 	}
 
 	/** Adds the headers that every response for a target has. */
-	HttpReply complete(RequestTarget target, HttpReply reply) {
+	KvHttpResponse complete(RequestTarget target, KvHttpResponse reply) {
 		return this.routes.isForPages(target) ? WebPages.protect(reply) : reply;
 	}
 

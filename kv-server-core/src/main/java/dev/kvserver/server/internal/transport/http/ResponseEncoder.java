@@ -22,7 +22,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * Creates the HTTP messages for responses. The names of headers have the same case as in
@@ -53,7 +53,7 @@ final class ResponseEncoder {
 	 * none
 	 * @return the message
 	 */
-	static HttpResponse head(HttpRequest request, HttpReply reply, @Nullable String origin) {
+	static HttpResponse head(HttpRequest request, KvHttpResponse reply, @Nullable String origin) {
 		HttpResponse response = new DefaultHttpResponse(version(request), HttpResponseStatus.valueOf(reply.status()));
 		addHeaders(response.headers(), origin, reply);
 		return response;
@@ -63,7 +63,7 @@ final class ResponseEncoder {
 		return (request.protocolVersion().minorVersion() == 0) ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
 	}
 
-	private static void addHeaders(HttpHeaders headers, @Nullable String origin, HttpReply reply) {
+	private static void addHeaders(HttpHeaders headers, @Nullable String origin, KvHttpResponse reply) {
 		if (origin != null) {
 			headers.set("Access-Control-Allow-Headers", "accept, content-type, authorization");
 			headers.set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
@@ -101,7 +101,7 @@ final class ResponseEncoder {
 	 * none
 	 * @return the message
 	 */
-	static FullHttpResponse complete(HttpRequest request, HttpReply reply, @Nullable String origin) {
+	static FullHttpResponse complete(HttpRequest request, KvHttpResponse reply, @Nullable String origin) {
 		ByteBuf body = request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : wrap(reply.body());
 		FullHttpResponse response = new DefaultFullHttpResponse(version(request),
 				HttpResponseStatus.valueOf(reply.status()), body);

@@ -21,7 +21,7 @@ final class StreamedBody implements HttpBody {
 	private @Nullable Reader reader;
 
 	/** Whether the reader is being called. The caller then delivers the next part. */
-	private boolean giving;
+	private boolean delivering;
 
 	StreamedBody(Channel channel, Runnable onWanted) {
 		this.channel = channel;
@@ -41,7 +41,7 @@ final class StreamedBody implements HttpBody {
 
 	private void want(Reader next) {
 		this.reader = next;
-		if (!this.giving) {
+		if (!this.delivering) {
 			this.onWanted.run();
 		}
 	}
@@ -50,15 +50,15 @@ final class StreamedBody implements HttpBody {
 		return this.reader != null;
 	}
 
-	void give(ByteString piece, boolean last) {
+	void deliver(ByteString piece, boolean last) {
 		Reader waiting = requireNonNull(this.reader);
 		this.reader = null;
-		this.giving = true;
+		this.delivering = true;
 		try {
 			waiting.onPiece(piece, last);
 		}
 		finally {
-			this.giving = false;
+			this.delivering = false;
 		}
 	}
 

@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import io.netty.buffer.ByteBuf;
@@ -36,7 +36,7 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
 	private final MemoryBudget memory;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	/** Counted, but not written yet. */
 	private long countedBytes;
@@ -45,8 +45,8 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
 	private long offeredBytes;
 
-	UnreadResponses(MemoryBudget memory, Holding holding) {
-		this.holding = holding;
+	UnreadResponses(MemoryBudget memory, MemoryAccount account) {
+		this.account = account;
 		this.memory = memory;
 	}
 
@@ -66,8 +66,8 @@ final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 	}
 
 	private void count(int counted, int kept) {
-		this.holding.keep(kept);
-		this.holding.inTransit(counted);
+		this.account.keep(kept);
+		this.account.inTransit(counted);
 		this.countedBytes += counted;
 		if (counted > 0) {
 			this.memory.take(counted);

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * {@code GET /version} (etcd-contract section 4.4).
@@ -33,8 +33,8 @@ public final class VersionRoute {
 	public record Versions(String server, String cluster, String storage) {
 
 		/** The response to a request for the versions. */
-		public HttpReply reply() {
-			return HttpReply.json("{\"etcdserver\":" + Json.quote(this.server) + ",\"etcdcluster\":"
+		public KvHttpResponse reply() {
+			return KvHttpResponse.json("{\"etcdserver\":" + Json.quote(this.server) + ",\"etcdcluster\":"
 					+ Json.quote(this.cluster) + ",\"storage\":" + Json.quote(this.storage) + '}');
 		}
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 
 /**
  * The server's own web pages, for which the rules of {@link AccessCheck} are stricter.
@@ -28,8 +28,8 @@ public record WebPages(HttpTree files, HttpTree api) {
 	 * Leads from a path in the root to the pages. The location is relative, since a proxy
 	 * may offer the server under any path.
 	 */
-	HttpReply redirect() {
-		return new HttpReply(307, Map.of("Location", this.files.prefix().substring(1)), ByteString.EMPTY);
+	KvHttpResponse redirect() {
+		return new KvHttpResponse(307, Map.of("Location", this.files.prefix().substring(1)), ByteString.EMPTY);
 	}
 
 	/** Rejects other routes that would hide a part of the pages, or be hidden by them. */
@@ -45,8 +45,8 @@ public record WebPages(HttpTree files, HttpTree api) {
 	}
 
 	/** Keeps browsers from guessing the type of a response, and from storing data. */
-	static HttpReply protect(HttpReply reply) {
-		HttpReply typed = reply.with("X-Content-Type-Options", "nosniff");
+	static KvHttpResponse protect(KvHttpResponse reply) {
+		KvHttpResponse typed = reply.with("X-Content-Type-Options", "nosniff");
 		return reply.headers().containsKey("Cache-Control") ? typed : typed.with("Cache-Control", "no-store");
 	}
 

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 
 import static java.util.Objects.requireNonNull;
@@ -65,7 +65,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	private final long idleNanos;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final Frames frames;
 
@@ -105,11 +105,11 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	/** Whether the client has not sent a message yet. */
 	private boolean silent = true;
 
-	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, Holding holding) {
+	private WebSocketConnection(Channel channel, int maxBytes, long idleNanos, MemoryAccount account) {
 		this.channel = channel;
 		this.maxBytes = maxBytes;
 		this.idleNanos = idleNanos;
-		this.holding = holding;
+		this.account = account;
 		this.frames = new Frames(maxBytes);
 		this.body = new StreamedBody(channel, this::giveLines);
 	}
@@ -123,21 +123,22 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 	 * @param target the target of the request
 	 * @param idleNanos how long the client may take to send its first message, and to
 	 * complete a message
-	 * @param holding counts messages that the handler has not read yet
+	 * @param account counts messages that the handler has not read yet
 	 */
 	static void takeOver(ChannelHandlerContext http, WebSocketUpgrade upgrade, HttpRoute route, RequestTarget target,
-			long idleNanos, Holding holding) {
+			long idleNanos, MemoryAccount account) {
 		http.writeAndFlush(upgrade.response());
 		WebSocketConnection connection = new WebSocketConnection(http.channel(), Math.max(1, route.maxBodyBytes()),
-				idleNanos, holding);
+				idleNanos, account);
 		ChannelPipeline pipeline = http.pipeline();
 		pipeline.addLast(new WebSocket13FrameEncoder(false), connection.frames, connection);
 		pipeline.remove(http.handler());
 		pipeline.remove(HttpResponseEncoder.class);
 		pipeline.remove(RequestDecoder.class);
 		connection.handle(route,
-				new HttpQuery(route.method(), target.path(), target.parameters(), upgrade.headers(), ByteString.EMPTY,
-						new HeldBody(connection.body, holding), http.channel().remoteAddress(), target.text()));
+				new KvHttpRequest(route.method(), target.path(), target.parameters(), upgrade.headers(),
+						ByteString.EMPTY, new AccountedBody(connection.body, account), http.channel().remoteAddress(),
+						target.text()));
 	}
 
 	@Override
@@ -148,15 +149,15 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void handlerRemoved(ChannelHandlerContext context) {
-		this.holding.keep(-this.takenBytes);
+		this.account.keep(-this.takenBytes);
 		this.takenBytes = 0;
 		if (this.idleCheck != null) {
 			this.idleCheck.cancel(false);
 		}
 	}
 
-	private void handle(HttpRoute route, HttpQuery query) {
-		CompletionStage<HttpReply> result = route.handler().handle(query);
+	private void handle(HttpRoute route, KvHttpRequest request) {
+		CompletionStage<KvHttpResponse> result = route.handler().handle(request);
 		this.onDisconnect = (result instanceof PendingReply pending) ? pending::abandon : null;
 		result.whenComplete((reply, failure) -> {
 			if (this.channel.eventLoop().inEventLoop()) {
@@ -169,7 +170,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 		this.channel.read();
 	}
 
-	private void onReply(@Nullable HttpReply reply, @Nullable Throwable failure) {
+	private void onReply(@Nullable KvHttpResponse reply, @Nullable Throwable failure) {
 		this.onDisconnect = null;
 		this.silent = false;
 		if (reply == null) {
@@ -232,17 +233,17 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 
 	@Override
 	public void channelReadComplete(ChannelHandlerContext context) {
-		this.holding.touch(System.nanoTime());
+		this.account.touch(System.nanoTime());
 		count();
 		readMore();
-		this.holding.evictIfNeeded();
+		this.account.evictIfNeeded();
 	}
 
 	/** Counts what has arrived and was not passed to the handler. */
 	private void count() {
 		long bytes = this.receivedBytes + (long) LINE_BYTES * this.received.size()
-				+ Holding.arrayBytes(this.frames.bytes());
-		this.holding.keep(bytes - this.takenBytes);
+				+ MemoryAccount.arrayBytes(this.frames.bytes());
+		this.account.keep(bytes - this.takenBytes);
 		if (this.takenBytes == 0 && !this.silent) {
 			this.heldNanos = now();
 		}
@@ -266,7 +267,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter implements 
 			ByteString next = this.received.remove();
 			this.receivedBytes -= next.size() - NEWLINE.size();
 			this.heldNanos = now();
-			this.body.give(next, false);
+			this.body.deliver(next, false);
 		}
 		count();
 		readMore();

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class WebSocketUpgrade {
 
 	/** The response to a client that sends a body with its request. */
-	static final HttpReply TOO_EARLY = HttpReply.error(400, "Bad Request");
+	static final KvHttpResponse TOO_EARLY = KvHttpResponse.error(400, "Bad Request");
 
 	private static final String PROTOCOL = "Sec-WebSocket-Protocol";
 
@@ -56,7 +56,7 @@ final class WebSocketUpgrade {
 	}
 
 	/** The response if the request is invalid, {@code null} if it is valid. */
-	@Nullable HttpReply refusal() {
+	@Nullable KvHttpResponse refusal() {
 		if (!this.request.method().equals(HttpMethod.GET)) {
 			return refuse(405, "Method Not Allowed");
 		}
@@ -64,8 +64,8 @@ final class WebSocketUpgrade {
 		return (current && hasKey()) ? null : refuse(400, "Bad Request");
 	}
 
-	private static HttpReply refuse(int status, String text) {
-		return HttpReply.error(status, text).with("Sec-Websocket-Version", VERSION);
+	private static KvHttpResponse refuse(int status, String text) {
+		return KvHttpResponse.error(status, text).with("Sec-Websocket-Version", VERSION);
 	}
 
 	private boolean hasKey() {

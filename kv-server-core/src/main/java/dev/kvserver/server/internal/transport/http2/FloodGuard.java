@@ -43,7 +43,7 @@ final class FloodGuard {
 	/** Counts a stream that the client has reset, or has forced the server to reset. */
 	void reset() {
 		// A replica resets a forwarded call whenever one of its clients cancels.
-		if (this.resetsMax == 0 || (this.ofMembers && this.connection.holding().isLoggedIn())) {
+		if (this.resetsMax == 0 || (this.ofMembers && this.connection.account().isLoggedIn())) {
 			return;
 		}
 		long now = System.nanoTime();

@@ -100,7 +100,7 @@ final class FrameReader {
 			}
 			frame(in, at, length);
 			at += Frames.HEAD_BYTES + length;
-			this.connection.holding().evictIfNeeded();
+			this.connection.account().evictIfNeeded();
 			if (this.connection.isOver() || ((length >= UNTIMED_BYTES_MAX || ++this.frames % FRAMES_UNTIMED == 0)
 					&& this.connection.isTurnOver())) {
 				break;

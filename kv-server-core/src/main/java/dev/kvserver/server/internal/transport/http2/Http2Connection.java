@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
@@ -53,7 +53,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private final Http2Worker worker;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	/** The memory that was last counted for the connection itself. */
 	private long keptBytes;
@@ -64,7 +64,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
 	private final Http2Streams streams;
 
-	private final HeldMemory memory;
+	private final OutboundMemory memory;
 
 	private final ReceiveWindow window;
 
@@ -109,15 +109,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	 * @param worker shared by the connections of the event loop
 	 * @param limits the limits
 	 * @param requests handles the requests
-	 * @param holding counts what is kept for the connection
+	 * @param account counts what is kept for the connection
 	 */
-	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests, Holding holding) {
-		this.holding = holding;
+	public Http2Connection(Http2Worker worker, Http2Limits limits, Http2Requests requests, MemoryAccount account) {
+		this.account = account;
 		this.worker = worker;
 		this.limits = limits;
 		this.reader = new FrameReader(this, limits.headerBytesMax());
 		this.streams = new Http2Streams(this, requests, limits);
-		this.memory = new HeldMemory(limits.memory().budget());
+		this.memory = new OutboundMemory(limits.memory().budget());
 		this.window = new ReceiveWindow(this, limits.windowBytes());
 		this.pings = new PingPolicy(limits);
 		this.guard = new FloodGuard(this, limits);
@@ -128,15 +128,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		return this.worker;
 	}
 
-	Holding holding() {
-		return this.holding;
+	MemoryAccount account() {
+		return this.account;
 	}
 
 	Http2Streams streams() {
 		return this.streams;
 	}
 
-	HeldMemory memory() {
+	OutboundMemory memory() {
 		return this.memory;
 	}
 
@@ -198,7 +198,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 	void count() {
 		long bytes = this.memory.uncountedBytes() + this.rest.length + this.reader.heapBytes()
 				+ this.streams.heapBytes() + output().heapBytes();
-		this.holding.keep(bytes - this.keptBytes);
+		this.account.keep(bytes - this.keptBytes);
 		this.keptBytes = bytes;
 	}
 
@@ -268,7 +268,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 			this.inTurn = true;
 			this.turnNanos = System.nanoTime();
 			this.watchdog.onReceived(this.turnNanos);
-			this.holding.touch(this.turnNanos);
+			this.account.touch(this.turnNanos);
 		}
 	}
 
@@ -309,8 +309,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 		context().channel().config().setAutoRead(false);
 		// A timer instead of a task: the event loop runs all tasks, including new ones,
 		// before it serves its other connections.
-		boolean pays = usedNanos > LONG_TURN_NANOS && this.holding.isStranger();
-		context().executor().schedule(this::resume, pays ? this.worker.pauseAfter(usedNanos) : 1, TimeUnit.NANOSECONDS);
+		boolean penalized = usedNanos > LONG_TURN_NANOS && this.account.isUnauthenticated();
+		context().executor()
+			.schedule(this::resume, penalized ? this.worker.pauseAfter(usedNanos) : 1, TimeUnit.NANOSECONDS);
 		return true;
 	}
 

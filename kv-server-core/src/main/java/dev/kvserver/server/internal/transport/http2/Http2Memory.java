@@ -14,20 +14,21 @@ import dev.kvserver.server.options.MemoryShare;
  * @param requests counts large requests until they are processed
  * @param messages counts the large messages of streams while they are received; can be
  * the same as the former
- * @param strangerRequests the same for callers without a login, who must not delay users
+ * @param unauthenticatedRequests the same for callers without a login, who must not delay
+ * users
  * @param objectBytesMax a request is refused if its objects need more, without its keys
  * and values
  */
 public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudget messages,
-		MemoryBudget strangerRequests, long objectBytesMax) {
+		MemoryBudget unauthenticatedRequests, long objectBytesMax) {
 
 	private static final long OBJECT_BYTES_MAX = 128 << 20;
 
 	/**
 	 * Creates memory with one budget for requests and messages.
 	 * @param budget counts responses
-	 * @param requestBytes the limit for requests; those of strangers get a quarter of it
-	 * in addition
+	 * @param requestBytes the limit for requests; those of unauthenticated clients get a
+	 * quarter of it in addition
 	 * @param objectBytesMax the limit for the objects of one request
 	 * @return the memory
 	 */
@@ -53,7 +54,7 @@ public record Http2Memory(MemoryBudget budget, MemoryBudget requests, MemoryBudg
 
 	/** Returns what all large requests and messages use, in bytes. */
 	public long requestBytes() {
-		return Stream.of(this.requests, this.messages, this.strangerRequests)
+		return Stream.of(this.requests, this.messages, this.unauthenticatedRequests)
 			.distinct()
 			.mapToLong(MemoryBudget::bytes)
 			.sum();

@@ -178,7 +178,7 @@ final class Http2Output {
 		stream.sendWindow -= bytes;
 		this.bodyBytes += bytes;
 		stream.sentBytes = (int) Math.min(Integer.MAX_VALUE, (long) stream.sentBytes + bytes);
-		stream.holding().touch(this.connection.readNanos());
+		stream.account().touch(this.connection.readNanos());
 		this.connection.pings().clear();
 		return at;
 	}

@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Parts of the body that exceed the client's flow-control window wait here, followed by
  * the end of the stream.
  */
-public abstract class Http2Stream extends Handoff implements Holding.Holder {
+public abstract class Http2Stream extends EventLoopTask implements MemoryAccount.Owner {
 
 	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(Http2Stream.class));
 
@@ -22,7 +22,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 
 	private final Http2Connection connection;
 
-	private final Holding holding;
+	private final MemoryAccount account;
 
 	private final int id;
 
@@ -89,7 +89,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	protected Http2Stream(Http2Connection connection, int id) {
 		this.connection = connection;
 		this.id = id;
-		this.holding = connection.holding().newStream(id, this);
+		this.account = connection.account().newStream(id, this);
 	}
 
 	final int id() {
@@ -208,7 +208,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	}
 
 	/** Whether the response has waited for the budget before it was created. */
-	protected boolean isPaced() {
+	protected boolean isBackpressured() {
 		return false;
 	}
 
@@ -218,8 +218,8 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	}
 
 	/** Counts what is kept for this stream until it ends. Thread-safe. */
-	public final Holding holding() {
-		return this.holding;
+	public final MemoryAccount account() {
+		return this.account;
 	}
 
 	/**
@@ -267,8 +267,8 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	}
 
 	/** Whether the calling thread is the connection's event loop. Thread-safe. */
-	protected final boolean isOwnThread() {
-		return this.connection.worker().isOwnThread();
+	protected final boolean inEventLoop() {
+		return this.connection.worker().inEventLoop();
 	}
 
 	/**
@@ -276,7 +276,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	 * @param task the task
 	 * @param bytes the memory that the task uses until it runs
 	 */
-	protected final void submit(Handoff task, int bytes) {
+	protected final void submit(EventLoopTask task, int bytes) {
 		this.connection.worker().submit(task, bytes);
 	}
 
@@ -352,16 +352,16 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	/** Counts response bytes. Those outside the budget can cause an eviction. */
 	final void holdResponse(int bytes) {
 		this.responseBytes += bytes;
-		this.holding.inTransit(bytes);
+		this.account.inTransit(bytes);
 		int excess = 0;
 		if (bytes < 0) {
 			excess = Math.max(bytes, -this.excessBytes);
 		}
-		else if (!isPaced() && this.connection.budget().isOverdrawn()) {
+		else if (!isBackpressured() && this.connection.budget().isOverdrawn()) {
 			excess = Math.min(bytes, EXCESS_BYTES_MAX);
 		}
 		this.excessBytes += excess;
-		this.holding.keep(excess);
+		this.account.keep(excess);
 		this.connection.memory().add(bytes);
 	}
 
@@ -372,7 +372,7 @@ public abstract class Http2Stream extends Handoff implements Holding.Holder {
 	protected final void setUnread(long bytes) {
 		long more = (this.over ? 0 : bytes) - this.unreadBytes;
 		this.unreadBytes += more;
-		this.holding.keep(more);
+		this.account.keep(more);
 		this.connection.window().addUnread(more);
 	}
 

@@ -145,8 +145,8 @@ final class Http2Streams {
 			refuse(id, Http2Error.INTERNAL_ERROR, end);
 			return;
 		}
-		stream.holding().open();
-		stream.holding().keep(STREAM_BYTES + head.heapBytes());
+		stream.account().open();
+		stream.account().keep(STREAM_BYTES + head.heapBytes());
 		stream.sendWindow = this.connection.output().streamWindow();
 		stream.receiveWindow = Frames.FIRST_WINDOW;
 		stream.missingBytes = head.contentLength();
@@ -220,7 +220,7 @@ final class Http2Streams {
 		if (from < to) {
 			this.connection.guard().useful();
 			stream.hasReceived = true;
-			stream.holding().touch(this.connection.readNanos());
+			stream.account().touch(this.connection.readNanos());
 			stream.receive(in, from, to - from);
 		}
 		else if (!end) {
@@ -286,7 +286,7 @@ final class Http2Streams {
 	private void forget(Http2Stream stream) {
 		if (this.open.remove(stream)) {
 			this.responded--;
-			stream.holding().close();
+			stream.account().close();
 		}
 	}
 
@@ -356,7 +356,7 @@ final class Http2Streams {
 		}
 		close(stream);
 		if (stream.remoteEnded) {
-			stream.holding().close();
+			stream.account().close();
 		}
 		else {
 			endRequest(stream);
@@ -377,7 +377,7 @@ final class Http2Streams {
 		if (stream.isClientFault() || this.responded >= RESPONDED_MAX) {
 			this.connection.output().frame(Http2FrameTypes.RST_STREAM, stream.id(), Http2Error.NO_ERROR.code());
 			abandon(stream.id());
-			stream.holding().close();
+			stream.account().close();
 		}
 		else {
 			this.open.add(stream);
@@ -423,7 +423,7 @@ final class Http2Streams {
 
 	private void cancel(Http2Stream stream) {
 		close(stream);
-		stream.holding().close();
+		stream.account().close();
 		stream.fire(Http2Stream.Event.CANCELLED);
 		this.connection.onStreamEnd();
 	}
@@ -441,7 +441,7 @@ final class Http2Streams {
 		for (Http2Stream stream : this.open.all()) {
 			if (!stream.isOver()) {
 				close(stream);
-				stream.holding().close();
+				stream.account().close();
 				stream.fire(Http2Stream.Event.CANCELLED);
 			}
 		}

@@ -38,7 +38,7 @@ public final class Http2Worker {
 
 	private final MemoryBudget memory;
 
-	private final AtomicReference<@Nullable Handoff> newest = new AtomicReference<>();
+	private final AtomicReference<@Nullable EventLoopTask> newest = new AtomicReference<>();
 
 	private final Runnable work = this::work;
 
@@ -88,7 +88,7 @@ public final class Http2Worker {
 	}
 
 	/** Whether the calling thread is the event loop. */
-	boolean isOwnThread() {
+	boolean inEventLoop() {
 		return this.executor.inEventLoop();
 	}
 
@@ -98,12 +98,12 @@ public final class Http2Worker {
 	 * @param task the task
 	 * @param bytes the memory that the task uses until it runs
 	 */
-	void submit(Handoff task, int bytes) {
+	void submit(EventLoopTask task, int bytes) {
 		if (bytes > FREE_BYTES) {
 			task.countedBytes = bytes;
 			this.memory.take(bytes);
 		}
-		Handoff before;
+		EventLoopTask before;
 		do {
 			before = this.newest.get();
 			task.next = before;
@@ -121,7 +121,7 @@ public final class Http2Worker {
 		}
 		catch (RejectedExecutionException ex) {
 			logger.debug("Tasks were dropped because the port is closed", ex);
-			Handoff dropped = inOrder(this.newest.getAndSet(null));
+			EventLoopTask dropped = inOrder(this.newest.getAndSet(null));
 			while (dropped != null) {
 				dropped.onDropped();
 				this.memory.release(dropped.countedBytes);
@@ -136,9 +136,9 @@ public final class Http2Worker {
 
 	private void work() {
 		this.working = true;
-		Handoff task = inOrder(this.newest.getAndSet(null));
+		EventLoopTask task = inOrder(this.newest.getAndSet(null));
 		while (task != null) {
-			Handoff next = task.next;
+			EventLoopTask next = task.next;
 			task.next = null;
 			run(task);
 			if (this.unsentCount >= UNSENT_MAX) {
@@ -150,11 +150,11 @@ public final class Http2Worker {
 		sendAll();
 	}
 
-	private static @Nullable Handoff inOrder(@Nullable Handoff newest) {
-		Handoff first = null;
-		Handoff each = newest;
+	private static @Nullable EventLoopTask inOrder(@Nullable EventLoopTask newest) {
+		EventLoopTask first = null;
+		EventLoopTask each = newest;
 		while (each != null) {
-			Handoff older = each.next;
+			EventLoopTask older = each.next;
 			each.next = first;
 			first = each;
 			each = older;
@@ -163,7 +163,7 @@ public final class Http2Worker {
 	}
 
 	/** Runs a task. Its failure must not affect others. */
-	private void run(Handoff task) {
+	private void run(EventLoopTask task) {
 		int bytes = task.countedBytes;
 		task.countedBytes = 0;
 		try {
@@ -178,7 +178,7 @@ public final class Http2Worker {
 	}
 
 	/** Aborts a task. This can itself fail if the heap is exhausted. */
-	private static void abort(Handoff task, Throwable failure) {
+	private static void abort(EventLoopTask task, Throwable failure) {
 		try {
 			task.abort(failure);
 		}

@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.transport.http2;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ public abstract class Payload {
 	 * @return the number of bytes on the heap
 	 */
 	protected static int heapBytes(int bytes) {
-		return (int) Math.min(Integer.MAX_VALUE, Holding.arrayBytes(bytes));
+		return (int) Math.min(Integer.MAX_VALUE, MemoryAccount.arrayBytes(bytes));
 	}
 
 	/**

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.extension.HttpHandler;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
 import dev.kvserver.server.internal.transport.http.HttpRoute;
 import dev.kvserver.server.internal.transport.http.HttpTree;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerEndpoints {
 
-	private static final HttpReply NO_MEMBER = HttpReply.error(503, EtcdError.STOPPED.text());
+	private static final KvHttpResponse NO_MEMBER = KvHttpResponse.error(503, EtcdError.STOPPED.text());
 
-	private static final HttpReply NO_LEASE = HttpReply.error(404, "lease not found");
+	private static final KvHttpResponse NO_LEASE = KvHttpResponse.error(404, "lease not found");
 
 	private final Supplier<@Nullable PeerMember> member;
 
@@ -46,7 +46,7 @@ final class PeerEndpoints {
 		return List.of(HttpRoute.get("/version", handler(PeerEndpoints::version)),
 				HttpRoute.get("/members", this::members), HttpRoute.any("/raft/probing", handler(this.raft::probe)),
 				post("/raft", this.raft::message), post("/raft/snapshot", this.raft::snapshot),
-				post("/leases", (self, query) -> NO_LEASE), post("/leases/internal", (self, query) -> NO_LEASE));
+				post("/leases", (self, request) -> NO_LEASE), post("/leases/internal", (self, request) -> NO_LEASE));
 	}
 
 	List<HttpTree> trees() {
@@ -60,25 +60,25 @@ final class PeerEndpoints {
 
 			@Override
 			public HttpRoute find(String method, String path) {
-				return method.equals(stream.method()) ? stream
-						: HttpRoute.always(HttpReply.error(405, "Method Not Allowed").with("Allow", stream.method()));
+				return method.equals(stream.method()) ? stream : HttpRoute
+					.always(KvHttpResponse.error(405, "Method Not Allowed").with("Allow", stream.method()));
 			}
 
 		});
 	}
 
-	private HttpRoute post(String path, BiFunction<PeerMember, HttpQuery, HttpReply> reply) {
+	private HttpRoute post(String path, BiFunction<PeerMember, KvHttpRequest, KvHttpResponse> reply) {
 		return new HttpRoute("POST", path, 0, handler(reply));
 	}
 
-	private HttpHandler handler(BiFunction<PeerMember, HttpQuery, HttpReply> reply) {
-		return (query) -> {
+	private HttpHandler handler(BiFunction<PeerMember, KvHttpRequest, KvHttpResponse> reply) {
+		return (request) -> {
 			PeerMember self = this.member.get();
-			return CompletableFuture.completedFuture((self != null) ? reply.apply(self, query) : NO_MEMBER);
+			return CompletableFuture.completedFuture((self != null) ? reply.apply(self, request) : NO_MEMBER);
 		};
 	}
 
-	private static HttpReply version(PeerMember self, HttpQuery query) {
+	private static KvHttpResponse version(PeerMember self, KvHttpRequest request) {
 		String cluster = self.membership().version().now().toString();
 		return new VersionRoute.Versions(self.version(), cluster, cluster).reply();
 	}
@@ -87,19 +87,19 @@ final class PeerEndpoints {
 	 * As in etcd, the list can be outdated, unless the caller needs the latest one. All
 	 * responses of a running member contain its id.
 	 */
-	private CompletionStage<HttpReply> members(HttpQuery query) {
+	private CompletionStage<KvHttpResponse> members(KvHttpRequest request) {
 		PeerMember self = this.member.get();
 		if (self == null) {
 			return CompletableFuture.completedFuture(NO_MEMBER);
 		}
-		CompletionStage<HttpReply> reply = query.first("linearizable").equals("true") ? latestMembers(self)
+		CompletionStage<KvHttpResponse> reply = request.first("linearizable").equals("true") ? latestMembers(self)
 				: CompletableFuture.completedFuture(members(self));
 		String id = Long.toHexString(self.membership().memberId());
 		return reply.thenApply((sent) -> sent.with(PeerMember.MEMBER_ID, id));
 	}
 
-	private static CompletionStage<HttpReply> latestMembers(PeerMember self) {
-		CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+	private static CompletionStage<KvHttpResponse> latestMembers(PeerMember self) {
+		CompletableFuture<KvHttpResponse> reply = new CompletableFuture<>();
 		self.barrier()
 			.await(ReadBarrier.Reader.of(() -> reply.complete(members(self)), (failure) -> reply.complete(NO_MEMBER)));
 		return reply;
@@ -109,11 +109,11 @@ final class PeerEndpoints {
 	 * A member that joins has temporary ids for the members until it has received the
 	 * log.
 	 */
-	private static HttpReply members(PeerMember self) {
-		if (!self.membership().isFounded()) {
+	private static KvHttpResponse members(PeerMember self) {
+		if (!self.membership().isBootstrapped()) {
 			return NO_MEMBER;
 		}
-		return HttpReply
+		return KvHttpResponse
 			.json(self.membership()
 				.members(self.clientUrls())
 				.stream()

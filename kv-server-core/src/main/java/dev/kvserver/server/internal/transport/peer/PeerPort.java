@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import com.google.common.primitives.Longs;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.port.KvPort;
 import dev.kvserver.server.options.MemoryPlan;
@@ -107,12 +107,12 @@ public final class PeerPort implements AutoCloseable {
 	/** Marks a caller as authenticated when a service accepts it by sending headers. */
 	private static <Q, A> ServerCall.Listener<Q> noteAcceptance(ServerCall<Q, A> call, Metadata headers,
 			ServerCallHandler<Q, A> next) {
-		Holding holding = ResponseHolder.CURRENT.get().holding();
+		MemoryAccount account = CallMemoryTracker.CURRENT.get().account();
 		return next.startCall(new SimpleForwardingServerCall<>(call) {
 
 			@Override
 			public void sendHeaders(Metadata accepted) {
-				holding.logIn();
+				account.logIn();
 				super.sendHeaders(accepted);
 			}
 

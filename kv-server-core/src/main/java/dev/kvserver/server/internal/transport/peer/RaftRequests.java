@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.support.metrics.LogLimit;
 import org.jspecify.annotations.Nullable;
@@ -35,62 +35,62 @@ final class RaftRequests {
 		this.limit = new LogLimit(LogLimit.LINES_MAX, nanos);
 	}
 
-	HttpReply probe(PeerMember self, HttpQuery query) {
-		return HttpReply.text(200, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n");
+	KvHttpResponse probe(PeerMember self, KvHttpRequest request) {
+		return KvHttpResponse.text(200, "{\"OK\":true,\"Now\":\"" + Instant.now() + "\"}\n");
 	}
 
-	HttpReply message(PeerMember self, HttpQuery query) {
-		return reply(self, query, HttpReply.error(500, "error processing raft message"));
+	KvHttpResponse message(PeerMember self, KvHttpRequest request) {
+		return reply(self, request, KvHttpResponse.error(500, "error processing raft message"));
 	}
 
-	HttpReply snapshot(PeerMember self, HttpQuery query) {
-		return reply(self, query,
-				HttpReply.error(500, "failed to process raft message (cannot process message to mismatch member)"));
+	KvHttpResponse snapshot(PeerMember self, KvHttpRequest request) {
+		return reply(self, request, KvHttpResponse.error(500,
+				"failed to process raft message (cannot process message to mismatch member)"));
 	}
 
-	HttpReply stream(PeerMember self, HttpQuery query) {
-		return reply(self, query, noStream(self, query.path())).with("X-Server-Version", self.version());
+	KvHttpResponse stream(PeerMember self, KvHttpRequest request) {
+		return reply(self, request, noStream(self, request.path())).with("X-Server-Version", self.version());
 	}
 
 	/**
 	 * An etcd that was removed from its cluster stops when it receives the status 410.
 	 */
-	private static HttpReply noStream(PeerMember self, String path) {
+	private static KvHttpResponse noStream(PeerMember self, String path) {
 		Matcher stream = STREAM.matcher(path);
 		if (!stream.matches()) {
-			return HttpReply.error(404, "invalid path");
+			return KvHttpResponse.error(404, "invalid path");
 		}
 		try {
 			long from = Long.parseUnsignedLong(stream.group(1), 16);
-			return self.membership().removed().contains(from) ? HttpReply.error(410, "removed member")
-					: HttpReply.error(404, "error sender not found");
+			return self.membership().removed().contains(from) ? KvHttpResponse.error(410, "removed member")
+					: KvHttpResponse.error(404, "error sender not found");
 		}
 		catch (NumberFormatException ex) {
-			return HttpReply.error(404, "invalid from");
+			return KvHttpResponse.error(404, "invalid from");
 		}
 	}
 
-	private HttpReply reply(PeerMember self, HttpQuery query, HttpReply sameCluster) {
-		String mismatch = mismatch(self, query);
-		HttpReply refusal = (mismatch != null) ? HttpReply.error(412, mismatch) : sameCluster;
+	private KvHttpResponse reply(PeerMember self, KvHttpRequest request, KvHttpResponse sameCluster) {
+		String mismatch = mismatch(self, request);
+		KvHttpResponse refusal = (mismatch != null) ? KvHttpResponse.error(412, mismatch) : sameCluster;
 		if (this.limit.admit() >= 0) {
 			logger.warn("rejected a Raft message of an etcd, which cannot be a member of this cluster: "
-					+ "remote-addr {}, error: {}", query.client(), refusal.body().toStringUtf8().strip());
+					+ "remote-addr {}, error: {}", request.client(), refusal.body().toStringUtf8().strip());
 		}
 		return refusal.with(PeerMember.CLUSTER_ID, self.cluster());
 	}
 
-	private static @Nullable String mismatch(PeerMember self, HttpQuery query) {
+	private static @Nullable String mismatch(PeerMember self, KvHttpRequest request) {
 		MinorVersion own = MinorVersion.parse(self.version());
-		boolean newer = own != null && version(query, "x-min-cluster-version").compareTo(own) > 0;
-		if (newer || version(query, "x-server-version").compareTo(OLDEST) < 0) {
+		boolean newer = own != null && version(request, "x-min-cluster-version").compareTo(own) > 0;
+		if (newer || version(request, "x-server-version").compareTo(OLDEST) < 0) {
 			return "incompatible version";
 		}
-		return query.header("x-etcd-cluster-id").equals(self.cluster()) ? null : "cluster ID mismatch";
+		return request.header("x-etcd-cluster-id").equals(self.cluster()) ? null : "cluster ID mismatch";
 	}
 
-	private static MinorVersion version(HttpQuery query, String header) {
-		MinorVersion version = MinorVersion.parse(query.header(header));
+	private static MinorVersion version(KvHttpRequest request, String header) {
+		MinorVersion version = MinorVersion.parse(request.header(header));
 		return (version != null) ? version : UNKNOWN;
 	}
 

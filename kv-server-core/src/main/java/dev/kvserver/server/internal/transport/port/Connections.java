@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLSession;
 
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
@@ -42,11 +42,11 @@ final class Connections {
 	/** The channel, its handlers and its timers. */
 	private static final int CONNECTION_BYTES = 4 << 10;
 
-	private static final AttributeKey<Holding> HOLDING = AttributeKey.valueOf(Connections.class, "holding");
+	private static final AttributeKey<MemoryAccount> ACCOUNT = AttributeKey.valueOf(Connections.class, "account");
 
-	private final Holdings holdings;
+	private final ClientMemoryLimiter memoryLimiter;
 
-	private final Map<EventExecutor, Holdings.Loop> loops = new ConcurrentHashMap<>();
+	private final Map<EventExecutor, ClientMemoryLimiter.Loop> loops = new ConcurrentHashMap<>();
 
 	private final HttpOptions httpOptions;
 
@@ -64,10 +64,10 @@ final class Connections {
 
 	private volatile boolean draining;
 
-	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, Holdings holdings,
+	Connections(PortOptions options, Http2Limits limits, GrpcMethods methods, ClientMemoryLimiter memoryLimiter,
 			EventExecutor executor) {
-		this.holdings = holdings;
-		this.sockets = new OpenSockets(holdings.connectionsMax());
+		this.memoryLimiter = memoryLimiter;
+		this.sockets = new OpenSockets(memoryLimiter.connectionsMax());
 		this.httpOptions = new HttpOptions(options.limits().maxMetadataBytes(), options.httpIdleTimeout(),
 				options.httpAccess(), limits.memory().budget());
 		this.limits = limits;
@@ -90,15 +90,15 @@ final class Connections {
 		this.all.add(channel);
 		Object host = (channel.remoteAddress() instanceof InetSocketAddress remote) ? remote.getAddress()
 				: "a unix socket";
-		Holding holding = this.loops
-			.computeIfAbsent(channel.eventLoop(), (loop) -> this.holdings.newLoop(loop, loop::inEventLoop))
+		MemoryAccount account = this.loops
+			.computeIfAbsent(channel.eventLoop(), (loop) -> this.memoryLimiter.newLoop(loop, loop::inEventLoop))
 			.connect(host, () -> evict(channel));
-		if (holding == null) {
+		if (account == null) {
 			return false;
 		}
-		channel.attr(HOLDING).set(holding);
-		channel.closeFuture().addListener((closed) -> holding.close());
-		holding.keep(CONNECTION_BYTES);
+		channel.attr(ACCOUNT).set(account);
+		channel.closeFuture().addListener((closed) -> account.close());
+		account.keep(CONNECTION_BYTES);
 		return true;
 	}
 
@@ -115,8 +115,8 @@ final class Connections {
 	}
 
 	/** What is kept for a connection that was admitted. */
-	static Holding holding(Channel channel) {
-		return channel.attr(HOLDING).get();
+	static MemoryAccount account(Channel channel) {
+		return channel.attr(ACCOUNT).get();
 	}
 
 	/**
@@ -126,7 +126,7 @@ final class Connections {
 	 */
 	void serveHttp1(Channel channel, HttpRoutes served) {
 		channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2048, HTTP1_BYTES_MAX));
-		HttpConnection.addTo(channel.pipeline(), served, this.httpOptions, holding(channel));
+		HttpConnection.addTo(channel.pipeline(), served, this.httpOptions, account(channel));
 		drainIfLate(channel);
 	}
 
@@ -145,7 +145,7 @@ final class Connections {
 			grpc.withEndpoints(routes, this.httpOptions);
 		}
 		before.pipeline()
-			.addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc, holding(before.channel())));
+			.addAfter(before.name(), null, new Http2Connection(worker, this.limits, grpc, account(before.channel())));
 		drainIfLate(before.channel());
 	}
 

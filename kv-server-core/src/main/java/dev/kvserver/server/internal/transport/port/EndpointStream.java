@@ -71,7 +71,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 		Channel channel = connection.channel();
 		HttpRequest request = head(head);
 		this.headBytes = Exchange.heapBytes(request);
-		this.exchange = new Exchange(channel, request, new RequestFilter(channel, routes, options.access()), holding(),
+		this.exchange = new Exchange(channel, request, new RequestFilter(channel, routes, options.access()), account(),
 				this);
 	}
 
@@ -97,7 +97,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 
 	@Override
 	protected void onOpen() {
-		holding().keep(this.headBytes);
+		account().keep(this.headBytes);
 		this.exchange.begin();
 	}
 
@@ -115,7 +115,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	private void addBody(ByteBuf part) {
 		if (this.exchange.isBodyStreamed() || this.exchange.waitsForMemory()) {
 			this.waiting.add(Unpooled.copiedBuffer(part));
-			holding().keep(PART_BYTES + part.readableBytes());
+			account().keep(PART_BYTES + part.readableBytes());
 			onPartWanted();
 		}
 		else if (this.exchange.wantsPart()) {
@@ -128,7 +128,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 	public void onPartWanted() {
 		while (this.exchange.wantsPart() && !this.waiting.isEmpty()) {
 			ByteBuf part = this.waiting.remove();
-			holding().keep(-PART_BYTES - part.readableBytes());
+			account().keep(-PART_BYTES - part.readableBytes());
 			this.exchange.addBody(part, this.bodyEnded && this.waiting.isEmpty());
 		}
 
@@ -225,7 +225,7 @@ final class EndpointStream extends Http2Stream implements HttpTransport {
 			if (isOver()) {
 				return;
 			}
-			if (isOwnThread()) {
+			if (inEventLoop()) {
 				step.run();
 			}
 			else if (connection().channel().isActive()) {

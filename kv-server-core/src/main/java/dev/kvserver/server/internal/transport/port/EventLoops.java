@@ -61,7 +61,7 @@ final class EventLoops {
 	 * @param onFailure run by a thread that ends before the port is closed
 	 * @throws PortException if the transport is not available here
 	 */
-	EventLoops(PortTransport transport, int threads, PortUse use, Runnable onFailure) {
+	EventLoops(PortTransport transport, int threads, PortRole use, Runnable onFailure) {
 		this.onFailure = onFailure;
 		this.epoll = useEpoll(transport);
 		IoHandlerFactory io = this.epoll

@@ -1,6 +1,6 @@
 package dev.kvserver.server.internal.transport.port;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param counters the metrics of its calls
  * @param shape the structure of its requests, {@code null} if it is unknown
  */
-record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters counters, @Nullable MessageShape shape) {
+record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters counters,
+		@Nullable MessageSizeEstimator shape) {
 
 	private static final int COORDINATION_BYTES = 2 << 10;
 
@@ -27,8 +28,8 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 		return descriptor().getType() == MethodDescriptor.MethodType.UNARY;
 	}
 
-	boolean endsByItself() {
-		return KvPort.endsByItself(descriptor());
+	boolean isShortLived() {
+		return KvPort.isShortLived(descriptor());
 	}
 
 	/** The memory for the objects of the current message of a reader. */
@@ -43,7 +44,8 @@ record GrpcMethod<Q, S>(ServerMethodDefinition<Q, S> definition, CallCounters co
 	 */
 	long keptBytes(int requestBytes, long objectBytes) {
 		boolean coordinates = descriptor().getFullMethodName().startsWith("v3");
-		return objectBytes + (coordinates ? COORDINATION_BYTES + 5L * requestBytes : Holding.arrayBytes(requestBytes));
+		return objectBytes
+				+ (coordinates ? COORDINATION_BYTES + 5L * requestBytes : MemoryAccount.arrayBytes(requestBytes));
 	}
 
 }

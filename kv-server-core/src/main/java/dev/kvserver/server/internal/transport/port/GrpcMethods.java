@@ -47,7 +47,7 @@ final class GrpcMethods {
 	private void add(ServerMethodDefinition<?, ?> method) {
 		this.byPath.put('/' + method.getMethodDescriptor().getFullMethodName(),
 				new GrpcMethod<>(method, CallCounters.of(this.calls, method.getMethodDescriptor()),
-						MessageShape.of(method.getMethodDescriptor().getRequestMarshaller())));
+						MessageSizeEstimator.of(method.getMethodDescriptor().getRequestMarshaller())));
 	}
 
 	/** The method of a path, {@code null} if it does not exist. */

@@ -68,7 +68,7 @@ public final class InProcessPort implements AutoCloseable {
 	public static List<ServerServiceDefinition> guard(List<ServerServiceDefinition> services,
 			List<? extends ServerInterceptor> interceptors, CallMetrics calls) {
 		List<ServerInterceptor> all = new ArrayList<>(interceptors);
-		all.add(0, new CallCounting(calls));
+		all.add(0, new CallMetricsInterceptor(calls));
 		return KvPort.intercept(services, all);
 	}
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Limits;
@@ -48,7 +48,7 @@ public final class KvPort implements AutoCloseable {
 
 	private static final int PEER_CONNECTIONS_MIN = 128;
 
-	private final PortUse use;
+	private final PortRole use;
 
 	private final PortOptions options;
 
@@ -58,7 +58,7 @@ public final class KvPort implements AutoCloseable {
 
 	private final Http2Memory memory;
 
-	private final Holdings holdings;
+	private final ClientMemoryLimiter memoryLimiter;
 
 	private volatile Runnable onFailure = () -> {
 	};
@@ -78,17 +78,17 @@ public final class KvPort implements AutoCloseable {
 	 * @param services the gRPC services, including their interceptors
 	 * @param calls the metrics of all calls
 	 * @param memory counts requests and responses in transit
-	 * @param holdings counts what clients keep open
+	 * @param memoryLimiter counts what clients keep open
 	 * @throws IllegalArgumentException if two services have the same name
 	 */
 	public KvPort(PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services, CallMetrics calls,
-			Http2Memory memory, Holdings holdings) {
-		this(PortUse.CLIENTS, options, routes, services, calls, memory, holdings);
+			Http2Memory memory, ClientMemoryLimiter memoryLimiter) {
+		this(PortRole.CLIENTS, options, routes, services, calls, memory, memoryLimiter);
 	}
 
-	private KvPort(PortUse use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
-			CallMetrics calls, Http2Memory memory, Holdings holdings) {
-		this.holdings = holdings;
+	private KvPort(PortRole use, PortOptions options, HttpRoutes routes, List<ServerServiceDefinition> services,
+			CallMetrics calls, Http2Memory memory, ClientMemoryLimiter memoryLimiter) {
+		this.memoryLimiter = memoryLimiter;
 		this.use = use;
 		this.options = options;
 		this.routes = routes;
@@ -108,8 +108,8 @@ public final class KvPort implements AutoCloseable {
 		int connections = options.limits().maxConnections();
 		// Both ports together must leave enough file descriptors for the store.
 		int connectionsMax = (connections > 0) ? Math.max(PEER_CONNECTIONS_MIN, connections / 4) : 0;
-		return new KvPort(PortUse.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
-				new Holdings(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
+		return new KvPort(PortRole.PEERS, options, routes, List.of(), new CallMetrics(false), Http2Memory.ofPeers(plan),
+				new ClientMemoryLimiter(plan.bytes(MemoryShare.PEER_OPEN), connectionsMax, () -> true));
 	}
 
 	/**
@@ -128,14 +128,14 @@ public final class KvPort implements AutoCloseable {
 	 * Whether calls of a method end without the help of another client. A lock or a
 	 * campaign waits for any time, and so may a method of the application.
 	 */
-	public static boolean endsByItself(MethodDescriptor<?, ?> method) {
+	public static boolean isShortLived(MethodDescriptor<?, ?> method) {
 		return method.getType() == MethodDescriptor.MethodType.UNARY
 				&& method.getFullMethodName().startsWith("etcdserverpb.");
 	}
 
 	/** Returns the memory that is in use. Any thread; does not block. */
 	public Usage usage() {
-		return new Usage(this.memory.budget().bytes(), this.memory.requestBytes(), this.holdings.bytes());
+		return new Usage(this.memory.budget().bytes(), this.memory.requestBytes(), this.memoryLimiter.bytes());
 	}
 
 	/**
@@ -179,7 +179,7 @@ public final class KvPort implements AutoCloseable {
 			PortTls tls = tls();
 			EventLoops loops = new EventLoops(this.options.sockets().transport(),
 					this.options.sockets().eventLoopThreads(), this.use, this.onFailure);
-			Connections connections = new Connections(this.options, limits(), this.methods, this.holdings,
+			Connections connections = new Connections(this.options, limits(), this.methods, this.memoryLimiter,
 					loops.acceptor().next());
 			Sockets sockets = new Sockets();
 			try {
@@ -212,7 +212,7 @@ public final class KvPort implements AutoCloseable {
 	private Http2Limits limits() {
 		PortOptions set = this.options;
 		return new Http2Limits(set.limits().windowBytes(), set.limits().maxMetadataBytes(),
-				set.limits().maxConcurrentStreams(), set.limits().maxResets(), this.use == PortUse.PEERS,
+				set.limits().maxConcurrentStreams(), set.limits().maxResets(), this.use == PortRole.PEERS,
 				set.keepalive().minTime().toNanos(), set.keepalive().permitWithoutStream(),
 				set.keepalive().interval().toNanos(), set.keepalive().timeout().toNanos(),
 				set.handshakeTimeout().toNanos(), this.memory);
@@ -221,8 +221,8 @@ public final class KvPort implements AutoCloseable {
 	private @Nullable PortTls tls() {
 		TlsOptions wanted = this.options.tls();
 		// A member may have TLS keys only for its outbound connections.
-		boolean unused = this.use == PortUse.PEERS
-				&& this.options.listenAddresses().stream().noneMatch(this.options::speaksTls);
+		boolean unused = this.use == PortRole.PEERS
+				&& this.options.listenAddresses().stream().noneMatch(this.options::acceptsTls);
 		return (wanted != null && !unused) ? new PortTls(wanted, this.options.handshakeTimeout().toNanos(), this.use)
 				: null;
 	}

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -135,16 +135,16 @@ final class MessageReader {
 	 * Only called if {@link #hasRest()}.
 	 * @param shape its structure, {@code null} if it is unknown
 	 */
-	long nextHeapBytes(@Nullable MessageShape shape) {
+	long nextHeapBytes(@Nullable MessageSizeEstimator shape) {
 		long size = size();
 		if (size > this.bytesMax) {
 			return 0;
 		}
 		if (this.bytes[this.from] != 0) {
-			return Holding.arrayBytes(Math.min(this.bytesMax, GZIP_FACTOR_MAX * size));
+			return MemoryAccount.arrayBytes(Math.min(this.bytesMax, GZIP_FACTOR_MAX * size));
 		}
 		int first = this.from + PREFIX_BYTES;
-		return Holding.arrayBytes(size)
+		return MemoryAccount.arrayBytes(size)
 				+ ((shape != null && hasNext()) ? shape.objectBytes(this.bytes, first, first + (int) size) : 0);
 	}
 

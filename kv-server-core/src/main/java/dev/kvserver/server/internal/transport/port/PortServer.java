@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 import dev.kvserver.server.failure.PortException;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.transport.http.HttpConnection;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortAddress;
@@ -38,7 +38,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
  * <p>
  * For each connection: <pre>
  *   Sniffer -+- 24 bytes of preface           -> HTTP/2
- *            +- a TLS record, if it may be one -> TlsStage, which uses ALPN
+ *            +- a TLS record, if it may be one -> TlsHandshakeHandler, which uses ALPN
  *            +- any other byte                -> HTTP/1
  * </pre> The sniffer waits for the complete preface. As soon as a byte differs, the
  * connection is treated as HTTP/1, and its handlers get all bytes that were read. If
@@ -83,8 +83,8 @@ final class PortServer {
 		boolean unix = !listenAddress.isInNetwork();
 		SocketAddress address = (listenAddress.address() instanceof UnixDomainSocketAddress file)
 				? new DomainSocketAddress(file.getPath().toFile()) : listenAddress.address();
-		PortTls settings = this.options.speaksTls(listenAddress) ? this.tls : null;
-		boolean plaintext = this.options.speaksPlaintext(listenAddress);
+		PortTls settings = this.options.acceptsTls(listenAddress) ? this.tls : null;
+		boolean plaintext = this.options.acceptsPlaintext(listenAddress);
 		ServerBootstrap bootstrap = new ServerBootstrap().group(this.loops.acceptor(), this.loops.workers())
 			.channel(unix ? this.loops.unixChannelType() : this.loops.channelType())
 			.handler(this.connections.sockets())
@@ -197,15 +197,15 @@ final class PortServer {
 		}
 
 		private void toTls(ChannelHandlerContext context, PortTls settings) {
-			Holding holding = Connections.holding(context.channel());
+			MemoryAccount account = Connections.account(context.channel());
 			// Thousands of handshakes can begin before the event loop runs its tasks.
-			holding.evictIfNeeded();
+			account.evictIfNeeded();
 			if (context.isRemoved()) {
 				return;
 			}
-			holding.keep(TLS_BYTES + HANDSHAKE_BYTES);
-			TlsContext.Inside inside = this.grpc ? TlsContext.Inside.GRPC : TlsContext.Inside.HTTP;
-			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Inside.GRPC_AND_HTTP : inside,
+			account.keep(TLS_BYTES + HANDSHAKE_BYTES);
+			TlsContext.Protocols inside = this.grpc ? TlsContext.Protocols.GRPC : TlsContext.Protocols.HTTP;
+			settings.addAfter(context, (this.grpc && this.http != null) ? TlsContext.Protocols.GRPC_AND_HTTP : inside,
 					this::secured);
 			context.pipeline().remove(this);
 		}
@@ -215,7 +215,7 @@ final class PortServer {
 		 * successor.
 		 */
 		private void secured(ChannelHandlerContext context, SSLSession session, boolean http2) {
-			Connections.holding(context.channel()).keep(-HANDSHAKE_BYTES);
+			Connections.account(context.channel()).keep(-HANDSHAKE_BYTES);
 			if (http2) {
 				PortServer.this.connections.serveHttp2(context, session, this.http);
 				context.pipeline().remove(context.handler());

@@ -60,7 +60,7 @@ final class PortTls implements AutoCloseable {
 	 * @param use the use of the port
 	 * @throws TlsException if they cannot be used
 	 */
-	PortTls(TlsOptions options, long handshakeNanos, PortUse use) {
+	PortTls(TlsOptions options, long handshakeNanos, PortRole use) {
 		this.rejected = new RejectedConnections(use.endpoint(), System::nanoTime);
 		this.options = options;
 		this.handshakeNanos = handshakeNanos;
@@ -92,13 +92,14 @@ final class PortTls implements AutoCloseable {
 	 * @param inside the protocols that are offered to the client
 	 * @param next called after the handshake
 	 */
-	void addAfter(ChannelHandlerContext before, TlsContext.Inside inside, TlsStage.Secured next) {
+	void addAfter(ChannelHandlerContext before, TlsContext.Protocols inside, TlsHandshakeHandler.Secured next) {
 		TlsContext current = this.context;
 		before.channel().config().setAllocator(BUFFERS);
 		Executor tasks = untilClosed(before.channel(), this.handshakes);
 		SslHandler handler = current.netty(inside).newHandler(before.alloc(), tasks);
 		handler.setHandshakeTimeout(this.handshakeNanos, TimeUnit.NANOSECONDS);
-		TlsStage stage = new TlsStage(handler, current, this.rejected, next, tasks, this.handshakeNanos);
+		TlsHandshakeHandler stage = new TlsHandshakeHandler(handler, current, this.rejected, next, tasks,
+				this.handshakeNanos);
 		before.pipeline().addAfter(before.name(), null, stage);
 		before.pipeline().addAfter(before.name(), null, new TlsClose(handler));
 		before.pipeline().addAfter(before.name(), null, handler);

@@ -11,10 +11,10 @@ import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.ResponseMemory;
-import dev.kvserver.server.internal.transport.http2.Handoff;
+import dev.kvserver.server.internal.transport.http2.EventLoopTask;
 
 /**
  * A call as its service and the interceptors see it. As gRPC requires, any thread may use
@@ -24,7 +24,7 @@ import dev.kvserver.server.internal.transport.http2.Handoff;
  * @param <Q> the request
  * @param <S> the response
  */
-abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements ResponseHolder
+abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements CallMemoryTracker
 		permits SingleResponseCall, StreamingResponseCall {
 
 	/** Marks that the memory was released. */
@@ -170,13 +170,13 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	}
 
 	/** Whether responses wait for the budget before they are created. */
-	boolean isPaced() {
+	boolean isBackpressured() {
 		return this.reserved;
 	}
 
 	@Override
-	public final Holding holding() {
-		return this.stream.holding();
+	public final MemoryAccount account() {
+		return this.stream.account();
 	}
 
 	@Override
@@ -224,7 +224,7 @@ abstract sealed class ServiceCall<Q, S> extends ServerCall<Q, S> implements Resp
 	}
 
 	/** An operation of another thread. */
-	private final class Step extends Handoff {
+	private final class Step extends EventLoopTask {
 
 		private final Runnable operation;
 

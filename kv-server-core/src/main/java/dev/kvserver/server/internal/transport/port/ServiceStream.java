@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.service.rpc.Statuses;
-import dev.kvserver.server.internal.support.memory.Holding;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
-import dev.kvserver.server.internal.transport.http2.Handoff;
+import dev.kvserver.server.internal.transport.http2.EventLoopTask;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
 
@@ -136,7 +136,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		this.callBytes = head.heapBytes();
 		this.call = method.descriptor().getType().serverSendsOneMessage()
 				? new SingleResponseCall<>(this, method, owner) : new StreamingResponseCall<>(this, method, owner);
-		Context base = Context.ROOT.withValue(ResponseHolder.CURRENT, this.call);
+		Context base = Context.ROOT.withValue(CallMemoryTracker.CURRENT, this.call);
 		this.context = (timeout != null)
 				? base.withDeadlineAfter(CallTimeout.nanos(timeout), TimeUnit.NANOSECONDS, NO_TIMERS)
 				: base.withCancellation();
@@ -163,12 +163,12 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		// Events that occur meanwhile are delivered when there is a listener.
 		this.delivering = true;
 		if (head.isLoggedIn()) {
-			holding().logIn();
+			account().logIn();
 		}
 		Context before = this.context.attach();
 		try {
 			start(headers);
-			if (holding().isLoggedIn()) {
+			if (account().isLoggedIn()) {
 				head.setLoggedIn();
 			}
 			deliverAll();
@@ -218,7 +218,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 			reserve(this.reader.nextHeapBytes(null) + RequestMemory.SMALL_BYTES);
 		}
 		long reserved = (this.nextMemory != null && !this.waitsForMemory) ? this.nextMemory.requestBytes() : 0;
-		setUnread(Math.max(0, Holding.arrayBytes(this.reader.keep()) - reserved));
+		setUnread(Math.max(0, MemoryAccount.arrayBytes(this.reader.keep()) - reserved));
 	}
 
 	private void reserve(long bytes) {
@@ -284,7 +284,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		this.closing = true;
 		if (this.end == End.NONE) {
 			this.end = how;
-			if (holding().isLoggedIn()) {
+			if (account().isLoggedIn()) {
 				// Recorded at the end, since an interceptor can authenticate later.
 				head().setLoggedIn();
 			}
@@ -316,8 +316,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	@Override
-	protected boolean isPaced() {
-		return this.call.isPaced();
+	protected boolean isBackpressured() {
+		return this.call.isBackpressured();
 	}
 
 	/** Runs when the memory that the next message has waited for is taken. */
@@ -458,7 +458,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 			if (reserved != null) {
 				// Release only after any eviction that the message has triggered.
 				// Otherwise one event loop task could decompress unlimited messages.
-				holding().afterSubmitted(reserved::release);
+				account().afterSubmitted(reserved::release);
 			}
 		}
 		return true;
@@ -493,12 +493,12 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	/**
 	 * Calls that can wait for other clients, such as locks, count toward the eviction
-	 * limit, since holding the request budget could deadlock. Streamed requests are
+	 * limit, since account the request budget could deadlock. Streamed requests are
 	 * counted by the code that retains them.
 	 * @return the memory that is only reserved for the delivery, {@code null} for none
 	 */
 	private @Nullable RequestMemory countRequest(long objectBytes) {
-		long bytes = Holding.arrayBytes(this.reader.length()) + objectBytes;
+		long bytes = MemoryAccount.arrayBytes(this.reader.length()) + objectBytes;
 		boolean single = this.method.descriptor().getType().clientSendsOneMessage();
 		if (single) {
 			this.callBytes = Ints.saturatedCast(this.callBytes + bytes);
@@ -510,13 +510,13 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 		this.nextMemory = null;
 		if (memory != null) {
 			memory.resize(bytes);
-			if (this.method.endsByItself()) {
+			if (this.method.isShortLived()) {
 				this.requestMemory = memory;
 				return null;
 			}
 		}
 		if (single) {
-			holding().keep(this.method.keptBytes(this.reader.length(), objectBytes));
+			account().keep(this.method.keptBytes(this.reader.length(), objectBytes));
 		}
 		return memory;
 	}
@@ -585,7 +585,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 
 	/** Whether the calling thread is the event loop. Thread-safe. */
 	boolean isOnEventLoop() {
-		return isOwnThread();
+		return inEventLoop();
 	}
 
 	@Override
@@ -601,8 +601,8 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	@Override
 	public MemoryBudget requests() {
 		Http2Memory shared = connection().shared();
-		MemoryBudget ofUsers = this.method.endsByItself() ? shared.requests() : shared.messages();
-		return holding().isStranger() ? shared.strangerRequests() : ofUsers;
+		MemoryBudget ofUsers = this.method.isShortLived() ? shared.requests() : shared.messages();
+		return account().isUnauthenticated() ? shared.unauthenticatedRequests() : ofUsers;
 	}
 
 	@Override
@@ -625,7 +625,7 @@ final class ServiceStream<Q, S> extends GrpcStream implements CallMemory {
 	}
 
 	/** Runs a task on the event loop. Thread-safe. */
-	void handOver(Handoff step, int bytes) {
+	void handOver(EventLoopTask step, int bytes) {
 		submit(step, bytes);
 	}
 

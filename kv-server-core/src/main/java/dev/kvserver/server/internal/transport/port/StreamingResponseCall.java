@@ -121,7 +121,7 @@ final class StreamingResponseCall<Q, S> extends ServiceCall<Q, S> {
 	}
 
 	@Override
-	boolean isPaced() {
+	boolean isBackpressured() {
 		return this.readyBytes > READY_BYTES;
 	}
 

@@ -25,7 +25,7 @@ class AutopilotSimulationTests {
 
 	/** A failure has a trace of its own. */
 	@BeforeEach
-	void silence() {
+	void pollFailure() {
 		this.engine.setLevel(Level.OFF);
 	}
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.report.KvClusterStatus;
 
 import static java.util.Objects.requireNonNull;
@@ -169,7 +169,7 @@ final class ClusterSimulation implements Clock {
 
 	private void followAdvice(SimulatedReplica replica) {
 		String log = replica.isUp() ? String.join(". ", replica.status().warnings()) : "";
-		List<String> branches = History.BRANCH.matcher(log).results().map(MatchResult::group).toList();
+		List<String> branches = EpochHistory.BRANCH.matcher(log).results().map(MatchResult::group).toList();
 		Matcher force = FORCE.matcher(log);
 		trace(replica.name + " says: " + log);
 		if (!branches.isEmpty() && Collections.disjoint(branches, this.discarded)) {

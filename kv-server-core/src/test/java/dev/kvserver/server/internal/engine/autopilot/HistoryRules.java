@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 
 import static java.util.Objects.requireNonNull;
 
 /**
  * The invariants of a {@link ClusterSimulation}. They count the writes themselves, and do
- * not rely on a {@link History}.
+ * not rely on a {@link EpochHistory}.
  */
 final class HistoryRules {
 
@@ -25,7 +25,7 @@ final class HistoryRules {
 	private BigInteger risked = BigInteger.ZERO;
 
 	/** The history of each write, by which the operator can name it. */
-	private final Map<Integer, History> histories = new HashMap<>();
+	private final Map<Integer, EpochHistory> histories = new HashMap<>();
 
 	private long highestRevision;
 
@@ -111,7 +111,7 @@ final class HistoryRules {
 			.allMatch((number) -> isDiscarded(requireNonNull(this.histories.get(number))));
 	}
 
-	private boolean isDiscarded(History history) {
+	private boolean isDiscarded(EpochHistory history) {
 		return this.world.discarded.stream().anyMatch(history::hasBranch);
 	}
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
 import dev.kvserver.proto.replicapb.EpochState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.internal.store.storage.EpochPosition;
 
 /**
@@ -29,15 +29,15 @@ import dev.kvserver.server.internal.store.storage.EpochPosition;
 record ModelEntry(@Nullable ModelEntry previous, long logId, long term, long index, EpochPosition position,
 		BigInteger writes, List<Member> members, List<Long> removed) {
 
-	static ModelEntry first(long id, History history, long revision, BigInteger writes, List<Member> members) {
+	static ModelEntry first(long id, EpochHistory history, long revision, BigInteger writes, List<Member> members) {
 		return new ModelEntry(null, id, 1, 1, at(history.withId(id), id, revision), writes, members, List.of());
 	}
 
-	private static EpochPosition at(History ended, long id, long revision) {
+	private static EpochPosition at(EpochHistory ended, long id, long revision) {
 		return new EpochPosition(EpochState.newBuilder().setEnded(ended.epochs()).setOpenId(id).build(), revision, 0);
 	}
 
-	History history() {
+	EpochHistory history() {
 		return this.position.history();
 	}
 
@@ -64,7 +64,7 @@ record ModelEntry(@Nullable ModelEntry previous, long logId, long term, long ind
 	}
 
 	ModelEntry recover(RecoveryRequest request) {
-		History after = history().after(request);
+		EpochHistory after = history().after(request);
 		return then(at(after, after.id(), after.revision()), this.writes, this.members);
 	}
 

@@ -10,12 +10,12 @@ import org.slf4j.event.Level;
 
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.proto.replicapb.ReplicaState;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
-import dev.kvserver.server.internal.engine.startup.Launch;
-import dev.kvserver.server.internal.engine.startup.LocationReader;
+import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
 import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.store.storage.DataFile;
 import dev.kvserver.server.internal.store.storage.HistoryFile;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -38,7 +38,7 @@ final class ModelMember {
 
 	private final ClusterSimulation world;
 
-	private final Launch launch;
+	private final StartParameters startParameters;
 
 	@Nullable ModelMember leader;
 
@@ -46,16 +46,17 @@ final class ModelMember {
 	boolean serving;
 
 	/** Why it has not passed. */
-	Notice heldBack = Notice.warning("");
+	ClusterWarning heldBack = ClusterWarning.warning("");
 
 	/** Whether it has written to the backup location. */
 	boolean archiving;
 
-	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity, Launch launch) {
+	ModelMember(ClusterSimulation world, SimulatedReplica replica, MemberIdentity identity,
+			StartParameters startParameters) {
 		this.world = world;
 		this.replica = replica;
 		this.identity = identity;
-		this.launch = launch;
+		this.startParameters = startParameters;
 		this.file = new HistoryFile(replica.disk, SimulatedReplica.LAYOUT.path(DataFile.HISTORY), world);
 	}
 
@@ -100,7 +101,7 @@ final class ModelMember {
 		if (hasLeader() && equals(this.replica.member)) {
 			ModelMember current = requireNonNull(this.leader);
 			Member listed = requireNonNull(current.last().member(id()));
-			if (!Plan.hasRun(listed)) {
+			if (!MembershipPlanner.hasRun(listed)) {
 				current.commit((entry) -> entry.with(listed.toBuilder().setName(this.replica.name).build()));
 			}
 			if (!this.serving && current.replicate() && equals(this.replica.member)) {
@@ -113,14 +114,14 @@ final class ModelMember {
 		List<ModelMember> peers = peers();
 		if (this.replica.log == null) {
 			List<Member> initial = ConfiguredCluster.members(this.replica.options().cluster());
-			if (this.launch.existing() != null
+			if (this.startParameters.existing() != null
 					|| peers.stream().filter((each) -> each.replica.log == null).count() < initial.size()) {
 				return;
 			}
-			apply(ModelEntry.first(this.world.random.nextLong(), History.BLANK, 1, BigInteger.ZERO,
+			apply(ModelEntry.first(this.world.random.nextLong(), EpochHistory.BLANK, 1, BigInteger.ZERO,
 					initial.stream().map((each) -> each.toBuilder().clearName().build()).toList()));
 		}
-		if (this.launch.force() && !this.serving) {
+		if (this.startParameters.force() && !this.serving) {
 			apply(last().inTerm(++this.replica.term, this.world.random.nextLong(), true)
 				.without((id) -> id != id())
 				.with(this.replica.asMember(id())));
@@ -135,7 +136,7 @@ final class ModelMember {
 				(each) -> each.hasLeader()
 						|| (each.replica.log != null
 								? each.last().logId() != last().logId() || last().isBehind(each.last())
-										|| this.file.history().hasPartedFrom(each.file.history())
+										|| this.file.history().hasForkedFrom(each.file.history())
 								: hasLostItsLog(each)));
 		Member self = last().member(id());
 		if (self != null && !self.getIsLearner() && last().isMajority(peers)) {
@@ -147,7 +148,7 @@ final class ModelMember {
 
 	private boolean hasLostItsLog(ModelMember peer) {
 		Member listed = last().member(peer.id());
-		return peer.replica.log == null && listed != null && Plan.hasRun(listed);
+		return peer.replica.log == null && listed != null && MembershipPlanner.hasRun(listed);
 	}
 
 	/** Returns whether this member still leads a majority. */
@@ -212,17 +213,17 @@ final class ModelMember {
 
 	/** Does what the check at the start of an engine does. */
 	private void admit(ModelMember current) {
-		LocationReader location = this.replica.location();
+		BackupLocationReader location = this.replica.location();
 		location.refresh();
-		StartAdmission admission = this.launch.admitted() ? new StartAdmission.Granted()
-				: StartAdmission.of(last().history(), this.launch.force(),
+		StartAdmission admission = this.startParameters.admitted() ? new StartAdmission.Granted()
+				: StartAdmission.of(last().history(), this.startParameters.force(),
 						this.replica.options().store().discardedBranches(), location.view());
 		this.heldBack = (admission instanceof StartAdmission.Refused refused)
-				? new Notice(Level.ERROR, refused.message()) : Notice.warning("");
+				? new ClusterWarning(Level.ERROR, refused.message()) : ClusterWarning.warning("");
 		this.serving = (admission instanceof StartAdmission.Recovery recovery)
-				? current.recover(recovery, this.launch.force()) : admission instanceof StartAdmission.Granted;
-		if (this.serving && !this.launch.admitted()) {
-			this.world.rules.onAdmission(this, this.launch.force());
+				? current.recover(recovery, this.startParameters.force()) : admission instanceof StartAdmission.Granted;
+		if (this.serving && !this.startParameters.admitted()) {
+			this.world.rules.onAdmission(this, this.startParameters.force());
 		}
 	}
 
@@ -232,9 +233,10 @@ final class ModelMember {
 	}
 
 	/** Does what the autopilot of a leader does. */
-	void lead(Survey survey) {
-		Plan plan = new Plan(survey, (id) -> peers().stream().anyMatch((each) -> each.id() == id));
-		plan.lostWrites().ifPresent((lost) -> recover(Plan.recovery(lost), false));
+	void lead(ClusterView view) {
+		MembershipPlanner plan = new MembershipPlanner(view,
+				(id) -> peers().stream().anyMatch((each) -> each.id() == id));
+		plan.lostWrites().ifPresent((lost) -> recover(MembershipPlanner.recovery(lost), false));
 		plan.next().ifPresent((step) -> commit((entry) -> switch (step.action()) {
 			case ADD -> entry.with(step.member()
 				.toBuilder()

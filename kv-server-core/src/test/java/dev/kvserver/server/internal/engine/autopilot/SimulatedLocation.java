@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import dev.kvserver.proto.etcdserverpb.Member;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.backup.BackupSource;
-import dev.kvserver.server.backup.History;
+import dev.kvserver.server.backup.EpochHistory;
 import dev.kvserver.server.backup.KvBackup;
 import dev.kvserver.server.backup.TimelineHead;
 import dev.kvserver.server.failure.RestoreException;
@@ -47,7 +47,7 @@ final class SimulatedLocation implements KvBackup {
 		if (!this.used || !this.reachable) {
 			return false;
 		}
-		History own = leader.last().history();
+		EpochHistory own = leader.last().history();
 		String name = this.timelines.entrySet()
 			.stream()
 			.filter((each) -> each.getValue().history().id() == own.id() && own.continues(each.getValue().history()))
@@ -68,8 +68,9 @@ final class SimulatedLocation implements KvBackup {
 
 	ModelEntry restore(Member self) {
 		ModelEntry newest = this.timelines.values().iterator().next();
-		return ModelEntry.first(this.world.random.nextLong(), History.BLANK.replacing(newest.history()),
-				History.safeRevision(newest.position().revision(), this.world.now()), newest.writes(), List.of(self));
+		return ModelEntry.first(this.world.random.nextLong(), EpochHistory.BLANK.replacing(newest.history()),
+				EpochHistory.safeRevision(newest.position().revision(), this.world.now()), newest.writes(),
+				List.of(self));
 	}
 
 	@Override

@@ -17,8 +17,8 @@ import dev.kvserver.proto.replicapb.ReplicaState;
 import dev.kvserver.server.backup.BackupOwner;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.internal.engine.membership.ConfiguredCluster;
-import dev.kvserver.server.internal.engine.startup.Launch;
-import dev.kvserver.server.internal.engine.startup.LocationReader;
+import dev.kvserver.server.internal.engine.startup.BackupLocationReader;
+import dev.kvserver.server.internal.engine.startup.StartParameters;
 import dev.kvserver.server.internal.store.storage.DataLayout;
 import dev.kvserver.server.internal.store.storage.MemberData;
 import dev.kvserver.server.internal.store.storage.MemberIdentity;
@@ -33,8 +33,11 @@ import dev.kvserver.server.report.KvClusterStatus;
 
 import static java.util.Objects.requireNonNull;
 
-/** A process with the real {@link Placement} and files, around a {@link ModelMember}. */
-final class SimulatedReplica implements Placement.Host {
+/**
+ * A process with the real {@link MemberLifecycle} and files, around a
+ * {@link ModelMember}.
+ */
+final class SimulatedReplica implements MemberLifecycle.Host {
 
 	static final DataLayout LAYOUT = DataLayout.of(Path.of("/data"), null);
 
@@ -102,11 +105,13 @@ final class SimulatedReplica implements Placement.Host {
 			.build();
 		BackupOwner self = new BackupOwner(1, "test", this.name, false, null, this.world);
 		MemberData files = new MemberData(this.disk, LAYOUT, (directory) -> true);
-		LocationReader location = new LocationReader(this.options.store().backup(), self, this.world, Runnable::run);
-		Placement placement = new Placement(this, files, location,
+		BackupLocationReader location = new BackupLocationReader(this.options.store().backup(), self, this.world,
+				Runnable::run);
+		MemberLifecycle lifecycle = new MemberLifecycle(this, files, location,
 				new BackupFetch(() -> backup.fetch(self), this.world, Runnable::run), this.world);
-		this.running = new Running(placement, files, location, OwnState.configured(this.options, 0), new HashMap<>());
-		run(placement::begin);
+		this.running = new Running(lifecycle, files, location, ReplicaStateService.configured(this.options, 0),
+				new HashMap<>());
+		run(lifecycle::begin);
 	}
 
 	void kill() {
@@ -152,16 +157,16 @@ final class SimulatedReplica implements Placement.Host {
 			kill();
 		}
 		catch (MembershipException ex) {
-			requireNonNull(this.running).placement.failed(ex);
+			requireNonNull(this.running).lifecycle.failed(ex);
 		}
 	}
 
 	void fail(MembershipException reason) {
 		this.world.trace(this.name + " fails: " + reason.problem());
-		requireNonNull(this.running).placement.takes(reason);
+		requireNonNull(this.running).lifecycle.takes(reason);
 	}
 
-	LocationReader location() {
+	BackupLocationReader location() {
 		return requireNonNull(this.running).location;
 	}
 
@@ -173,21 +178,21 @@ final class SimulatedReplica implements Placement.Host {
 		if (this.running == null) {
 			return;
 		}
-		Survey survey = survey();
-		StartAction action = this.running.placement.act(survey);
+		ClusterView view = view();
+		StartAction action = this.running.lifecycle.act(view);
 		if (!(action instanceof StartAction.Wait || action instanceof StartAction.Refuse)) {
 			this.world.trace(this.name + " " + action.getClass().getSimpleName() + ": " + action.reason());
 			this.world.rules.onAction(this, action);
 		}
-		else if (this.member != null && Survey.leads(survey.self())) {
-			this.member.lead(survey);
+		else if (this.member != null && ClusterView.leads(view.self())) {
+			this.member.lead(view);
 		}
 	}
 
 	private ReplicaState state() {
 		Running process = requireNonNull(this.running);
 		ReplicaState.Builder state = process.configured.toBuilder().setLastRead(true);
-		process.placement.describe(state);
+		process.lifecycle.describe(state);
 		if (this.log != null && state.getHasData()) {
 			state.setLastTerm(this.log.term()).setLastIndex(this.log.index()).setLogId(this.log.logId());
 		}
@@ -197,9 +202,9 @@ final class SimulatedReplica implements Placement.Host {
 		return state.build();
 	}
 
-	private Survey survey() {
+	private ClusterView view() {
 		List<ReplicaState> states = new ArrayList<>(List.of(state()));
-		Map<String, Survey.Silence> silent = new TreeMap<>();
+		Map<String, ClusterView.PollFailure> silent = new TreeMap<>();
 		Map<String, Long> heard = requireNonNull(this.running).heardNanos;
 		long nowNanos = this.world.nanoTime();
 		for (SimulatedReplica other : this.world.clusterOf(this)) {
@@ -207,23 +212,24 @@ final class SimulatedReplica implements Placement.Host {
 			heard.put(other.url, heardNanos);
 			if (!reaches(other) || other.secret != this.secret) {
 				silent.put(other.url,
-						new Survey.Silence("no state", reaches(other) ? Survey.Cause.REFUSAL : Survey.Cause.UNREACHABLE,
+						new ClusterView.PollFailure("no state",
+								reaches(other) ? ClusterView.Cause.REFUSAL : ClusterView.Cause.UNREACHABLE,
 								Duration.ofNanos(nowNanos - heardNanos)));
 			}
 			else if (!other.equals(this)) {
 				states.add(other.state());
 			}
 		}
-		return new Survey(states, silent, true);
+		return new ClusterView(states, silent, true);
 	}
 
 	KvClusterStatus status() {
-		List<Notice> own = new ArrayList<>(requireNonNull(this.running).placement.notices());
+		List<ClusterWarning> own = new ArrayList<>(requireNonNull(this.running).lifecycle.clusterWarnings());
 		if (this.member != null) {
 			own.add(this.member.heldBack);
 		}
-		ClusterReport report = new ClusterReport(survey());
-		return report.status(report.notices(own));
+		ClusterReport report = new ClusterReport(view());
+		return report.status(report.clusterWarnings(own));
 	}
 
 	@Override
@@ -232,34 +238,34 @@ final class SimulatedReplica implements Placement.Host {
 	}
 
 	@Override
-	public void open(Launch launch) {
+	public void open(StartParameters startParameters) {
 		MemberData files = requireNonNull(this.running).files;
 		MemberIdentity identity = files.read().identity();
 		if (identity == null) {
 			forgetLog();
-			identity = identify(launch);
+			identity = identify(startParameters);
 			SimulatedMemberFiles.create(this.disk, LAYOUT, identity);
 		}
 		else if (this.log == null || this.log.removed().contains(identity.memberId())) {
 			throw MembershipException.ofRemoved();
 		}
-		if (launch.force()) {
+		if (startParameters.force()) {
 			this.world.rules.onForce(this, files.forcedWithout() != null);
 			files.beginForce(Set.of());
 		}
 		location().forget();
-		this.member = new ModelMember(this.world, this, identity, launch);
-		if (launch.restore() != null) {
+		this.member = new ModelMember(this.world, this, identity, startParameters);
+		if (startParameters.restore() != null) {
 			this.world.rules.onRestore();
 			this.member.apply(this.world.location.restore(asMember(identity.memberId())));
 		}
 	}
 
-	private MemberIdentity identify(Launch launch) {
-		if (launch.existing() == null) {
+	private MemberIdentity identify(StartParameters startParameters) {
+		if (startParameters.existing() == null) {
 			return ConfiguredCluster.identity(this.options.cluster());
 		}
-		long id = launch.existing()
+		long id = startParameters.existing()
 			.entrySet()
 			.stream()
 			.filter((each) -> each.getValue().contains(this.url))
@@ -277,8 +283,8 @@ final class SimulatedReplica implements Placement.Host {
 		this.member = null;
 	}
 
-	private record Running(Placement placement, MemberData files, LocationReader location, ReplicaState configured,
-			Map<String, Long> heardNanos) {
+	private record Running(MemberLifecycle lifecycle, MemberData files, BackupLocationReader location,
+			ReplicaState configured, Map<String, Long> heardNanos) {
 	}
 
 }

@@ -9,8 +9,8 @@ public final class TestRoutes {
 	}
 
 	/** Returns routes without members, for which no call waits. */
-	public static Routes withoutMembers() {
-		return new Routes(Duration.ofSeconds(-1));
+	public static MemberRouter withoutMembers() {
+		return new MemberRouter(Duration.ofSeconds(-1));
 	}
 
 }

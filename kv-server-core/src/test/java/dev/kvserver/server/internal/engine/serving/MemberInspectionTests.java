@@ -57,7 +57,7 @@ import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.startup.DataOpener;
 import dev.kvserver.server.internal.engine.startup.DiskOptions;
 import dev.kvserver.server.internal.support.loop.ManualClock;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Memory;
@@ -114,7 +114,7 @@ class MemberInspectionTests {
 		this.port = new KvPort(Loopback.PORT, new HttpRoutes(List.of(), List.of(), () -> false, null),
 				KvPort.intercept(services, interceptors), new CallMetrics(false),
 				Http2Memory.ofClients(MemoryPlan.of(options), this.engine.memory()),
-				new Holdings(1 << 30, 0, () -> true));
+				new ClientMemoryLimiter(1 << 30, 0, () -> true));
 		this.port.start();
 		this.channel = NettyChannelBuilder.forAddress(this.port.addresses().get(0))
 			.usePlaintext()

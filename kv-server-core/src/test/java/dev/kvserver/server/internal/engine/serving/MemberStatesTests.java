@@ -37,21 +37,20 @@ class MemberStatesTests {
 	}
 
 	@Test
-	void autopilotKnowsTheMembersOfItsLastSurvey() {
-		KvClusterStatus piloted = new KvClusterStatus(KvClusterStatus.Role.VOTER, 7, 2,
-				List.of(surveyed(1, false, 40), surveyed(2, true, 100), surveyed(3, false, 0)), 0, false, false,
-				List.of());
+	void autopilotKnowsTheMembersOfItsLastPoll() {
+		KvClusterStatus hasAutopilot = new KvClusterStatus(KvClusterStatus.Role.VOTER, 7, 2,
+				List.of(polled(1, false, 40), polled(2, true, 100), polled(3, false, 0)), 0, false, false, List.of());
 
-		assertThat(describe(status(2, Map.of(), Set.of()), piloted)).isEqualTo("0: true 60, true 0, false ?, ? ?");
+		assertThat(describe(status(2, Map.of(), Set.of()), hasAutopilot)).isEqualTo("0: true 60, true 0, false ?, ? ?");
 		OverviewResponse.Builder response = OverviewResponse.newBuilder();
-		MemberStates.describe(status(2, Map.of(), Set.of()), piloted, response);
+		MemberStates.describe(status(2, Map.of(), Set.of()), hasAutopilot, response);
 		assertThat(response.getMembersList()).extracting(MemberState::getRevision).containsExactly(1L, 50L, 0L, 0L);
 	}
 
 	/** The failures tolerated, then health and lag of each member. */
-	private static String describe(KvServerStatus status, @Nullable KvClusterStatus piloted) {
+	private static String describe(KvServerStatus status, @Nullable KvClusterStatus hasAutopilot) {
 		OverviewResponse.Builder response = OverviewResponse.newBuilder();
-		MemberStates.describe(status, piloted, response);
+		MemberStates.describe(status, hasAutopilot, response);
 		return response.getMembersList()
 			.stream()
 			.map((state) -> text(state.hasHealthy(), state.getHealthy()) + " " + text(state.hasLag(), state.getLag()))
@@ -71,7 +70,7 @@ class MemberStatesTests {
 				List.of(), new KvServerStatus.Space(0, 0, 0), WatchStats.NONE, 0);
 	}
 
-	private static MemberStatus surveyed(long id, boolean healthy, long appliedIndex) {
+	private static MemberStatus polled(long id, boolean healthy, long appliedIndex) {
 		return new MemberStatus(id, "", List.of(), List.of(), false, healthy, appliedIndex, appliedIndex / 2);
 	}
 

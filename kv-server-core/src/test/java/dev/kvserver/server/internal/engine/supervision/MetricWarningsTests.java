@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,8 +70,8 @@ class MetricWarningsTests {
 		assertThat(this.warnings.check()).singleElement().asString().endsWith("within four hours");
 		set("etcd_mvcc_db_total_size_in_bytes", 9.6e8);
 		set("etcd_mvcc_db_total_size_in_use_in_bytes", 2.4e8);
-		set("etcd_debugging_server_alarms", new Sample("", List.of("alarm_type", "NOSPACE"), 1),
-				new Sample("", List.of("alarm_type", "CORRUPT"), 0));
+		set("etcd_debugging_server_alarms", new MetricSample("", List.of("alarm_type", "NOSPACE"), 1),
+				new MetricSample("", List.of("alarm_type", "CORRUPT"), 0));
 		set("process_open_fds", 81);
 		set("process_max_fds", 100);
 		assertThat(this.warnings.check()).containsExactly("The alarm NOSPACE is active",
@@ -80,19 +80,19 @@ class MetricWarningsTests {
 				"The process uses 81 of its 100 file descriptors");
 	}
 
-	private static Sample bucket(String bound, double count) {
-		return new Sample("_bucket", List.of("To", "a1", "type", "Put", "le", bound), count);
+	private static MetricSample bucket(String bound, double count) {
+		return new MetricSample("_bucket", List.of("To", "a1", "type", "Put", "le", bound), count);
 	}
 
-	private static Sample calls(String code, double count) {
-		return new Sample("", List.of("grpc_code", code, "grpc_method", "Put", "grpc_service", "KV"), count);
+	private static MetricSample calls(String code, double count) {
+		return new MetricSample("", List.of("grpc_code", code, "grpc_method", "Put", "grpc_service", "KV"), count);
 	}
 
 	private void set(String name, double value) {
-		set(name, new Sample("", List.of(), value));
+		set(name, new MetricSample("", List.of(), value));
 	}
 
-	private void set(String name, Sample... samples) {
+	private void set(String name, MetricSample... samples) {
 		MetricFamily old = requireNonNull(this.families.get(name), name);
 		this.families.put(name, new MetricFamily(name, old.type(), "", List.of(samples), old.since()));
 	}

@@ -31,7 +31,7 @@ class ApplyLoopTests {
 	}
 
 	@Test
-	void entriesDoNotOutrunTheRemovalOfCompactedKeys() {
+	void removalOfCompactedKeysKeepsUpWithEntries() {
 		this.state.loop().compactFirstWhile(() -> this.state.heapBytes() > 1_000_000);
 		for (int round = 0; round < 50; round++) {
 			this.state.apply(entry().setPut(put(round, 50_000)));

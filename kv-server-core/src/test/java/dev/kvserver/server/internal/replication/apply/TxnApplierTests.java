@@ -46,7 +46,8 @@ class TxnApplierTests {
 
 	private void put(PutRequest.Builder request) {
 		WriteTxn txn = this.store.begin();
-		new TxnApplier(this.lessor).put(txn, request.setKey(ByteString.copyFrom(KEY)).build(), new Reply(null, null));
+		new TxnApplier(this.lessor).put(txn, request.setKey(ByteString.copyFrom(KEY)).build(),
+				new ResponseBuilder(null, null));
 		txn.end();
 	}
 

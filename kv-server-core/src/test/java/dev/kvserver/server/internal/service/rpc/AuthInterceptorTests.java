@@ -43,8 +43,8 @@ import dev.kvserver.proto.etcdserverpb.RequestHeader;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
@@ -76,7 +76,7 @@ class AuthInterceptorTests {
 
 	private final WriteBatch batch = new MemoryStorage().newBatch();
 
-	private final Access access = new Access(this.auth);
+	private final Authorizer authorizer = new Authorizer(this.auth);
 
 	private Consumer<ReadBarrier.Reader> readIndex = ReadBarrier.Reader::ready;
 
@@ -118,11 +118,11 @@ class AuthInterceptorTests {
 		CatchUpInterceptor tokens = new CatchUpInterceptor(
 				new StartGate(new Leadership(1, 1), ReadBarrier.Reader::ready), this.auth,
 				new ReadBarrier(waiting::add), () -> APPLIED);
-		CompletionStage<HttpReply> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
+		CompletionStage<KvHttpResponse> reply = new GatewayRoutes(List.of(service), List.of(tokens), 100,
 				new GatewayJobs(Runnable::run, new MemoryBudget(100), 1 << 30, 1 << 20))
 			.find("POST", "/v3/kv/range")
 			.handler()
-			.handle(new HttpQuery("POST", "/v3/kv/range", Map.of(),
+			.handle(new KvHttpRequest("POST", "/v3/kv/range", Map.of(),
 					Map.of("authorization", List.of("abcdefghijklmnop." + (APPLIED + 1))), ByteString.EMPTY));
 		assertThat(reply).isNotDone();
 		waiting.get(0).ready();
@@ -140,7 +140,7 @@ class AuthInterceptorTests {
 	@Test
 	void aWriteOfTheApplicationIsPermittedIfAuthIsEnabledBeforeItIsApplied() {
 		List<InternalRaftRequest> proposed = new ArrayList<>();
-		new Access(new AuthStore(new SimpleTokens(300, 1_000), false)).propose(
+		new Authorizer(new AuthStore(new SimpleTokens(300, 1_000), false)).propose(
 				(request, completion) -> proposed.add(request), Credentials.EMBEDDER, InternalRaftRequest.newBuilder(),
 				new FutureCompletion<>(RangeResponse.class));
 		RequestHeader header = proposed.get(0).getHeader();
@@ -212,7 +212,7 @@ class AuthInterceptorTests {
 
 	private void answer(RangeRequest request, StreamObserver<RangeResponse> observer) {
 		try {
-			this.access.checkRead(this.access.ofCall(), request);
+			this.authorizer.checkRead(this.authorizer.ofCall(), request);
 		}
 		catch (EtcdException ex) {
 			observer.onError(Statuses.of(ex));

@@ -197,7 +197,7 @@ class KvRequestsTests {
 				new ResponseHeaders(1, 2, () -> store.view().revision(), () -> 3), KvServerOptions.builder().build(),
 				new SpaceQuota(-1, () -> 0, () -> {
 				}, new HeapQuota(1 << 30)), readers, new MemoryBudget(1 << 30),
-				new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
+				new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 	}
 
 	private static byte[] bytes(String text) {

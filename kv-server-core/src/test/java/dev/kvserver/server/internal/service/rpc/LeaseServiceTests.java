@@ -84,7 +84,7 @@ class LeaseServiceTests {
 			new ResponseHeaders(CLUSTER_ID, MEMBER_ID, this::revision, () -> TERM),
 			new LeaseTimes(this.lessor, this.clock, null), new SpaceQuota(-1, () -> 0, () -> {
 			}, new HeapQuota(1 << 30)), (task) -> this.readers.execute(task), new MemoryBudget(1 << 20),
-			new Access(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
+			new Authorizer(new AuthStore(TokenProvider.of(AuthOptions.DEFAULTS, 1 << 20, () -> 0), false)));
 
 	private LocalServer server;
 

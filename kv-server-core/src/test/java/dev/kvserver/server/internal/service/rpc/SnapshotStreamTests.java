@@ -118,7 +118,7 @@ class SnapshotStreamTests {
 	@Tag("integration")
 	void tooManyCallsAreRejected() throws Exception {
 		try (LocalServer server = open()) {
-			Call[] calls = new Call[Snapshots.CALLS_MAX];
+			Call[] calls = new Call[SnapshotStreams.CALLS_MAX];
 			for (int i = 0; i < calls.length; i++) {
 				calls[i] = new Call(server);
 				calls[i].read(1);
@@ -142,14 +142,14 @@ class SnapshotStreamTests {
 	@Test
 	void callsOfClientsThatDoNotReadAreAborted() throws Exception {
 		try (LocalServer server = open()) {
-			Call[] calls = new Call[Snapshots.CALLS_MAX];
+			Call[] calls = new Call[SnapshotStreams.CALLS_MAX];
 			for (int i = 0; i < calls.length; i++) {
 				calls[i] = new Call(server);
 				calls[i].read(1);
 				assertThat(calls[i].next()).isNotNull();
 			}
 			runChecks();
-			assertThat(this.storage.pinned.get()).isEqualTo(Snapshots.CALLS_MAX);
+			assertThat(this.storage.pinned.get()).isEqualTo(SnapshotStreams.CALLS_MAX);
 			// Data that is still on its way to the client counts as progress.
 			while (this.storage.pinned.get() > 1) {
 				readUntilTheServerSendsMore(calls[0]);
@@ -192,7 +192,7 @@ class SnapshotStreamTests {
 			this.storage.write(batch);
 		}
 		SnapshotMember member = new SnapshotMember(1, "m", List.of(), List.of(), "3.7.0");
-		Snapshots snapshots = new Snapshots(this.storage, () -> member, this.executor, this.checks::add,
+		SnapshotStreams snapshots = new SnapshotStreams(this.storage, () -> member, this.executor, this.checks::add,
 				StoreMetrics.create().maintenance());
 		MaintenanceGrpc.MaintenanceImplBase service = new MaintenanceGrpc.MaintenanceImplBase() {
 

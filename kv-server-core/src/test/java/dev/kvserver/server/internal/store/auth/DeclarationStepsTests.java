@@ -137,7 +137,7 @@ class DeclarationStepsTests {
 			for (String key : PREFIXES) {
 				checks.forEach((action, check) -> {
 					try {
-						check.accept(new AuthInfo(user, state.revision()), KeyRange.single(Names.bytes(key)));
+						check.accept(new AuthInfo(user, state.revision()), KeyRange.single(NameOrder.bytes(key)));
 						rights.add(user + action + key);
 					}
 					catch (EtcdException ex) {

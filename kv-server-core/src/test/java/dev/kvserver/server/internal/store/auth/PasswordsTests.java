@@ -46,9 +46,9 @@ class PasswordsTests {
 	@Test
 	void guessesDoNotEvictACorrectPassword() {
 		ByteString hash = hash("secret");
-		CheckedPasswords checked = new CheckedPasswords(new byte[] { 1 });
+		PasswordCache checked = new PasswordCache(new byte[] { 1 });
 		checked.add(hash, bytes("secret"), true);
-		for (int i = 0; i < 2 * CheckedPasswords.ENTRIES_MAX; i++) {
+		for (int i = 0; i < 2 * PasswordCache.ENTRIES_MAX; i++) {
 			checked.add(hash, bytes("guess" + i), false);
 		}
 		assertThat(checked.find(hash, bytes("secret"))).isTrue();

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,8 +27,8 @@ class CallMetricsTests {
 			.extracting((sample) -> sample.labels().get(1))
 			.startsWith("OK", "Canceled", "Unknown")
 			.endsWith("Unauthenticated");
-		assertThat(family("grpc_server_started_total").samples())
-			.containsExactly(new Sample("", List.of("grpc_method", "M", "grpc_service", "s", "grpc_type", "unary"), 0));
+		assertThat(family("grpc_server_started_total").samples()).containsExactly(
+				new MetricSample("", List.of("grpc_method", "M", "grpc_service", "s", "grpc_type", "unary"), 0));
 	}
 
 	@Test
@@ -40,7 +40,7 @@ class CallMetricsTests {
 		method.sent(3);
 		assertThat(family("grpc_server_started_total").samples()).hasSize(1);
 		assertThat(family("grpc_server_msg_received_total").samples()).isEmpty();
-		assertThat(family("grpc_server_msg_sent_total").samples()).extracting(Sample::value).containsExactly(3.0);
+		assertThat(family("grpc_server_msg_sent_total").samples()).extracting(MetricSample::value).containsExactly(3.0);
 		assertThat(family("grpc_server_handled_total").samples()).extracting((sample) -> sample.labels().get(1))
 			.containsExactly("Canceled");
 		assertThat(family("grpc_server_handling_seconds").samples()).hasSize(14);
@@ -54,7 +54,7 @@ class CallMetricsTests {
 			this.calls.version(("3." + i).getBytes(StandardCharsets.UTF_8)).called(true);
 		}
 		this.calls.version("other".getBytes(StandardCharsets.UTF_8)).called(true);
-		List<Sample> samples = family("etcd_server_client_requests_total").samples();
+		List<MetricSample> samples = family("etcd_server_client_requests_total").samples();
 		assertThat(samples).hasSize(63);
 		assertThat(samples.get(0).labels()).contains("other");
 		assertThat(samples.get(0).value()).isEqualTo(1000 - 62 + 1);
@@ -72,7 +72,7 @@ class CallMetricsTests {
 	void versionsThatAreNotTextHaveDifferentLabels() {
 		this.calls.version(new byte[] { -1 }).called(true);
 		this.calls.version(new byte[] { -2 }).called(true);
-		assertThat(family("etcd_server_client_requests_total").samples()).extracting(Sample::labels)
+		assertThat(family("etcd_server_client_requests_total").samples()).extracting(MetricSample::labels)
 			.hasSize(2)
 			.doesNotHaveDuplicates();
 	}

@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.support.metrics;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,10 +41,11 @@ class HistogramTests {
 		histogram.observe(9_000_000);
 		SampleSink sink = new SampleSink();
 		sink.add(histogram, "type", "x");
-		assertThat(sink.samples()).containsExactly(new Sample("_bucket", List.of("type", "x", "le", "0.5"), 1),
-				new Sample("_bucket", List.of("type", "x", "le", "1"), 2),
-				new Sample("_bucket", List.of("type", "x", "le", "+Inf"), 3),
-				new Sample("_sum", List.of("type", "x"), 10.2), new Sample("_count", List.of("type", "x"), 3));
+		assertThat(sink.samples()).containsExactly(new MetricSample("_bucket", List.of("type", "x", "le", "0.5"), 1),
+				new MetricSample("_bucket", List.of("type", "x", "le", "1"), 2),
+				new MetricSample("_bucket", List.of("type", "x", "le", "+Inf"), 3),
+				new MetricSample("_sum", List.of("type", "x"), 10.2),
+				new MetricSample("_count", List.of("type", "x"), 3));
 	}
 
 	private static List<Long> counts(Histogram histogram) {

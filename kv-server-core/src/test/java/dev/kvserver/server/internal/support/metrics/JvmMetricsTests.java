@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +35,7 @@ class JvmMetricsTests {
 			.satisfies((sample) -> assertThat(sample.value()).isBetween(before - 60, before + 60));
 	}
 
-	private List<Sample> samples(String name) {
+	private List<MetricSample> samples(String name) {
 		return Objects.requireNonNull(this.registry.gather(name)).samples();
 	}
 

@@ -21,8 +21,8 @@ import dev.kvserver.proto.v3electionpb.ElectionGrpc;
 import dev.kvserver.proto.v3electionpb.LeaderRequest;
 import dev.kvserver.proto.v3electionpb.LeaderResponse;
 import dev.kvserver.server.extension.HttpHandler;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.testing.Waiting;
 import io.grpc.BindableService;
@@ -47,7 +47,7 @@ class GatewayCallTests {
 	@Test
 	void anExceptionIsReportedToTheClient() throws Exception {
 		for (String path : List.of("/v3/kv/put", "/v3/lease/keepalive")) {
-			HttpReply reply = send(path, "{}", Runnable::run);
+			KvHttpResponse reply = send(path, "{}", Runnable::run);
 			assertThat(reply.status()).isEqualTo(500);
 			assertThat(reply.body().toStringUtf8())
 				.contains("{\"code\":2,\"message\":\"unexpected error, see the log of the server\"}");
@@ -68,7 +68,7 @@ class GatewayCallTests {
 				new GatewayJobs(Runnable::run, new MemoryBudget(80_000), 1 << 30, 30_000))
 			.find("POST", "/v3/kv/put")
 			.handler();
-		HttpQuery query = new HttpQuery("POST", "/v3/kv/put", Map.of(), Map.of("grpc-timeout", List.of("20m")),
+		KvHttpRequest query = new KvHttpRequest("POST", "/v3/kv/put", Map.of(), Map.of("grpc-timeout", List.of("20m")),
 				ByteString.copyFromUtf8("{\"key\":\"" + "A".repeat(20_000) + "\"}"));
 
 		Waiting.await("a refusal")
@@ -96,7 +96,7 @@ class GatewayCallTests {
 			}
 
 		};
-		HttpReply reply = send(lease, "/v3/lease/keepalive", "{\"ID\":7}", Runnable::run);
+		KvHttpResponse reply = send(lease, "/v3/lease/keepalive", "{\"ID\":7}", Runnable::run);
 		assertThat(reply.status()).isEqualTo(500);
 		assertThat(canceled).isTrue();
 	}
@@ -142,7 +142,7 @@ class GatewayCallTests {
 			}
 
 		};
-		HttpReply reply = send(lease, "/v3/lease/keepalive", "", Runnable::run);
+		KvHttpResponse reply = send(lease, "/v3/lease/keepalive", "", Runnable::run);
 		assertThat(reply.status()).isEqualTo(500);
 		assertThat(reply.body().toStringUtf8()).contains("unexpected error, see the log of the server");
 	}
@@ -150,23 +150,24 @@ class GatewayCallTests {
 	@Test
 	void tooManyStreamsAndLargeRequestsAreRejected() throws Exception {
 		String large = "{\"key\":\"" + "YWFh".repeat(20_000) + "\"}";
-		for (HttpReply reply : List.of(send("/v3/kv/put", large, REJECTING),
+		for (KvHttpResponse reply : List.of(send("/v3/kv/put", large, REJECTING),
 				send("/v3/lease/keepalive", "{}", REJECTING))) {
 			assertThat(reply.body().toStringUtf8())
 				.isEqualTo("{\"code\":2,\"message\":\"etcdserver: too many requests\"}");
 		}
 	}
 
-	private static HttpReply send(String path, String body, Executor jobs) throws Exception {
+	private static KvHttpResponse send(String path, String body, Executor jobs) throws Exception {
 		return send(new FailingLease(), path, body, jobs);
 	}
 
-	private static HttpReply send(BindableService lease, String path, String body, Executor jobs) throws Exception {
+	private static KvHttpResponse send(BindableService lease, String path, String body, Executor jobs)
+			throws Exception {
 		GatewayRoutes routes = new GatewayRoutes(List.of(new FailingKv().bindService(), lease.bindService()), List.of(),
 				1 << 20, new GatewayJobs(jobs, new MemoryBudget(1 << 30), 1 << 30, 1 << 20));
 		return routes.find("POST", path)
 			.handler()
-			.handle(new HttpQuery("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
+			.handle(new KvHttpRequest("POST", path, Map.of(), Map.of(), ByteString.copyFromUtf8(body)))
 			.toCompletableFuture()
 			.get(60, TimeUnit.SECONDS);
 	}

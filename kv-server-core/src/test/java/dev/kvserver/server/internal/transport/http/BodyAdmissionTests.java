@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,10 +19,10 @@ class BodyAdmissionTests {
 
 	private final TestHttp1Connection connection = new TestHttp1Connection(
 			new HttpRoute("POST", "/put", BYTES,
-					(query) -> CompletableFuture.completedFuture(HttpReply.text(200, "done"))),
+					(query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "done"))),
 			new HttpRoute("POST", "/lock", BYTES, (query) -> new CompletableFuture<>()));
 
-	private final MemoryBudget budget = this.connection.holding.bodyBudget();
+	private final MemoryBudget budget = this.connection.account.bodyBudget();
 
 	@AfterEach
 	void close() {
@@ -58,7 +58,7 @@ class BodyAdmissionTests {
 		post("/put", BYTES, 0);
 		assertThat(this.budget.waiting()).isOne();
 
-		this.connection.holding.evict();
+		this.connection.account.evict();
 
 		assertThat(this.connection.isOpen()).isFalse();
 		assertThat(this.budget.waiting()).isZero();
@@ -75,7 +75,7 @@ class BodyAdmissionTests {
 
 		assertThat(this.budget.bytes()).isZero();
 		assertThat(this.connection.isOpen()).isTrue();
-		assertThat(this.connection.holdings.bytes()).isGreaterThan(2 * BYTES);
+		assertThat(this.connection.memoryLimiter.bytes()).isGreaterThan(2 * BYTES);
 	}
 
 	private String post(String path, int declaredBytes, int sentBytes) {

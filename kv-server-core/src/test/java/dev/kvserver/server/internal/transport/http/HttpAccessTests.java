@@ -3,7 +3,7 @@ package dev.kvserver.server.internal.transport.http;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.HttpAccess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,7 @@ class HttpAccessTests {
 
 	private final TestHttp1Connection connection = new TestHttp1Connection(
 			HttpAccess.of(List.of("http://a:1", "http://b:2"), List.of("foo.com", "bar", "::1")),
-			HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))));
+			HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "x"))));
 
 	@AfterEach
 	void close() {
@@ -108,7 +108,7 @@ class HttpAccessTests {
 	void onlyWebPagesOfTheServerMaySendRequests(String host, @Nullable String said, int status) {
 		String headers = (said != null) ? said.replace("; ", "\r\n") + "\r\n" : "";
 		try (TestHttp1Connection usual = new TestHttp1Connection(HttpAccess.SAME_ORIGIN,
-				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, "x"))))) {
+				HttpRoute.get("/x", (query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, "x"))))) {
 			String response = usual.send("GET /x HTTP/1.1\r\nHost: " + host + "\r\n" + headers + "\r\n");
 			assertThat(statusOf(response)).startsWith("HTTP/1.1 " + status);
 			assertThat(response).doesNotContain("Access-Control");

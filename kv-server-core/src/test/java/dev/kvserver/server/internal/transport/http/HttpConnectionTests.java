@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,23 +26,24 @@ class HttpConnectionTests {
 	private static final Duration IDLE = TestHttp1Connection.IDLE_TIMEOUT;
 
 	/** The responses for /wait, which tests complete in any order. */
-	private final List<CompletableFuture<HttpReply>> waiting = new ArrayList<>();
+	private final List<CompletableFuture<KvHttpResponse>> waiting = new ArrayList<>();
 
 	private final TestHttp1Connection connection = new TestHttp1Connection(
-			HttpRoute.get("/path", (query) -> CompletableFuture.completedFuture(HttpReply.text(200, query.path()))),
+			HttpRoute.get("/path",
+					(query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, query.path()))),
 			HttpRoute.get("/wait", (query) -> waiting()), HttpRoute.get("/throw", (query) -> {
 				throw new IllegalStateException("thrown by the test");
 			}), HttpRoute.get("/fail", (query) -> CompletableFuture.failedFuture(new IllegalStateException("failed"))),
-			new HttpRoute("POST", "/body", 10,
-					(query) -> CompletableFuture.completedFuture(HttpReply.text(200, query.body().toStringUtf8()))));
+			new HttpRoute("POST", "/body", 10, (query) -> CompletableFuture
+				.completedFuture(KvHttpResponse.text(200, query.body().toStringUtf8()))));
 
 	@AfterEach
 	void close() {
 		this.connection.close();
 	}
 
-	private CompletableFuture<HttpReply> waiting() {
-		CompletableFuture<HttpReply> response = new CompletableFuture<>();
+	private CompletableFuture<KvHttpResponse> waiting() {
+		CompletableFuture<KvHttpResponse> response = new CompletableFuture<>();
 		this.waiting.add(response);
 		return response;
 	}
@@ -97,11 +98,11 @@ class HttpConnectionTests {
 	void responsesHaveTheOrderOfTheRequests() {
 		assertThat(this.connection.send(get("/wait") + get("/path") + get("/wait") + get("/nix"))).isEmpty();
 		assertThat(this.waiting).hasSize(1);
-		this.waiting.get(0).complete(HttpReply.text(200, "first"));
+		this.waiting.get(0).complete(KvHttpResponse.text(200, "first"));
 		String responses = this.connection.responses();
 		assertThat(responses).containsSubsequence("first", "/path");
 		assertThat(this.waiting).hasSize(2);
-		this.waiting.get(1).complete(HttpReply.text(200, "third"));
+		this.waiting.get(1).complete(KvHttpResponse.text(200, "third"));
 		assertThat(this.connection.responses()).containsSubsequence("third", "404 page not found");
 	}
 
@@ -114,7 +115,7 @@ class HttpConnectionTests {
 	@Test
 	void aResponseFromAnotherThreadIsWritten() throws InterruptedException {
 		this.connection.send(get("/wait"));
-		Thread other = new Thread(() -> this.waiting.get(0).complete(HttpReply.text(200, "other")));
+		Thread other = new Thread(() -> this.waiting.get(0).complete(KvHttpResponse.text(200, "other")));
 		other.start();
 		other.join();
 		assertThat(this.connection.responses()).endsWith("other");
@@ -223,7 +224,7 @@ class HttpConnectionTests {
 		this.connection.send(get("/wait"));
 		this.connection.advance(IDLE.multipliedBy(3));
 		assertThat(this.connection.isOpen()).isTrue();
-		this.waiting.get(0).complete(HttpReply.text(200, "late"));
+		this.waiting.get(0).complete(KvHttpResponse.text(200, "late"));
 		assertThat(this.connection.responses()).endsWith("late");
 		this.connection.advance(IDLE.multipliedBy(2));
 		assertThat(this.connection.isOpen()).isFalse();
@@ -241,7 +242,7 @@ class HttpConnectionTests {
 		this.connection.send(get("/wait") + get("/path"));
 		this.connection.drain();
 		assertThat(this.connection.isOpen()).isTrue();
-		this.waiting.get(0).complete(HttpReply.text(200, "last"));
+		this.waiting.get(0).complete(KvHttpResponse.text(200, "last"));
 		String responses = this.connection.responses();
 		assertThat(responses).contains("Connection: close").endsWith("last");
 		assertThat(this.connection.isOpen()).isFalse();
@@ -251,7 +252,7 @@ class HttpConnectionTests {
 	void aResponseForAClosedConnectionIsDiscarded() {
 		this.connection.send(get("/wait"));
 		this.connection.close();
-		this.waiting.get(0).complete(HttpReply.text(200, "too late"));
+		this.waiting.get(0).complete(KvHttpResponse.text(200, "too late"));
 		assertThat(this.connection.responses()).isEmpty();
 	}
 

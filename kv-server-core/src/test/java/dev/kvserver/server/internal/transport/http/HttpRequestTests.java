@@ -2,7 +2,7 @@ package dev.kvserver.server.internal.transport.http;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +24,9 @@ class HttpRequestTests {
 	private final TestHttp1Connection connection = new TestHttp1Connection(
 			HttpRoute.get("/path",
 					(query) -> CompletableFuture
-						.completedFuture(HttpReply.text(200, query.path() + query.parameters()))),
+						.completedFuture(KvHttpResponse.text(200, query.path() + query.parameters()))),
 			new HttpRoute("POST", "/path/deep", 10,
-					(query) -> CompletableFuture.completedFuture(HttpReply.text(200, query.path()))));
+					(query) -> CompletableFuture.completedFuture(KvHttpResponse.text(200, query.path()))));
 
 	@AfterEach
 	void close() {

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.zip.GZIPInputStream;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.support.metrics.MetricRegistry;
 import dev.kvserver.server.internal.support.metrics.ScrapeMetrics;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "gzip", "deflate, gzip;q=0.5", "GZIP", "br;q=1.0,gzip ; q=1" })
 	void theTextIsCompressedIfTheClientAcceptsIt(String accepted) throws IOException {
-		HttpReply response = ask(false, Map.of("accept-encoding", List.of(accepted)));
+		KvHttpResponse response = ask(false, Map.of("accept-encoding", List.of(accepted)));
 		assertThat(response.headers()).containsEntry("Content-Encoding", "gzip");
 		try (GZIPInputStream plain = new GZIPInputStream(new ByteArrayInputStream(response.body().toByteArray()))) {
 			assertThat(new String(plain.readAllBytes(), UTF_8)).isEqualTo(TEXT);
@@ -59,7 +59,7 @@ class MetricsRouteTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "", "identity", "gzip;q=0", "gzip;q=0.00", "xgzip" })
 	void theTextIsNotCompressedOtherwise(String accepted) {
-		HttpReply response = ask(false, Map.of("accept-encoding", List.of(accepted)));
+		KvHttpResponse response = ask(false, Map.of("accept-encoding", List.of(accepted)));
 		assertThat(response.headers()).doesNotContainKey("Content-Encoding");
 		assertThat(response.body().toStringUtf8()).isEqualTo(TEXT);
 	}
@@ -68,7 +68,7 @@ class MetricsRouteTests {
 	void openMetricsIsOnlyUsedIfEnabledAndAccepted() {
 		Map<String, List<String>> wanted = Map.of("accept", List.of("application/openmetrics-text;version=1.0.0"));
 		assertThat(ask(false, wanted).body().toStringUtf8()).isEqualTo(TEXT);
-		HttpReply open = ask(true, wanted);
+		KvHttpResponse open = ask(true, wanted);
 		assertThat(open.body().toStringUtf8()).endsWith("# EOF\n");
 		assertThat(open.headers().get("Content-Type")).startsWith("application/openmetrics-text; version=1.0.0");
 		assertThat(ask(true, Map.of()).body().toStringUtf8()).isEqualTo(TEXT);
@@ -91,9 +91,9 @@ class MetricsRouteTests {
 		return MetricsRoute.of(this.registry, this.scrapes, openMetrics, Runnable::run);
 	}
 
-	private HttpReply ask(boolean openMetrics, Map<String, List<String>> headers) {
+	private KvHttpResponse ask(boolean openMetrics, Map<String, List<String>> headers) {
 		return route(openMetrics).handler()
-			.handle(new HttpQuery("GET", "/metrics", Map.of(), headers, ByteString.EMPTY))
+			.handle(new KvHttpRequest("GET", "/metrics", Map.of(), headers, ByteString.EMPTY))
 			.toCompletableFuture()
 			.join();
 	}

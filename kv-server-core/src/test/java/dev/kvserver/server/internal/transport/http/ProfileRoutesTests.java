@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,14 +27,15 @@ class ProfileRoutesTests {
 	@ParameterizedTest
 	@CsvSource({ "'', goroutine", "goroutine, ProfileRoutesTests", "heap, java.lang.String", "cmdline, java" })
 	void profilesContainDataOfTheJvm(String profile, String content) {
-		HttpReply response = ask(ProfileRoutes.of(Runnable::run), profile, Map.of()).join();
+		KvHttpResponse response = ask(ProfileRoutes.of(Runnable::run), profile, Map.of()).join();
 		assertThat(response.status()).isEqualTo(200);
 		assertThat(response.body().toStringUtf8()).contains(content);
 	}
 
 	@Test
 	void aRecordingContainsNeitherOptionsNorEnvironmentVariables(@TempDir Path directory) throws IOException {
-		HttpReply response = ask(ProfileRoutes.of(Runnable::run), "profile", Map.of("seconds", List.of("1"))).join();
+		KvHttpResponse response = ask(ProfileRoutes.of(Runnable::run), "profile", Map.of("seconds", List.of("1")))
+			.join();
 		assertThat(response.status()).isEqualTo(200);
 		assertThat(response.headers()).containsEntry("Content-Type", "application/octet-stream");
 		Path file = Files.write(directory.resolve("profile.jfr"), response.body().toByteArray());
@@ -55,11 +56,11 @@ class ProfileRoutesTests {
 	void onlyOneProfileIsCreatedAtATime() {
 		Deque<Runnable> tasks = new ArrayDeque<>();
 		List<HttpRoute> routes = ProfileRoutes.of(tasks::add);
-		CompletableFuture<HttpReply> first = ask(routes, "heap", Map.of());
+		CompletableFuture<KvHttpResponse> first = ask(routes, "heap", Map.of());
 		assertThat(ask(routes, "goroutine", Map.of()).join().status()).isEqualTo(503);
 		tasks.remove().run();
 		assertThat(first.join().status()).isEqualTo(200);
-		CompletableFuture<HttpReply> second = ask(routes, "goroutine", Map.of());
+		CompletableFuture<KvHttpResponse> second = ask(routes, "goroutine", Map.of());
 		tasks.remove().run();
 		assertThat(second.join().status()).isEqualTo(200);
 	}
@@ -71,12 +72,12 @@ class ProfileRoutesTests {
 		assertThat(ask(ProfileRoutes.of(never), "heap", Map.of())).isNotDone();
 	}
 
-	private static CompletableFuture<HttpReply> ask(List<HttpRoute> routes, String profile,
+	private static CompletableFuture<KvHttpResponse> ask(List<HttpRoute> routes, String profile,
 			Map<String, List<String>> parameters) {
 		String path = "/debug/pprof/" + profile;
 		HttpRoute route = routes.stream().filter((each) -> each.path().equals(path)).findFirst().orElseThrow();
 		return route.handler()
-			.handle(new HttpQuery("GET", path, parameters, Map.of(), ByteString.EMPTY))
+			.handle(new KvHttpRequest("GET", path, parameters, Map.of(), ByteString.EMPTY))
 			.toCompletableFuture();
 	}
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.internal.support.memory.Holding;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
+import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.HttpAccess;
 import io.netty.buffer.ByteBuf;
@@ -22,9 +22,9 @@ final class TestHttp1Connection implements AutoCloseable {
 	static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
 	/** Counts what is kept for the connection, in steps of 4 KB. */
-	final Holdings holdings = new Holdings(4 << 20, 0, () -> false);
+	final ClientMemoryLimiter memoryLimiter = new ClientMemoryLimiter(4 << 20, 0, () -> false);
 
-	final Holding holding;
+	final MemoryAccount account;
 
 	private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -38,10 +38,10 @@ final class TestHttp1Connection implements AutoCloseable {
 
 	TestHttp1Connection(HttpAccess access, HttpRoutes routes) {
 		this.channel.freezeTime();
-		this.holding = Objects
-			.requireNonNull(this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));
+		this.account = Objects.requireNonNull(
+				this.memoryLimiter.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict));
 		HttpConnection.addTo(this.channel.pipeline(), routes,
-				new HttpOptions(8192, IDLE_TIMEOUT, access, new MemoryBudget(1 << 30)), this.holding);
+				new HttpOptions(8192, IDLE_TIMEOUT, access, new MemoryBudget(1 << 30)), this.account);
 	}
 
 	/**

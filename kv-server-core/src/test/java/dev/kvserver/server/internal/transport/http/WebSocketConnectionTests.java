@@ -33,7 +33,7 @@ class WebSocketConnectionTests {
 		}
 
 		@Override
-		public boolean speaksWebSocket() {
+		public boolean supportsWebSocket() {
 			return true;
 		}
 
@@ -77,7 +77,7 @@ class WebSocketConnectionTests {
 	@AfterEach
 	void close() {
 		this.connection.close();
-		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
+		assertThat(this.connection.memoryLimiter.bytes()).isLessThan(LARGE / 4);
 	}
 
 	/** The start of a frame with a mask of zeros. */
@@ -90,13 +90,13 @@ class WebSocketConnectionTests {
 	@Test
 	void aMessageIsCountedUntilItIsRead() {
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
-		assertThat(this.connection.holdings.bytes()).isGreaterThanOrEqualTo(LARGE - 1);
+		assertThat(this.connection.memoryLimiter.bytes()).isGreaterThanOrEqualTo(LARGE - 1);
 		this.connection.send("a");
-		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
+		assertThat(this.connection.memoryLimiter.bytes()).isLessThan(LARGE / 4);
 		this.connection.send(head(BEGIN_OF_TEXT, LARGE) + "a".repeat(LARGE));
-		assertThat(this.connection.holdings.bytes()).isBetween((long) LARGE, 2L * LARGE);
+		assertThat(this.connection.memoryLimiter.bytes()).isBetween((long) LARGE, 2L * LARGE);
 		this.connection.send(head(END_OF_TEXT, 1) + "a");
-		assertThat(this.connection.holdings.bytes()).isLessThan(LARGE / 4);
+		assertThat(this.connection.memoryLimiter.bytes()).isLessThan(LARGE / 4);
 		assertThat(this.lines).containsExactly(LARGE, LARGE + 1);
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));
 	}
@@ -104,7 +104,7 @@ class WebSocketConnectionTests {
 	@Test
 	void aMessageThatDoesNotFitClosesTheConnection() {
 		int others = (4 << 20) - LARGE / 2;
-		this.connection.holding.keep(others);
+		this.connection.account.keep(others);
 		assertThat(this.connection.send(head(TEXT, 100) + "a".repeat(100))).isEmpty();
 		assertThat(this.lines).containsExactly(100);
 		this.connection.send(head(TEXT, LARGE) + "a".repeat(LARGE - 1));

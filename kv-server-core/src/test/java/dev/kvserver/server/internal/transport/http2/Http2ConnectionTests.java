@@ -103,7 +103,7 @@ class Http2ConnectionTests {
 	void aResponseIsCountedWhileItWaitsForTheEventLoop() {
 		TestConnection client = new TestConnection();
 		long[] before = new long[1];
-		client.connection.worker().submit(new Handoff() {
+		client.connection.worker().submit(new EventLoopTask() {
 
 			@Override
 			protected void run() {

@@ -37,7 +37,7 @@ class Http2WorkerTests {
 		assertThat(run).containsExactly("first", "second");
 	}
 
-	private static final class Task extends Handoff {
+	private static final class Task extends EventLoopTask {
 
 		private final Runnable action;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,7 +23,7 @@ final class TestConnection {
 
 	final MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
 
-	final Holdings holdings;
+	final ClientMemoryLimiter memoryLimiter;
 
 	final List<TestStream> streams = new ArrayList<>();
 
@@ -40,7 +40,7 @@ final class TestConnection {
 	}
 
 	TestConnection(Streams made, long keptBytesMax) {
-		this.holdings = new Holdings(keptBytesMax, 0, () -> false);
+		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, 0, () -> false);
 		this.channel.freezeTime();
 		long second = TimeUnit.SECONDS.toNanos(1);
 		Http2Limits limits = new Http2Limits(1 << 20, 1 << 16, 0, 0, false, 0, true, 0, second, second,
@@ -50,8 +50,8 @@ final class TestConnection {
 					TestStream stream = made.make(connection, id);
 					this.streams.add(stream);
 					return stream;
-				}, Objects.requireNonNull(
-						this.holdings.newLoop(this.channel.eventLoop(), () -> true).connect("client", this::evict)));
+				}, Objects.requireNonNull(this.memoryLimiter.newLoop(this.channel.eventLoop(), () -> true)
+					.connect("client", this::evict)));
 	}
 
 	/** Adds the handler to the channel, and sends the client's preface and settings. */

@@ -28,7 +28,7 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.internal.service.rpc.CallMemory;
-import dev.kvserver.server.internal.service.rpc.ResponseHolder;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.MemoryPlan;
@@ -76,7 +76,7 @@ class BlockedExtensionTests {
 	void requestsOfEndedCallsHoldBackFurtherOnes(String path) throws Exception {
 		listen(this::blockRequests);
 		ByteString name = ByteString.copyFromUtf8("x".repeat(3 * BYTES));
-		byte[] request = HoldingPortTests.compressed(path.equals(WATCH) ? HoldingPortTests.create(name)
+		byte[] request = ClientMemoryPortTests.compressed(path.equals(WATCH) ? ClientMemoryPortTests.create(name)
 				: HealthCheckRequest.newBuilder().setServiceBytes(name).build().toByteArray());
 		try (RawHttp2 client = connect()) {
 			client.call(1, path, "grpc-encoding", "gzip").frame(RawHttp2.DATA, 0, 1, request);
@@ -120,7 +120,7 @@ class BlockedExtensionTests {
 		listen(this::blockEvents);
 		try (RawHttp2 client = connect()) {
 			client.call(1, WATCH)
-				.message(1, HoldingPortTests.create(ByteString.copyFromUtf8("k")), false)
+				.message(1, ClientMemoryPortTests.create(ByteString.copyFromUtf8("k")), false)
 				.await(RawHttp2.DATA);
 			this.server.store().put("k", LARGE, Duration.ofMinutes(1));
 			await().until(() -> this.blocked.get() == 1);
@@ -179,7 +179,7 @@ class BlockedExtensionTests {
 	}
 
 	private void block() {
-		this.calls.add(ResponseHolder.CURRENT.get().memory());
+		this.calls.add(CallMemoryTracker.CURRENT.get().memory());
 		this.blocked.incrementAndGet();
 		this.unblocked.join();
 	}

@@ -17,7 +17,7 @@ import dev.kvserver.server.extension.KvServerInterceptor;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortLimits;
 import dev.kvserver.server.options.PortOptions;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -65,7 +65,7 @@ class CallCountTests {
 			.filter((each) -> each.name().equals(family))
 			.flatMap((each) -> each.samples().stream())
 			.filter((sample) -> sample.labels().containsAll(List.of(labels)))
-			.mapToDouble(Sample::value)
+			.mapToDouble(MetricSample::value)
 			.sum();
 	}
 
@@ -77,7 +77,7 @@ class CallCountTests {
 			.flatMap((each) -> each.samples().stream())
 			.filter((sample) -> sample.labels().containsAll(List.of(names[0], names[1])))
 			.filter((sample) -> sample.labels().containsAll(List.of(labels)))
-			.mapToDouble(Sample::value)
+			.mapToDouble(MetricSample::value)
 			.sum();
 	}
 

@@ -244,9 +244,9 @@ class GrpcProtocolTests {
 			for (int i = 0; i < 3; i++) {
 				client.message(1, new byte[16_000], false);
 			}
-			await("counted").until(() -> small.holdings.bytes() > 48_000);
+			await("counted").until(() -> small.memoryLimiter.bytes() > 48_000);
 			Objects.requireNonNull(small.services.paused.poll(60, TimeUnit.SECONDS)).request(3);
-			await("released").until(() -> small.holdings.bytes() < 30_000);
+			await("released").until(() -> small.memoryLimiter.bytes() < 30_000);
 		}
 	}
 

@@ -7,7 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.function.UnaryOperator;
 
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +71,7 @@ class Http1PortTests {
 		try (RawConnection client = this.server.connect()) {
 			client.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n" + GET_VERSION).endOutput();
 			await("requested").until(() -> this.server.laterRequests.get() == 1);
-			this.server.later.complete(HttpReply.text(200, "late"));
+			this.server.later.complete(KvHttpResponse.text(200, "late"));
 			assertThat(client.readResponse().body()).isEqualTo("late");
 			assertThat(client.readResponse().status()).isEqualTo(200);
 			assertThat(client.readToEnd()).isEmpty();
@@ -96,7 +96,7 @@ class Http1PortTests {
 			await("requested").until(() -> this.server.laterRequests.get() == 1);
 			String ahead = GET_VERSION.repeat(1000);
 			client.send(ahead);
-			this.server.later.complete(HttpReply.text(200, "late"));
+			this.server.later.complete(KvHttpResponse.text(200, "late"));
 			assertThat(client.readResponse().body()).isEqualTo("late");
 			for (int i = 0; i < 1000; i++) {
 				assertThat(client.readResponse().status()).isEqualTo(200);

@@ -54,7 +54,7 @@ class LargeBodiesTests {
 	@ValueSource(booleans = { true, false })
 	void aBodyOverHttp2WaitsForMemory(boolean declared) throws Exception {
 		MemoryBudget budget = requireNonNull(
-				this.server.holdings.newLoop(Runnable::run, () -> true).connect("other", () -> {
+				this.server.memoryLimiter.newLoop(Runnable::run, () -> true).connect("other", () -> {
 				}))
 			.bodyBudget();
 		budget.take(budget.bytesMax());

@@ -23,9 +23,9 @@ import dev.kvserver.proto.etcdserverpb.KVGrpc.KVImplBase;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc.WatchImplBase;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
-import dev.kvserver.server.internal.support.memory.Holdings;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
+import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;
@@ -60,7 +60,7 @@ final class OpenPort implements AutoCloseable {
 	final GrpcHealth health = new GrpcHealth(() -> false);
 
 	/** The response of {@code GET /later}. */
-	final CompletableFuture<HttpReply> later = new CompletableFuture<>();
+	final CompletableFuture<KvHttpResponse> later = new CompletableFuture<>();
 
 	/** The number of requests for {@code /later}. */
 	final AtomicInteger laterRequests = new AtomicInteger();
@@ -75,7 +75,7 @@ final class OpenPort implements AutoCloseable {
 	/** Counts the memory that is used for clients. */
 	final MemoryBudget memory;
 
-	final Holdings holdings;
+	final ClientMemoryLimiter memoryLimiter;
 
 	final KvPort port;
 
@@ -92,12 +92,12 @@ final class OpenPort implements AutoCloseable {
 		PortOptions built = options.apply(builder).build();
 		long configured = built.limits().maxBufferedBytes();
 		this.memory = new MemoryBudget((configured > 0) ? configured : 1 << 30);
-		this.holdings = new Holdings(keptBytesMax, built.limits().maxConnections(), () -> false);
+		this.memoryLimiter = new ClientMemoryLimiter(keptBytesMax, built.limits().maxConnections(), () -> false);
 		this.port = new KvPort(built, routes(),
 				List.of(this.health.bindService(), this.services.definition(), new WaitingKv().bindService(),
 						new SilentWatch().bindService()),
 				new CallMetrics(false), Http2Memory.of(this.memory, this.memory.bytesMax() / 4, 128 << 20),
-				this.holdings);
+				this.memoryLimiter);
 		this.port.start();
 	}
 
@@ -135,11 +135,11 @@ final class OpenPort implements AutoCloseable {
 						HealthRoute.of(new TestHealth(), new HealthMetrics()), HttpRoute.get("/later", this::later),
 						new HttpRoute("POST", "/length", 1024 * 1024,
 								(query) -> CompletableFuture
-									.completedFuture(HttpReply.text(200, Integer.toString(query.body().size()))))),
+									.completedFuture(KvHttpResponse.text(200, Integer.toString(query.body().size()))))),
 				List.of(), () -> false, null);
 	}
 
-	private CompletionStage<HttpReply> later(HttpQuery query) {
+	private CompletionStage<KvHttpResponse> later(KvHttpRequest query) {
 		this.laterRequests.incrementAndGet();
 		this.onLater.run();
 		return this.later;

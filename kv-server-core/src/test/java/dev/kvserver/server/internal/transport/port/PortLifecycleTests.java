@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.server.Fixtures;
 import dev.kvserver.server.TestCall;
-import dev.kvserver.server.extension.HttpReply;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.failure.PortException;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.options.PortOptions;
@@ -41,7 +41,7 @@ class PortLifecycleTests {
 
 	private static final String WATCH = "/test.Service/Watch";
 
-	private static final Duration PATIENCE = Duration.ofSeconds(60);
+	private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
 	private OpenPort server = new OpenPort(UnaryOperator.identity());
 
@@ -88,7 +88,7 @@ class PortLifecycleTests {
 			this.server.port.shutdown();
 			assertThat(idle.readToEnd()).isEmpty();
 			assertThat(began.readToEnd()).isEmpty();
-			assertThat(this.server.port.awaitDrained(PATIENCE)).isTrue();
+			assertThat(this.server.port.awaitDrained(TIMEOUT)).isTrue();
 		}
 	}
 
@@ -99,12 +99,12 @@ class PortLifecycleTests {
 			await("requested").until(() -> this.server.laterRequests.get() == 1);
 			this.server.port.shutdown();
 			assertThat(this.server.port.awaitDrained(Duration.ofMillis(20))).isFalse();
-			this.server.later.complete(HttpReply.text(200, "done"));
+			this.server.later.complete(KvHttpResponse.text(200, "done"));
 			RawConnection.Response response = client.readResponse();
 			assertThat(response.body()).isEqualTo("done");
 			assertThat(response.header("Connection")).isEqualTo("close");
 			assertThat(client.readToEnd()).isEmpty();
-			assertThat(this.server.port.awaitDrained(PATIENCE)).isTrue();
+			assertThat(this.server.port.awaitDrained(TIMEOUT)).isTrue();
 		}
 	}
 
@@ -118,7 +118,7 @@ class PortLifecycleTests {
 			client.frame(RawHttp2.PING, RawHttp2.ACK, 0, ping.payload().toByteArray());
 			assertThat(client.await(RawHttp2.GOAWAY).goAwayCode()).isZero();
 			assertThat(client.connection().readToEnd()).isEmpty();
-			assertThat(this.server.port.awaitDrained(PATIENCE)).isTrue();
+			assertThat(this.server.port.awaitDrained(TIMEOUT)).isTrue();
 		}
 	}
 
@@ -132,7 +132,7 @@ class PortLifecycleTests {
 		this.server.port.shutdown();
 		assertThat(this.server.port.awaitDrained(Duration.ofMillis(20))).isFalse();
 		watch.onError(EtcdError.STOPPED.status().asException());
-		assertThat(this.server.port.awaitDrained(PATIENCE)).isTrue();
+		assertThat(this.server.port.awaitDrained(TIMEOUT)).isTrue();
 		assertThat(call.status().asException()).hasMessage("UNAVAILABLE: etcdserver: server stopped");
 	}
 

@@ -18,7 +18,7 @@ import java.util.Map;
  */
 class RawConnection implements AutoCloseable {
 
-	private static final int PATIENCE_MILLIS = 60_000;
+	private static final int TIMEOUT_MILLIS = 60_000;
 
 	private final Socket socket;
 
@@ -30,7 +30,7 @@ class RawConnection implements AutoCloseable {
 
 	RawConnection(Socket connected) throws IOException {
 		this.socket = connected;
-		this.socket.setSoTimeout(PATIENCE_MILLIS);
+		this.socket.setSoTimeout(TIMEOUT_MILLIS);
 		this.socket.setTcpNoDelay(true);
 		this.in = new BufferedInputStream(this.socket.getInputStream());
 	}

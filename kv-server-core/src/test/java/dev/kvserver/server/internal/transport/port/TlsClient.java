@@ -42,7 +42,7 @@ final class TlsClient {
 	/** Stands for the close_notify of the server. */
 	static final String END = "<end>";
 
-	private static final int PATIENCE_MILLIS = 60_000;
+	private static final int TIMEOUT_MILLIS = 60_000;
 
 	private final X509Bundle trusted;
 
@@ -73,7 +73,7 @@ final class TlsClient {
 	SSLSocket over(Socket connected, SSLParameters parameters) throws IOException {
 		SSLSocket socket = (SSLSocket) this.context.getSocketFactory()
 			.createSocket(connected, "localhost", connected.getPort(), true);
-		socket.setSoTimeout(PATIENCE_MILLIS);
+		socket.setSoTimeout(TIMEOUT_MILLIS);
 		socket.setSSLParameters(parameters);
 		try {
 			socket.startHandshake();
@@ -144,7 +144,7 @@ final class TlsClient {
 				.syncUninterruptibly()
 				.channel();
 			channel.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.US_ASCII)).syncUninterruptibly();
-			if (!channel.closeFuture().awaitUninterruptibly(PATIENCE_MILLIS)) {
+			if (!channel.closeFuture().awaitUninterruptibly(TIMEOUT_MILLIS)) {
 				throw new AssertionError("Still open after " + heard);
 			}
 		}

@@ -28,8 +28,8 @@ class TlsCloseTests {
 		});
 		channel.freezeTime();
 		try (PortTls tls = new PortTls(new TestCertificates().options().build(), TimeUnit.HOURS.toNanos(1),
-				PortUse.CLIENTS); CapturedLog log = CapturedLog.of(SslHandler.class)) {
-			tls.addAfter(channel.pipeline().firstContext(), TlsContext.Inside.GRPC, (context, session, http2) -> {
+				PortRole.CLIENTS); CapturedLog log = CapturedLog.of(SslHandler.class)) {
+			tls.addAfter(channel.pipeline().firstContext(), TlsContext.Protocols.GRPC, (context, session, http2) -> {
 			});
 			// The method of the channel would cancel all timeouts.
 			channel.pipeline().close();

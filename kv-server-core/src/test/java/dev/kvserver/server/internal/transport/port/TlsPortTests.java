@@ -17,9 +17,9 @@ import javax.net.ssl.SSLSocket;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.HttpSink;
 import dev.kvserver.server.extension.HttpStream;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.options.HttpAccess;
 import dev.kvserver.server.tls.CapturedLog;
 import dev.kvserver.server.tls.TestCertificates;
@@ -185,7 +185,7 @@ class TlsPortTests {
 	void aStreamThatHasEndedIsNotAskedForMoreOverHttp2() throws IOException {
 		start(UnaryOperator.identity());
 		List<String> events = new CopyOnWriteArrayList<>();
-		this.server.later.complete(new HttpReply(200, Map.of(), ByteString.EMPTY, new HttpStream() {
+		this.server.later.complete(new KvHttpResponse(200, Map.of(), ByteString.EMPTY, new HttpStream() {
 
 			@Override
 			public void start(HttpSink sink) {
@@ -331,8 +331,8 @@ class TlsPortTests {
 	void aServerForAnotherHostOrOfAnotherAuthorityIsRefusedByClients() throws IOException {
 		start(UnaryOperator.identity());
 		try (CapturedLog log = CapturedLog.ofRejections()) {
-			TlsClient stranger = new TlsClient(new TestCertificates().authority(), null);
-			assertThat(stranger.ask(this.server.port.port())).isEmpty();
+			TlsClient unauthenticated = new TlsClient(new TestCertificates().authority(), null);
+			assertThat(unauthenticated.ask(this.server.port.port())).isEmpty();
 			await("logged").until(() -> log.messages().size() == 1);
 			assertThat(log.messages().get(0))
 				.startsWith("rejected connection on client endpoint: remote-addr /127.0.0.1:");

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.server.autoconfigure;
 
 import java.util.Optional;
 
-import dev.kvserver.server.failure.HistoryException;
+import dev.kvserver.server.failure.HistoryConflictException;
 import dev.kvserver.server.failure.MembershipException;
 import dev.kvserver.server.failure.MissingLibraryException;
 import dev.kvserver.server.failure.NameInUseException;
@@ -27,7 +27,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 		return find(failure, MissingLibraryException.class).map(ServerFailureAnalyzer::missingLibrary)
 			.or(() -> find(failure, NativeLibraryException.class).map(ServerFailureAnalyzer::nativeLibrary))
 			.or(() -> find(failure, NameInUseException.class).map(ServerFailureAnalyzer::inProcessName))
-			.or(() -> find(failure, HistoryException.class).map(ServerFailureAnalyzer::history))
+			.or(() -> find(failure, HistoryConflictException.class).map(ServerFailureAnalyzer::history))
 			.or(() -> find(failure, MembershipException.class).map(ServerFailureAnalyzer::membership))
 			.or(() -> find(failure, PortException.class).map(ServerFailureAnalyzer::port))
 			.or(() -> find(failure, RestoreException.class).map(ServerFailureAnalyzer::restore))
@@ -64,7 +64,7 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<Throwable> {
 				cause);
 	}
 
-	private static FailureAnalysis history(HistoryException cause) {
+	private static FailureAnalysis history(HistoryConflictException cause) {
 		return new FailureAnalysis(cause.problem() + ".", cause.action() + ".", cause);
 	}
 

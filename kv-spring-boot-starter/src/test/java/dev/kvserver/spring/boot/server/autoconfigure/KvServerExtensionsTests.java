@@ -12,10 +12,10 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.KvServer;
-import dev.kvserver.server.extension.HttpQuery;
-import dev.kvserver.server.extension.HttpReply;
 import dev.kvserver.server.extension.KvAuthenticator;
 import dev.kvserver.server.extension.KvHttpHandler;
+import dev.kvserver.server.extension.KvHttpRequest;
+import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.extension.KvServerInterceptor;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -115,9 +115,9 @@ class KvServerExtensionsTests {
 		}
 
 		@Override
-		public CompletionStage<HttpReply> handle(HttpQuery query) {
+		public CompletionStage<KvHttpResponse> handle(KvHttpRequest query) {
 			return this.store.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build())
-				.thenApply((response) -> HttpReply.text(200, String.valueOf(response.getHeader().getRevision())));
+				.thenApply((response) -> KvHttpResponse.text(200, String.valueOf(response.getHeader().getRevision())));
 		}
 
 	}

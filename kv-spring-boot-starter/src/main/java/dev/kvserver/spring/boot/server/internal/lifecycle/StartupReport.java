@@ -49,7 +49,7 @@ public final class StartupReport {
 			logger.info(this.console.announcement().get());
 		}
 		List<String> exposed = texts(bound,
-				(address) -> this.options.port().speaksPlaintext(address) && !ip(address).isLoopbackAddress());
+				(address) -> this.options.port().acceptsPlaintext(address) && !ip(address).isLoopbackAddress());
 		if (!exposed.isEmpty()) {
 			logger.warn("The KV server accepts connections from other machines on " + String.join(", ", exposed)
 					+ " without encryption");
@@ -80,8 +80,8 @@ public final class StartupReport {
 
 	private String security() {
 		PortOptions port = this.options.port();
-		boolean insecure = port.listenAddresses(Serves.ALL).stream().anyMatch(port::speaksPlaintext);
-		boolean tls = port.listenAddresses(Serves.ALL).stream().anyMatch(port::speaksTls);
+		boolean insecure = port.listenAddresses(Serves.ALL).stream().anyMatch(port::acceptsPlaintext);
+		boolean tls = port.listenAddresses(Serves.ALL).stream().anyMatch(port::acceptsTls);
 		return !tls ? "insecure" : insecure ? "tls and insecure" : "tls";
 	}
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import dev.kvserver.server.report.MetricFamily;
-import dev.kvserver.server.report.Sample;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.spring.boot.server.internal.metrics.KvMeter.Kind;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -158,7 +158,7 @@ final class FamilyMeters {
 			this.since = family.since();
 			this.series.values().forEach((each) -> each.earlier = each.value);
 		}
-		for (Sample sample : family.samples()) {
+		for (MetricSample sample : family.samples()) {
 			if (!isUnusedStatus(sample)) {
 				Series known = this.series.computeIfAbsent(new Key(sample.suffix(), sample.labels()), this::add);
 				known.value = kind.isGauge() ? sample.value() : Math.max(known.value, known.earlier + sample.value());
@@ -167,7 +167,7 @@ final class FamilyMeters {
 	}
 
 	/** The metric has each status for each method: about 700 series that stay at 0. */
-	private boolean isUnusedStatus(Sample sample) {
+	private boolean isUnusedStatus(MetricSample sample) {
 		return this.meter == KvMeter.CALLS_HANDLED && sample.value() == 0 && !sample.labels().contains("OK");
 	}
 

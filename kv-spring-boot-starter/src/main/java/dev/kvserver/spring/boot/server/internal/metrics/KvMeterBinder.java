@@ -16,8 +16,8 @@ import dev.kvserver.api.internal.DaemonThreads;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvClusterStatus;
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
-import dev.kvserver.server.report.Sample;
 
 /**
  * Publishes the server's metrics as Micrometer meters. They are read from the metrics of
@@ -65,7 +65,7 @@ public final class KvMeterBinder implements MeterBinder, AutoCloseable {
 					cluster.failuresTolerated(), KvMeter.DECISION_NEEDED, cluster.decisionNeeded() ? 1 : 0)
 			.get(meter);
 		return (value == null) ? null : new MetricFamily(meter.family(), MetricType.GAUGE, meter.description(),
-				List.of(new Sample("", List.of(), value)), Instant.EPOCH);
+				List.of(new MetricSample("", List.of(), value)), Instant.EPOCH);
 	}
 
 	@Override

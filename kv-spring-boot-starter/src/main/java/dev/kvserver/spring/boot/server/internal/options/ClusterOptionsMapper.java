@@ -89,7 +89,7 @@ final class ClusterOptionsMapper {
 		boolean growing = alone && data != null && !listen.isEmpty() && KvServer.supportsClusters();
 		PortOptions port = security.port(addresses);
 		return new ClusterOptions(urls, this.properties.getToken(), port, peers)
-			.withAuthAllowed(this.properties.isInsecure() || !port.acceptsAnyone())
+			.withAuthAllowed(this.properties.isInsecure() || !port.acceptsClientsWithoutCertificate())
 			.withMaxLearners(this.properties.getMaxLearners())
 			.withGrowth(growing ? peers(Map.of(this.name, urls)).existing(true).build() : null);
 	}

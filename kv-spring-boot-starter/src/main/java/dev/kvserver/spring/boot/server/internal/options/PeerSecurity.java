@@ -165,7 +165,8 @@ public final class PeerSecurity {
 			throw new InvalidPropertiesException(exposure(port), remedy(hasCertificates()));
 		}
 		// Whoever responds at the http URL of another member could send requests, too.
-		return (this.tls != null && !port.acceptsAnyone()) ? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
+		return (this.tls != null && !port.acceptsClientsWithoutCertificate())
+				? builder.tls(this.tls.withTlsForAllUrls()).build() : port;
 	}
 
 	/**
@@ -215,7 +216,7 @@ public final class PeerSecurity {
 		if (port.listenAddresses().isEmpty()) {
 			return;
 		}
-		boolean verified = !port.acceptsAnyone();
+		boolean verified = !port.acceptsClientsWithoutCertificate();
 		String protection = !verified ? "insecure" : isSecret(port.tls()) ? "mutual tls by secret" : "mutual tls";
 		logger.info("KV server listens for other members on " + text(server.peerAddresses()) + " (" + protection + ")");
 		if (!port.unprotectedAddresses().isEmpty()) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
-import dev.kvserver.server.report.Sample;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -97,7 +97,7 @@ class FamilyMetersTests {
 		PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)
 			.throwExceptionOnRegistrationFailure();
 		for (KvMeter meter : KvMeter.values()) {
-			report(1, (meter.kind() == KvMeter.Kind.TIMER) ? histogram() : new Sample[] { sample(1) });
+			report(1, (meter.kind() == KvMeter.Kind.TIMER) ? histogram() : new MetricSample[] { sample(1) });
 			MetricFamily reported = this.family;
 			this.bound.add(new FamilyMeters(meter, () -> reported, prometheus));
 		}
@@ -124,7 +124,7 @@ class FamilyMetersTests {
 		return this.family;
 	}
 
-	private void report(int opening, Sample... samples) {
+	private void report(int opening, MetricSample... samples) {
 		this.family = new MetricFamily("", MetricType.COUNTER, "", List.of(samples), Instant.ofEpochSecond(opening));
 	}
 
@@ -132,14 +132,14 @@ class FamilyMetersTests {
 		return this.registry.get(name).tags(tags).functionCounter().count();
 	}
 
-	private static Sample sample(double value, String... labels) {
-		return new Sample("", List.of(labels), value);
+	private static MetricSample sample(double value, String... labels) {
+		return new MetricSample("", List.of(labels), value);
 	}
 
-	private static Sample[] histogram() {
-		return new Sample[] { new Sample("_bucket", List.of("le", "200"), 2),
-				new Sample("_bucket", List.of("le", "+Inf"), 3), new Sample("_sum", List.of(), 1500),
-				new Sample("_count", List.of(), 3) };
+	private static MetricSample[] histogram() {
+		return new MetricSample[] { new MetricSample("_bucket", List.of("le", "200"), 2),
+				new MetricSample("_bucket", List.of("le", "+Inf"), 3), new MetricSample("_sum", List.of(), 1500),
+				new MetricSample("_count", List.of(), 3) };
 	}
 
 }

@@ -19,8 +19,8 @@ import dev.kvserver.client.KvLocks;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.MetricFamily;
+import dev.kvserver.server.report.MetricSample;
 import dev.kvserver.server.report.MetricType;
-import dev.kvserver.server.report.Sample;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientMetricsAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -122,7 +122,7 @@ class KvServerMetricsAutoConfigurationTests {
 			.stream()
 			.filter((sample) -> !sample.suffix().equals("_sum"))
 			.filter((sample) -> meter != KvMeter.CALLS_HANDLED || sample.value() > 0 || sample.labels().contains("OK"))
-			.map(Sample::value)
+			.map(MetricSample::value)
 			.toList();
 	}
 

@@ -394,13 +394,13 @@ class ServerOptionsMapperTests {
 		assertThat(options.port().listenAddresses()).extracting(PortAddress::address)
 			.containsExactly(loopback(1), UnixDomainSocketAddress.of("/run/kv.sock"), UnixDomainSocketAddress.of("a:1"),
 					loopback(2));
-		assertThat(options.port().listenAddresses()).noneMatch(options.port()::speaksTls);
+		assertThat(options.port().listenAddresses()).noneMatch(options.port()::acceptsTls);
 		PortOptions port = options(Map.of("tls.auto", "true", "listen.addresses",
 				"https://127.0.0.1:1,http://127.0.0.1:2,127.0.0.1:3,unixs:a,unix:b", "listen.metrics-addresses",
 				"http://127.0.0.1:4"))
 			.port();
-		assertThat(port.listenAddresses().stream().map(port::speaksTls)).containsExactly(true, false, true, true, false,
-				false);
+		assertThat(port.listenAddresses().stream().map(port::acceptsTls)).containsExactly(true, false, true, true,
+				false, false);
 		for (Map<String, String> wrong : List.of(Map.of("listen.addresses", "https://127.0.0.1:1"),
 				Map.of("listen.addresses", "unixs:a"), Map.of("listen.addresses", "unix:"))) {
 			assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class).isThrownBy(() -> options(wrong))

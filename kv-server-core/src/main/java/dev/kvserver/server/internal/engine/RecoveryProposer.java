@@ -1,0 +1,61 @@
+package dev.kvserver.server.internal.engine;
+
+import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+import com.google.protobuf.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.RecoveryRequest;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.internal.engine.startup.StartAdmission;
+import dev.kvserver.server.internal.replication.apply.ReplicatedState;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+
+/**
+ * Writes recoveries to the log. Methods block, and fail with a
+ * {@link CompletionException} if there is no majority.
+ */
+final class RecoveryProposer {
+
+	private static final Logger logger = LoggerFactory.getLogger(RecoveryProposer.class);
+
+	private static final int TIMEOUT_SECONDS = 10;
+
+	private RecoveryProposer() {
+	}
+
+	/** Waits until this member has applied all that is committed. */
+	static void catchUp(Consensus consensus) {
+		CompletableFuture<Boolean> done = new CompletableFuture<>();
+		consensus.readIndex(ReadBarrier.Reader.of(() -> done.complete(true), done::completeExceptionally));
+		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+	}
+
+	/** Returns {@code false} if the recovery of another member has come first. */
+	static boolean propose(EpochHistory own, StartAdmission.Recovery recovery, boolean forced, ReplicatedState state,
+			Consensus consensus, Clock clock) {
+		RecoveryRequest request = recovery.request(own, forced, new SecureRandom().nextLong(), clock.now());
+		CompletableFuture<Message> done = new CompletableFuture<>();
+		consensus.proposer()
+			.propose(InternalRaftRequest.newBuilder().setRecovery(request).build(),
+					Completion.of(done::complete, done::completeExceptionally));
+		done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+		boolean applied = state.epochs().published().history().id() == request.getId();
+		if (applied) {
+			logger.error(
+					"The data at revision {} may lack writes that were acknowledged. It continues at revision {}, "
+							+ "so that no revision is given out twice, and watchers read again",
+					own.revision(), request.getRevision());
+		}
+		return applied;
+	}
+
+}

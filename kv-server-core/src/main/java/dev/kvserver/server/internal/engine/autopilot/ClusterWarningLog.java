@@ -1,0 +1,52 @@
+package dev.kvserver.server.internal.engine.autopilot;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.server.report.KvClusterStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs persistent warnings at increasing intervals. Transient warnings are normal during
+ * a restart or an election. Not thread-safe.
+ */
+final class ClusterWarningLog {
+
+	private static final Logger logger = LoggerFactory.getLogger(ClusterWarningLog.class);
+
+	private static final long INTERVAL_MIN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final long INTERVAL_MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+	private final Map<ClusterWarning, Due> due = new HashMap<>();
+
+	private boolean warned;
+
+	void update(KvClusterStatus status, List<ClusterWarning> warnings, long nowNanos) {
+		this.due.keySet().retainAll(warnings);
+		for (ClusterWarning warning : warnings) {
+			Due next = this.due.computeIfAbsent(warning, (absent) -> Due.after(INTERVAL_MIN_NANOS, nowNanos));
+			if (nowNanos - next.nanos >= 0) {
+				logger.atLevel(warning.level()).log(warning.text());
+				this.warned |= !status.complete();
+				this.due.put(warning, Due.after(Math.min(INTERVAL_MAX_NANOS, 4 * next.intervalNanos), nowNanos));
+			}
+		}
+		if (this.warned && status.complete()) {
+			this.warned = false;
+			logger.info("The cluster has all its {} members", status.members().size());
+		}
+	}
+
+	private record Due(long nanos, long intervalNanos) {
+
+		static Due after(long intervalNanos, long nowNanos) {
+			return new Due(nowNanos + intervalNanos, intervalNanos);
+		}
+
+	}
+
+}

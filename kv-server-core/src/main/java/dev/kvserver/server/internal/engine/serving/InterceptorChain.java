@@ -1,0 +1,28 @@
+package dev.kvserver.server.internal.engine.serving;
+
+import java.util.List;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+
+/**
+ * Several interceptors as one, so that a chain can be chosen for each call.
+ *
+ * @param interceptors in the order in which a call passes them
+ */
+record InterceptorChain(List<ServerInterceptor> interceptors) implements ServerInterceptor {
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		return from(0, next).startCall(call, headers);
+	}
+
+	private <Q, A> ServerCallHandler<Q, A> from(int index, ServerCallHandler<Q, A> last) {
+		return (index == this.interceptors.size()) ? last
+				: (call, headers) -> this.interceptors.get(index).interceptCall(call, headers, from(index + 1, last));
+	}
+
+}

@@ -1,0 +1,187 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.failure.HistoryConflictException;
+
+/**
+ * Reads the backup location for a starting server, and finds out whether its owners run.
+ * It compares no clocks: an owner is alive if its timeline changes after a probe.
+ * Thread-safe. Methods do not block unless they say so.
+ */
+public final class BackupLocationReader {
+
+	private static final Logger logger = LoggerFactory.getLogger(BackupLocationReader.class);
+
+	private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	/** The timeout for reading the backup location, and the maximum age of a view. */
+	private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+	private final @Nullable KvBackup backup;
+
+	private final BackupOwner self;
+
+	private final Clock clock;
+
+	private final Executor executor;
+
+	/** By timeline. Used by one reading at a time. */
+	private final Map<String, Probe> probes = new HashMap<>();
+
+	private BackupLocationView view = BackupLocationView.PENDING;
+
+	private boolean reading;
+
+	/** When the last reading has begun or ended. */
+	private long readNanos;
+
+	private String warning = "";
+
+	/** Takes {@code null} for a server without backups. */
+	public BackupLocationReader(@Nullable KvBackup backup, BackupOwner self, Clock clock, Executor executor) {
+		this.backup = (backup != null && !backup.readOnly()) ? backup : null;
+		this.self = self;
+		this.clock = clock;
+		this.executor = executor;
+	}
+
+	public synchronized BackupLocationView view() {
+		if (this.backup == null) {
+			return BackupLocationView.NONE;
+		}
+		if (this.clock.nanoTime() - this.readNanos > TIMEOUT_NANOS) {
+			this.view = this.reading ? unreachable("it does not respond") : BackupLocationView.PENDING;
+		}
+		return this.view;
+	}
+
+	/** Discards the cached view, so that the next view comes from a new read. */
+	public synchronized void forget() {
+		this.view = BackupLocationView.PENDING;
+	}
+
+	/**
+	 * Reads the location again, unless it was just read. Owners are probed from the
+	 * second reading on, which a usual start does not need.
+	 */
+	public synchronized void refresh() {
+		boolean probing = !view().pending();
+		KvBackup location = this.backup;
+		if (location != null && !this.reading
+				&& (!probing || this.clock.nanoTime() - this.readNanos >= INTERVAL_NANOS)) {
+			this.reading = true;
+			this.readNanos = this.clock.nanoTime();
+			this.executor.execute(() -> read(location, probing));
+		}
+	}
+
+	/**
+	 * Reads the location until a single server can go on. Blocks.
+	 * @param decision decides with each view
+	 * @return the decision, which is neither pending nor a refusal
+	 * @throws HistoryConflictException for a refusal, or if the thread is interrupted
+	 */
+	public synchronized StartAdmission await(Function<BackupLocationView, StartAdmission> decision) {
+		String logged = "";
+		StartAdmission admission = decision.apply(view());
+		while (admission instanceof StartAdmission.Pending pending) {
+			if (!this.view.pending() && !pending.reason().equals(logged)) {
+				logged = pending.reason();
+				logger.info(logged);
+			}
+			refresh();
+			try {
+				TimeUnit.NANOSECONDS.timedWait(this, INTERVAL_NANOS);
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new HistoryConflictException("The start was interrupted", pending.reason());
+			}
+			admission = decision.apply(view());
+		}
+		if (admission instanceof StartAdmission.Refused refusal) {
+			throw new HistoryConflictException(refusal.problem(), refusal.action());
+		}
+		return admission;
+	}
+
+	private void read(KvBackup location, boolean probing) {
+		try {
+			List<BackupLocationView.Owner> owners = new ArrayList<>();
+			long beginNanos = this.clock.nanoTime();
+			for (TimelineHead head : location.heads()) {
+				owners.add(new BackupLocationView.Owner(head.name(), head.history(),
+						presence(location, head, probing, beginNanos), head.damaged()));
+			}
+			end(new BackupLocationView(false, owners));
+		}
+		catch (Throwable ex) {
+			this.probes.clear();
+			end(unreachable(String.valueOf(ex.getMessage())));
+		}
+	}
+
+	private BackupLocationView.Presence presence(KvBackup location, TimelineHead head, boolean probing, long nowNanos) {
+		if (head.responseTime().isZero()) {
+			return BackupLocationView.Presence.GONE;
+		}
+		Probe last = this.probes.get(head.name());
+		if (last != null && last.sequence == head.sequence()) {
+			return (nowNanos - last.nanos > head.responseTime().toNanos()) ? BackupLocationView.Presence.GONE
+					: last.presence;
+		}
+		BackupLocationView.Presence presence = (last != null) ? BackupLocationView.Presence.ALIVE
+				: BackupLocationView.Presence.UNKNOWN;
+		if (probing) {
+			try {
+				location.probe(this.self);
+			}
+			catch (RuntimeException ex) {
+				// An owner that was not asked must not count as gone.
+				warnOnce("its owner cannot be asked whether it runs. " + ex.getMessage());
+				return presence;
+			}
+			this.probes.put(head.name(), new Probe(head.sequence(), this.clock.nanoTime(), presence));
+		}
+		return presence;
+	}
+
+	/** Keeps the last known view if the backup location becomes unreachable. */
+	private synchronized BackupLocationView unreachable(String reason) {
+		warnOnce(reason);
+		return this.view.pending() ? BackupLocationView.NONE : this.view;
+	}
+
+	private synchronized void warnOnce(String reason) {
+		if (!reason.equals(this.warning)) {
+			this.warning = reason;
+			logger.warn("The data of this server cannot be compared with its backup location now: {}", reason);
+		}
+	}
+
+	private synchronized void end(BackupLocationView result) {
+		this.view = result;
+		this.reading = false;
+		notifyAll();
+		this.readNanos = this.clock.nanoTime();
+	}
+
+	private record Probe(long sequence, long nanos, BackupLocationView.Presence presence) {
+	}
+
+}

@@ -1,0 +1,129 @@
+package dev.kvserver.server.internal.replication.apply;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.mvcc.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.TxnRead;
+
+/**
+ * The resources that a request needs, as estimated in advance from the index.
+ *
+ * @param storedBytes the keys and values in the request, as etcd counts them for the
+ * quota (etcd-contract sections 2.5, 2.7 and 2.10)
+ * @param copies the number of puts with {@code ignore_value}, which store a value again
+ * @param copiedBytes the size of those keys and values
+ * @param responseKeys the keys that are read for the response; only 0 if nothing is read
+ * @param responseBytes the minimum memory of the response and its encoded form
+ * @param steps how long compares and ranges take, in looks at one key of the index. A
+ * small request can name all keys many times. Deletions are not counted, since each key
+ * is only deleted once
+ */
+public record RequestCost(long storedBytes, long copies, long copiedBytes, long responseKeys, long responseBytes,
+		long steps) {
+
+	/** The cost of a new lease. */
+	public static final RequestCost LEASE = ofStored(64);
+
+	static final RequestCost NONE = ofStored(0);
+
+	private static final long KEY_OVERHEAD_BYTES = 256;
+
+	/** The steps to select and sort one key of a range. */
+	private static final int SELECT_STEPS = 10;
+
+	/** The steps to read one value. */
+	private static final int VALUE_STEPS = 40;
+
+	private static final int VALUE_BYTES_PER_STEP = 32;
+
+	private static RequestCost ofStored(long bytes) {
+		return new RequestCost(bytes, 0, 0, 0, 0, 0);
+	}
+
+	static RequestCost ofPut(PutRequest request) {
+		return ofStored(KEY_OVERHEAD_BYTES + request.getKey().size() + request.getValue().size());
+	}
+
+	static RequestCost ofCopy(RangeSize value) {
+		return new RequestCost(0, 1, value.bytes(), 0, 0, 0);
+	}
+
+	/** Counts one more key, since one can be created before the request is applied. */
+	static RequestCost ofResponse(RangeSize keys) {
+		return new RequestCost(0, 0, 0, keys.keys() + 1, 2 * keys.bytes(), 0);
+	}
+
+	private static RequestCost ofSteps(long steps) {
+		return new RequestCost(0, 0, 0, 0, 0, steps);
+	}
+
+	static RequestCost ofCompare(TxnRead state, Compare compare) {
+		boolean ofValues = compare.getTarget() == Compare.CompareTarget.VALUE;
+		if (compare.getRangeEnd().isEmpty() && !ofValues) {
+			return NONE;
+		}
+		RangeSize all = state.size(KeyRange.of(compare.getKey(), compare.getRangeEnd()));
+		return ofSteps(all.keys() + (ofValues ? valueSteps(all, all.keys()) : 0));
+	}
+
+	static RequestCost ofRange(TxnRead state, RangeRequest request, long stepsMax) {
+		RangeSize size = state.size(request);
+		return request.getRangeEnd().isEmpty() ? ofResponse(size)
+				: ofResponse(size).plus(ofSteps(rangeSteps(state, request, size, stepsMax)));
+	}
+
+	private static long rangeSteps(TxnRead state, RangeRequest request, RangeSize size, long stepsMax) {
+		KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+		// Even the current revision may be historical by the time the txn is applied.
+		boolean earlier = request.getRevision() > 0;
+		long keys = earlier ? state.countWithDeleted(range, stepsMax / SELECT_STEPS + 1) : size.keys();
+		if (request.getCountOnly()) {
+			return keys * SELECT_STEPS;
+		}
+		if (request.getSortTarget() == RangeRequest.SortTarget.VALUE) {
+			return keys * SELECT_STEPS + valueSteps(state.size(range), keys);
+		}
+		// The limit for responses applies to the size of these values.
+		long values = request.getKeysOnly() ? 0 : Math.min(keys, (request.getLimit() > 0) ? request.getLimit() : keys);
+		return keys * SELECT_STEPS + (earlier ? keys : values) * VALUE_STEPS;
+	}
+
+	/** The steps to read a number of values that have the average size of a range. */
+	private static long valueSteps(RangeSize range, long count) {
+		return count * (VALUE_STEPS + range.bytes() / Math.max(1, range.keys()) / VALUE_BYTES_PER_STEP);
+	}
+
+	/**
+	 * Checks the size of the copies, which are all in memory while a request is applied.
+	 * One value always passes, since it was stored before.
+	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
+	 */
+	public void checkCopies(long bytesMax) {
+		if (this.copies > 1 && this.copiedBytes > bytesMax) {
+			throw EtcdError.RESPONSE_TOO_LARGE.exception(("kvserver: the puts with ignore_value would copy %d bytes, "
+					+ "and the limit is %d; use several transactions")
+				.formatted(this.copiedBytes, bytesMax));
+		}
+	}
+
+	/** The cost of doing both. */
+	RequestCost plus(RequestCost other) {
+		return new RequestCost(this.storedBytes + other.storedBytes, this.copies + other.copies,
+				this.copiedBytes + other.copiedBytes, this.responseKeys + other.responseKeys,
+				this.responseBytes + other.responseBytes, this.steps + other.steps);
+	}
+
+	/**
+	 * The highest cost of doing one of the two. Steps add up, since counting them takes
+	 * as long for a branch that is not taken.
+	 */
+	RequestCost or(RequestCost other) {
+		return new RequestCost(Math.max(this.storedBytes, other.storedBytes), Math.max(this.copies, other.copies),
+				Math.max(this.copiedBytes, other.copiedBytes), Math.max(this.responseKeys, other.responseKeys),
+				Math.max(this.responseBytes, other.responseBytes), this.steps + other.steps);
+	}
+
+}

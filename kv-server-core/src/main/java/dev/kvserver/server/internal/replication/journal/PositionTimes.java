@@ -1,0 +1,131 @@
+package dev.kvserver.server.internal.replication.journal;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.StorePosition;
+import dev.kvserver.server.backup.TimedPosition;
+
+/**
+ * When this member has made its changes since its start, and their size. A row covers a
+ * tenth of a second with changes, and says where the store was at its end. When the table
+ * is full, every other row of the older half is dropped. Thread-safe.
+ */
+final class PositionTimes {
+
+	private static final int ROWS_MAX = 16_384;
+
+	private static final long ROW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+	private final Clock clock;
+
+	/** Never empty. The first row is the start, or the last one that was released. */
+	private List<Row> rows = new ArrayList<>();
+
+	/** Whether the last row may be extended. */
+	private boolean open;
+
+	private long rowNanos;
+
+	PositionTimes(Clock clock, StorePosition start) {
+		Instant now = clock.now();
+		this.clock = clock;
+		this.rows.add(new Row(start, 0, now, 0, false));
+	}
+
+	/**
+	 * Records a batch with changes. {@code bytes} is the total size of all changes since
+	 * startup. A batch is live unless the member is replaying its log.
+	 */
+	synchronized void add(StorePosition position, long bytes, boolean live) {
+		long nowNanos = this.clock.nanoTime();
+		if (this.open && nowNanos - this.rowNanos < ROW_NANOS) {
+			this.rows.set(this.rows.size() - 1,
+					new Row(position, bytes, last().begin, nowNanos - this.rowNanos, last().exact));
+			return;
+		}
+		if (this.rows.size() >= ROWS_MAX) {
+			downsample();
+		}
+		this.rows.add(new Row(position, bytes, this.clock.now(), 0, live));
+		this.rowNanos = nowNanos;
+		this.open = true;
+	}
+
+	private void downsample() {
+		List<Row> kept = new ArrayList<>();
+		for (int i = 0; i < this.rows.size(); i++) {
+			// Keep the second row, which has the time of the oldest unarchived change.
+			if (i < 2 || i % 2 == 1 || i >= ROWS_MAX / 2) {
+				Row row = this.rows.get(i);
+				kept.add((i < 2 || i >= ROWS_MAX / 2) ? row
+						: new Row(row.position, row.bytes, row.begin, row.nanos, false));
+			}
+		}
+		this.rows = kept;
+	}
+
+	synchronized StorePosition position() {
+		return last().position;
+	}
+
+	/** Describes the changes after a position, of which there are some. */
+	synchronized BackupSource.Backlog backlog(StorePosition after) {
+		int first = firstAfter(after);
+		return new BackupSource.Backlog(this.rows.get(first).begin, last().bytes - bytesBefore(first));
+	}
+
+	/**
+	 * Returns the positions after a position, at least one, up to a size of their
+	 * changes.
+	 */
+	synchronized List<TimedPosition> take(StorePosition after, long bytesMax) {
+		int first = firstAfter(after);
+		List<TimedPosition> taken = new ArrayList<>();
+		for (int i = first; i < this.rows.size() && bytesBefore(i) - bytesBefore(first) < bytesMax; i++) {
+			Row row = this.rows.get(i);
+			taken.add(new TimedPosition(row.position, row.begin.plusNanos(row.nanos), row.exact));
+		}
+		this.open &= first + taken.size() < this.rows.size();
+		return taken;
+	}
+
+	synchronized void release(StorePosition archived) {
+		this.rows.subList(0, Math.max(0, firstAfter(archived) - 1)).clear();
+	}
+
+	/** Returns the last row if none is after the position. */
+	private int firstAfter(StorePosition position) {
+		int row = 0;
+		while (row < this.rows.size() - 1 && this.rows.get(row).position.index() <= position.index()) {
+			row++;
+		}
+		return row;
+	}
+
+	private long bytesBefore(int row) {
+		return this.rows.get(Math.max(0, row - 1)).bytes;
+	}
+
+	private Row last() {
+		return this.rows.get(this.rows.size() - 1);
+	}
+
+	/**
+	 * A period with changes.
+	 *
+	 * @param position where the store was at its end
+	 * @param bytes the size of all changes up to its end
+	 * @param begin the time of its first change
+	 * @param nanos the time from there to its last one
+	 * @param exact see {@link TimedPosition#exact()}
+	 */
+	private record Row(StorePosition position, long bytes, Instant begin, long nanos, boolean exact) {
+
+	}
+
+}

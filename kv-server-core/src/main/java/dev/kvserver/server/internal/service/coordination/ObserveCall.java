@@ -1,0 +1,266 @@
+package dev.kvserver.server.internal.service.coordination;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
+import dev.kvserver.proto.mvccpb.KeyValue;
+import dev.kvserver.proto.v3electionpb.LeaderResponse;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each leader of an election, and each value that it proclaims, to an observer:
+ *
+ * <pre>
+ *   read leader -- none --&gt; watch for the first candidate
+ *       |                       |
+ *       v                       v
+ *   watch the leader's key until it is deleted, then read again
+ * </pre>
+ *
+ * There is one step at a time, so threads only share the watch of that step and the end
+ * of the observation.
+ */
+final class ObserveCall {
+
+	private static final int READY_BYTES = 64 << 10;
+
+	private final KvStore store;
+
+	private final OpenCalls calls;
+
+	private final Runnable stop = this::stop;
+
+	private final ByteString prefix;
+
+	private final ServerCallStreamObserver<LeaderResponse> observer;
+
+	/**
+	 * Whether the leader has to be read again when the stream is ready. Its value is not
+	 * kept until then.
+	 */
+	private final AtomicBoolean postponed = new AtomicBoolean();
+
+	/** Set once, under the lock of this. Nothing is sent afterwards. */
+	private volatile boolean ended;
+
+	private volatile @Nullable Step step;
+
+	ObserveCall(KvStore store, OpenCalls calls, ByteString name, ServerCallStreamObserver<LeaderResponse> observer) {
+		this.store = store;
+		this.calls = calls;
+		this.prefix = LockKeys.prefix(name);
+		this.observer = observer;
+	}
+
+	void start() {
+		// Above the default, so that observations with large values wait for memory.
+		this.observer.setOnReadyThreshold(READY_BYTES);
+		this.observer.setOnCancelHandler(this::cancel);
+		this.observer.setOnReadyHandler(this::ready);
+		this.calls.add(this.stop);
+		readLeader();
+	}
+
+	private void cancel() {
+		finish();
+	}
+
+	private void stop() {
+		fail(EtcdError.STOPPED.exception());
+	}
+
+	/** Ends the observation; returns false if it had ended before. */
+	private synchronized boolean finish() {
+		boolean first = !this.ended;
+		this.ended = true;
+		this.calls.remove(this.stop);
+		Step watching = this.step;
+		if (watching != null) {
+			watching.end();
+		}
+		return first;
+	}
+
+	private void ready() {
+		if (this.postponed.getAndSet(false)) {
+			readLeader();
+			return;
+		}
+		Step watching = this.step;
+		if (watching != null) {
+			watching.ready();
+		}
+	}
+
+	private void readLeader() {
+		if (!this.ended) {
+			Futures.onDone(this.store.range(LockKeys.oldest(this.prefix)), this::onLeader);
+		}
+	}
+
+	private void onLeader(@Nullable RangeResponse found, @Nullable Throwable failure) {
+		if (found == null) {
+			fail((failure != null) ? failure : EtcdError.STOPPED.exception());
+		}
+		else if (found.getKvsCount() == 0) {
+			watch(new FirstCandidate(),
+					WatchCreateRequest.newBuilder()
+						.setKey(this.prefix)
+						.setRangeEnd(LockKeys.end(this.prefix))
+						.setFragment(true)
+						.setStartRevision(found.getHeader().getRevision()));
+		}
+		else {
+			this.postponed.set(true);
+			if (this.observer.isReady() && this.postponed.getAndSet(false)) {
+				follow(found.getHeader(), found.getKvs(0));
+			}
+		}
+	}
+
+	private void follow(ResponseHeader header, KeyValue leader) {
+		send(header, leader);
+		watch(new Leader(),
+				WatchCreateRequest.newBuilder().setKey(leader.getKey()).setStartRevision(header.getRevision() + 1));
+	}
+
+	private void watch(Step next, WatchCreateRequest.Builder request) {
+		this.step = next;
+		next.watch(request.build());
+		if (this.ended) {
+			next.end();
+		}
+	}
+
+	private synchronized void send(ResponseHeader header, KeyValue leader) {
+		if (!this.ended) {
+			this.observer.onNext(LeaderResponse.newBuilder().setHeader(header).setKv(leader).build());
+		}
+	}
+
+	/**
+	 * As in etcd, the stream ends without an error if the client may not read the keys.
+	 */
+	private void fail(Throwable failure) {
+		if (!finish()) {
+			return;
+		}
+		StatusRuntimeException error = CoordinationStatuses.status(failure);
+		if (error.getStatus().getCode() == Status.Code.UNKNOWN) {
+			this.observer.onCompleted();
+		}
+		else {
+			this.observer.onError(error);
+		}
+	}
+
+	/** A watch that ends with the next step. */
+	private abstract class Step implements KvStore.WatchListener {
+
+		private volatile boolean over;
+
+		private volatile KvStore.@Nullable Watch watch;
+
+		final void watch(WatchCreateRequest request) {
+			KvStore.Watch opened = ObserveCall.this.store.watch(request, this);
+			this.watch = opened;
+			// The stream may have become ready before.
+			opened.ready();
+			if (this.over) {
+				end();
+			}
+		}
+
+		/**
+		 * Closes the watch. If it is not assigned yet, it is closed after the assignment.
+		 */
+		final void end() {
+			this.over = true;
+			KvStore.Watch open = this.watch;
+			if (open != null) {
+				open.close();
+			}
+		}
+
+		final void ready() {
+			KvStore.Watch open = this.watch;
+			if (open != null) {
+				open.ready();
+			}
+		}
+
+		@Override
+		public final boolean isReady() {
+			return ObserveCall.this.observer.isReady();
+		}
+
+		@Override
+		public final void onResponse(WatchResponse response) {
+			if (response.getCanceled()) {
+				end();
+				if (response.getCreated()) {
+					fail(new CoordinationException(response.getCancelReason()));
+				}
+				else {
+					readLeader();
+				}
+				return;
+			}
+			for (int i = 0; i < response.getEventsCount() && !this.over; i++) {
+				onEvent(response.getHeader(), response.getEvents(i));
+			}
+		}
+
+		@Override
+		public final void onEnded(RuntimeException cause) {
+			if (!this.over) {
+				this.over = true;
+				fail(cause);
+			}
+		}
+
+		abstract void onEvent(ResponseHeader header, Event event);
+
+	}
+
+	/** Waits for the first candidate, which becomes the leader. */
+	private final class FirstCandidate extends Step {
+
+		@Override
+		void onEvent(ResponseHeader header, Event event) {
+			if (event.getType() == Event.EventType.PUT) {
+				end();
+				follow(header.toBuilder().setRevision(event.getKv().getModRevision()).build(), event.getKv());
+			}
+		}
+
+	}
+
+	/** Watches the key of the current leader until it is deleted. */
+	private final class Leader extends Step {
+
+		@Override
+		void onEvent(ResponseHeader header, Event event) {
+			if (event.getType() == Event.EventType.DELETE) {
+				end();
+				readLeader();
+			}
+			else {
+				send(header, event.getKv());
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,130 @@
+package dev.kvserver.server.internal.store.auth;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import dev.kvserver.proto.authpb.Permission;
+import dev.kvserver.proto.authpb.Role;
+import dev.kvserver.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+
+/**
+ * What the members have noted about their declarations: a fingerprint of the declaration
+ * of each member, the users and roles that belong to a declaration, and whether one has
+ * enabled auth. Immutable.
+ * <p>
+ * Each note is a permission of the role {@code root}, with its value in a field that etcd
+ * does not have. Permissions of that role have no effect, and clients do not see them. A
+ * bucket or a log entry of their own would stop members that do not know it, and would be
+ * lost in etcd's snapshots. This way, every member and etcd itself store the same bytes.
+ */
+public final class DeclarationMetadata {
+
+	static final String ENABLED = "enabled";
+
+	static final String USER = "user/";
+
+	static final String ROLE = "role/";
+
+	private static final String MEMBER = "member/";
+
+	private static final String PREFIX = "\0declared/";
+
+	private static final int VALUE_FIELD = 20_001;
+
+	private final Map<String, ByteString> notes = new TreeMap<>();
+
+	/** The names of the notes of the current members. */
+	private final List<String> members;
+
+	/**
+	 * Reads the notes.
+	 * @param state users and roles
+	 * @param memberIds the ids of the current members
+	 */
+	public DeclarationMetadata(AuthState state, List<Long> memberIds) {
+		Role root = state.role(AuthState.ROOT);
+		for (Permission permission : (root != null) ? root.getKeyPermissionList() : List.<Permission>of()) {
+			String key = permission.getKey().toStringUtf8();
+			List<ByteString> values = permission.getUnknownFields().getField(VALUE_FIELD).getLengthDelimitedList();
+			if (key.startsWith(PREFIX) && permission.getRangeEnd().isEmpty() && !values.isEmpty()) {
+				this.notes.put(key.substring(PREFIX.length()), values.get(0));
+			}
+		}
+		this.members = memberIds.stream().map(DeclarationMetadata::member).toList();
+	}
+
+	/** The name of the note with the fingerprint of a member. */
+	static String member(long id) {
+		return MEMBER + Long.toHexString(id);
+	}
+
+	boolean has(String note) {
+		return this.notes.containsKey(note);
+	}
+
+	/** Returns the value of a note, empty if there is none. */
+	ByteString value(String note) {
+		return this.notes.getOrDefault(note, ByteString.EMPTY);
+	}
+
+	/** Returns the names of the users or of the roles that belong to a declaration. */
+	List<String> names(String kind) {
+		return this.notes.keySet()
+			.stream()
+			.filter((note) -> note.startsWith(kind))
+			.map((note) -> note.substring(kind.length()))
+			.toList();
+	}
+
+	/** Returns the fingerprints of the current members that declare users. */
+	List<ByteString> fingerprints() {
+		return this.members.stream().filter(this::has).map(this::value).toList();
+	}
+
+	/** Returns the notes of members that were removed, or that a snapshot has brought. */
+	List<String> ofFormerMembers() {
+		return names(MEMBER).stream().map(MEMBER::concat).filter((note) -> !this.members.contains(note)).toList();
+	}
+
+	/**
+	 * Whether a request would change what the current members declare.
+	 * @param request the request of a client
+	 * @return {@code false} for all requests if no member declares users
+	 */
+	public boolean protectsFrom(InternalRaftRequest request) {
+		// A request that is not set has an empty name, which is never declared.
+		Stream<String> users = Stream.of(request.getAuthUserDelete().getName(),
+				request.getAuthUserChangePassword().getName(), request.getAuthUserGrantRole().getUser(),
+				request.getAuthUserRevokeRole().getName());
+		Stream<String> roles = Stream.of(request.getAuthRoleDelete().getRole(),
+				request.getAuthRoleGrantPermission().getName(), request.getAuthRoleRevokePermission().getRole());
+		return !fingerprints().isEmpty() && (request.hasAuthDisable() || users.anyMatch((user) -> has(USER + user))
+				|| roles.anyMatch((role) -> role.equals(AuthState.ROOT) || has(ROLE + role)));
+	}
+
+	/** Creates the request that adds a note, or replaces its value. */
+	static InternalRaftRequest.Builder put(String note, ByteString value) {
+		UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder().addLengthDelimited(value).build();
+		Permission.Builder permission = Permission.newBuilder()
+			.setKey(ByteString.copyFromUtf8(PREFIX + note))
+			.setUnknownFields(UnknownFieldSet.newBuilder().addField(VALUE_FIELD, field).build());
+		return InternalRaftRequest.newBuilder()
+			.setAuthRoleGrantPermission(
+					AuthRoleGrantPermissionRequest.newBuilder().setName(AuthState.ROOT).setPerm(permission));
+	}
+
+	/** Creates the request that removes a note. */
+	static InternalRaftRequest.Builder remove(String note) {
+		return InternalRaftRequest.newBuilder()
+			.setAuthRoleRevokePermission(AuthRoleRevokePermissionRequest.newBuilder()
+				.setRole(AuthState.ROOT)
+				.setKey(ByteString.copyFromUtf8(PREFIX + note)));
+	}
+
+}

@@ -1,0 +1,68 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.util.List;
+
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.failure.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/** The errors for files that are damaged or missing, with the remedy. */
+public final class CorruptionErrors {
+
+	private static final String OF_SERVER = "Restore the data directory from a backup, or empty it to start afresh";
+
+	/** Restarting a member from a backup or without data would violate Raft's safety. */
+	private static final String OF_MEMBER = "Replace this member: run 'etcdctl member remove' for it. "
+			+ MembershipException.JOIN + ". If too few members are left for that, force a new cluster on the one "
+			+ "with the highest Raft index in 'etcdctl endpoint status' "
+			+ "('kv.cluster.force-new-cluster', etcd: --force-new-cluster)";
+
+	/** The advice if it is unknown whether the store belongs to a cluster member. */
+	private static final String OF_STORE = "If this server is a member of a cluster, remove it from the cluster and "
+			+ "add it again with an empty data directory. If no other member has the data, restore a backup";
+
+	private CorruptionErrors() {
+	}
+
+	static StorageException ofStore(String problem, @Nullable Throwable cause) {
+		return new StorageException(problem + ". " + OF_STORE, cause);
+	}
+
+	/**
+	 * Creates the error for a single server.
+	 * @param problem the file and what is wrong with it, without a period at the end
+	 */
+	public static StorageException ofServer(String problem) {
+		return new StorageException(problem + ". " + OF_SERVER, null);
+	}
+
+	/**
+	 * Creates the error for a member of a cluster.
+	 * @param problem the file and what is wrong with it, without a period at the end
+	 */
+	public static StorageException ofMember(String problem) {
+		// The cause has the problem and the remedy as separate texts.
+		MembershipException cause = new MembershipException(problem, OF_MEMBER, true);
+		return new StorageException(String.valueOf(cause.getMessage()), cause);
+	}
+
+	/** Returns the text of an error without the remedy for a server that should run. */
+	public static String problem(StorageException failure) {
+		return String.valueOf(inMember(failure).getMessage()).replace(". " + OF_MEMBER, "");
+	}
+
+	/**
+	 * Converts an error of code that does not know that its files belong to a member.
+	 * @return the error with the remedy for a member; other errors are not changed
+	 */
+	public static StorageException inMember(StorageException failure) {
+		String message = String.valueOf(failure.getMessage());
+		for (String remedy : List.of(OF_SERVER, OF_STORE)) {
+			if (message.endsWith(remedy)) {
+				return ofMember(message.replace(". " + remedy, ""));
+			}
+		}
+		return failure;
+	}
+
+}

@@ -1,0 +1,79 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.api.Clock;
+
+/**
+ * Limits how fast RocksDB merges its files while nothing waits for that. After a
+ * compaction it rewrites most of them, which at full speed delays each sync of the log.
+ * There is no limit while much is written, while new files pile up, and during a
+ * defragmentation. RocksDB's own tuning changes a limit in steps of 5 %, which is too
+ * slow for a burst of writes. Thread-safe.
+ */
+final class RocksCompactionThrottle {
+
+	/** The throttled rate in bytes per second. */
+	static final long SLOW = 48 << 20;
+
+	static final long UNLIMITED = 1L << 36;
+
+	/** What may be written in a period at the low rate. */
+	static final long THROTTLED_BYTES_MAX = 8 << 20;
+
+	/** RocksDB begins to merge at 4 files in level 0, and slows down writes at 20. */
+	static final int NEW_FILES_MAX = 8;
+
+	private static final long PERIOD_NANOS = 1_000_000_000;
+
+	private final LongConsumer limiter;
+
+	private final LongSupplier newFiles;
+
+	private final Clock clock;
+
+	private long begin;
+
+	private long bytes;
+
+	private int defragmentations;
+
+	private long rate = UNLIMITED;
+
+	RocksCompactionThrottle(LongConsumer limiter, LongSupplier newFiles, Clock clock) {
+		this.limiter = limiter;
+		this.newFiles = newFiles;
+		this.clock = clock;
+		this.begin = clock.nanoTime();
+	}
+
+	/** Called before each write. */
+	synchronized void writes(long size) {
+		this.bytes += size;
+		long now = this.clock.nanoTime();
+		boolean busy = this.bytes > THROTTLED_BYTES_MAX;
+		if (busy || now - this.begin >= PERIOD_NANOS) {
+			limit((busy || this.defragmentations > 0 || this.newFiles.getAsLong() > NEW_FILES_MAX) ? UNLIMITED : SLOW);
+			this.begin = now;
+			this.bytes = 0;
+		}
+	}
+
+	synchronized void beginDefragmentation() {
+		this.defragmentations++;
+		limit(UNLIMITED);
+	}
+
+	synchronized void endDefragmentation() {
+		this.defragmentations--;
+	}
+
+	private void limit(long bytesPerSecond) {
+		if (bytesPerSecond != this.rate) {
+			this.rate = bytesPerSecond;
+			this.limiter.accept(bytesPerSecond);
+		}
+	}
+
+}

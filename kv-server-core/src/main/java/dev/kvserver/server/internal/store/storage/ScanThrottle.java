@@ -1,0 +1,58 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+import dev.kvserver.api.Clock;
+
+/**
+ * Lets a long scan leave the disk and the processor to writes. If the store was written
+ * since the previous step, it pauses for as long as this one took. So it takes about
+ * twice as long on a busy store, and no longer on an idle one.
+ */
+final class ScanThrottle {
+
+	/** Scans up to this size finish within a second and are not throttled. */
+	static final int UNPAUSED_BYTES = 256 << 20;
+
+	/** The size of a step, which takes about a millisecond to read. */
+	static final int STEP_BYTES = 256 << 10;
+
+	/** Caps the pause, since a step can include time spent waiting for a client. */
+	static final long PAUSE_NANOS_MAX = 10_000_000;
+
+	private final LongSupplier writes;
+
+	private final Clock clock;
+
+	private final LongConsumer pause;
+
+	private long remainingBytes = UNPAUSED_BYTES;
+
+	private long writesBefore;
+
+	private long begin;
+
+	ScanThrottle(LongSupplier writes, Clock clock, LongConsumer pause) {
+		this.writes = writes;
+		this.clock = clock;
+		this.pause = pause;
+		this.writesBefore = writes.getAsLong();
+		this.begin = clock.nanoTime();
+	}
+
+	/** Counts bytes that were read. May block. */
+	void read(int bytes) {
+		this.remainingBytes -= bytes;
+		if (this.remainingBytes <= 0) {
+			long written = this.writes.getAsLong();
+			if (written != this.writesBefore) {
+				this.pause.accept(Math.min(this.clock.nanoTime() - this.begin, PAUSE_NANOS_MAX));
+			}
+			this.remainingBytes = STEP_BYTES;
+			this.writesBefore = written;
+			this.begin = this.clock.nanoTime();
+		}
+	}
+
+}

@@ -1,0 +1,39 @@
+package dev.kvserver.server.internal.support.loop;
+
+/**
+ * Runs two agents on one thread. In each turn, the second one runs after the first.
+ */
+public final class CompositeAgent implements Agent {
+
+	private final Agent first;
+
+	private final Agent second;
+
+	/**
+	 * Creates an agent.
+	 * @param first the agent that runs first in each turn
+	 * @param second the agent that runs after it
+	 */
+	public CompositeAgent(Agent first, Agent second) {
+		this.first = first;
+		this.second = second;
+	}
+
+	@Override
+	public int doWork() throws Exception {
+		int done = this.first.doWork();
+		return done + this.second.doWork();
+	}
+
+	@Override
+	public long idleNanos() {
+		return Math.min(this.first.idleNanos(), this.second.idleNanos());
+	}
+
+	@Override
+	public void onClose() {
+		this.first.onClose();
+		this.second.onClose();
+	}
+
+}

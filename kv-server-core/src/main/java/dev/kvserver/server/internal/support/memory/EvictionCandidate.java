@@ -1,0 +1,56 @@
+package dev.kvserver.server.internal.support.memory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * A snapshot of a connection or a stream that may be evicted.
+ * <p>
+ * Evicting the largest is not enough: an ordinary client uses more memory than each of
+ * ten thousand small connections. So victims come from the size class that uses most of
+ * the memory. Its older half is spared, so that a flood does not displace established
+ * clients. Of the rest, the longest idle are evicted first, so that new clients are still
+ * served during a flood.
+ *
+ * @param account its account
+ * @param bytes the memory that its eviction releases
+ * @param number higher for younger ones
+ * @param activeNanos when it has last sent or received data
+ */
+record EvictionCandidate(MemoryAccount account, long bytes, long number, long activeNanos) {
+
+	/**
+	 * Returns some of the candidates in the order of eviction; at least one, if there is
+	 * any.
+	 */
+	static List<EvictionCandidate> choose(Collection<EvictionCandidate> candidates) {
+		List<EvictionCandidate> large = large(candidates, EvictionCandidate::bytes);
+		large.sort(Comparator.comparingLong(EvictionCandidate::number).reversed());
+		List<EvictionCandidate> young = large.subList(0, (large.size() + 1) / 2);
+		young.sort(
+				Comparator.comparingLong(EvictionCandidate::activeNanos).thenComparingLong(EvictionCandidate::number));
+		return young.subList(0, (young.size() + 1) / 2);
+	}
+
+	/**
+	 * Returns the largest ones that together have half of the memory, and all that are at
+	 * least half as large as one of them.
+	 */
+	static <T> List<T> large(Collection<T> all, ToLongFunction<T> bytes) {
+		List<T> sorted = new ArrayList<>(all);
+		sorted.sort(Comparator.comparingLong(bytes).reversed());
+		long rest = sorted.stream().mapToLong(bytes).sum() / 2;
+		long typical = 0;
+		for (int i = 0; i < sorted.size() && rest > 0; i++) {
+			typical = bytes.applyAsLong(sorted.get(i));
+			rest -= typical;
+		}
+		long least = typical / 2;
+		sorted.removeIf((each) -> bytes.applyAsLong(each) < least);
+		return sorted;
+	}
+
+}

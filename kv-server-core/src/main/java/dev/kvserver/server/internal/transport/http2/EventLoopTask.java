@@ -1,0 +1,35 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that a thread submits to an event loop through a {@link Http2Worker}. It must
+ * not be submitted again before it has run.
+ */
+public abstract class EventLoopTask {
+
+	@Nullable EventLoopTask next;
+
+	/** Counted in the memory budget until the task has run. */
+	int countedBytes;
+
+	protected EventLoopTask() {
+	}
+
+	/** Runs the task on the event loop. Must not block. */
+	protected abstract void run();
+
+	/**
+	 * Handles an exception of {@link #run()}, so that it does not affect other tasks.
+	 * @param failure any exception or error
+	 */
+	protected abstract void abort(Throwable failure);
+
+	/**
+	 * Called, on any thread, if the event loop has terminated before the task could run.
+	 */
+	protected void onDropped() {
+		// Nothing to release.
+	}
+
+}

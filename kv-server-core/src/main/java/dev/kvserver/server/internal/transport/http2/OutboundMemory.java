@@ -1,0 +1,47 @@
+package dev.kvserver.server.internal.transport.http2;
+
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+
+/**
+ * The memory of a connection's responses that were not sent yet. A small amount is free,
+ * so that ordinary clients do not touch the shared budget. The rest is taken in steps.
+ * Confined to the connection's event loop.
+ */
+final class OutboundMemory {
+
+	private static final int FREE_BYTES = 16 << 10;
+
+	private static final int STEP_BYTES = 16 << 10;
+
+	private final MemoryBudget budget;
+
+	private long held;
+
+	/** Bytes taken from the budget. */
+	private long taken;
+
+	OutboundMemory(MemoryBudget budget) {
+		this.budget = budget;
+	}
+
+	void add(int bytes) {
+		this.held += bytes;
+		long needed = Math.max(0, this.held - FREE_BYTES + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+		long more = needed - this.taken;
+		if (more > 0) {
+			this.taken = needed;
+			this.budget.take(more);
+		}
+		else if (more < -STEP_BYTES || (more < 0 && this.held <= FREE_BYTES / 2)) {
+			// Update the field first, since the release can run a waiting caller inline.
+			this.taken = needed;
+			this.budget.release(-more);
+		}
+	}
+
+	/** The bytes in use that are not taken from the budget. */
+	long uncountedBytes() {
+		return Math.max(0, this.held - this.taken);
+	}
+
+}

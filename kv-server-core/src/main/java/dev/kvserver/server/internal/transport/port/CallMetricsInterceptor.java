@@ -1,0 +1,63 @@
+package dev.kvserver.server.internal.transport.port;
+
+import dev.kvserver.server.internal.support.metrics.CallMetrics;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+
+/**
+ * Counts the calls of the JSON gateway, which etcd includes in its metrics. The port
+ * counts its own calls. Thread-safe.
+ */
+public final class CallMetricsInterceptor implements ServerInterceptor {
+
+	private final CallMetrics calls;
+
+	/** Creates the interceptor. */
+	public CallMetricsInterceptor(CallMetrics calls) {
+		this.calls = calls;
+	}
+
+	@Override
+	public <Q, S> ServerCall.Listener<Q> interceptCall(ServerCall<Q, S> call, Metadata headers,
+			ServerCallHandler<Q, S> next) {
+		CallCounters counters = CallCounters.of(this.calls, call.getMethodDescriptor());
+		CountedCall<Q, S> counted = new CountedCall<>(call, counters, this.calls.unknownVersion());
+		if (!counters.isUnary()) {
+			counted.begin();
+		}
+		return new Listening<>(next.startCall(counted, headers), counted);
+	}
+
+	private static final class Listening<Q> extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
+
+		private final CountedCall<Q, ?> call;
+
+		Listening(ServerCall.Listener<Q> delegate, CountedCall<Q, ?> call) {
+			super(delegate);
+			this.call = call;
+		}
+
+		@Override
+		public void onMessage(Q message) {
+			this.call.received(message);
+			super.onMessage(message);
+		}
+
+		@Override
+		public void onHalfClose() {
+			this.call.receivedAll();
+			super.onHalfClose();
+		}
+
+		@Override
+		public void onCancel() {
+			this.call.cancelled(null);
+			super.onCancel();
+		}
+
+	}
+
+}

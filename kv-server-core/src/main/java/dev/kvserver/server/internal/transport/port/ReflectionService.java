@@ -1,0 +1,231 @@
+package dev.kvserver.server.internal.transport.port;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.kvserver.server.internal.service.rpc.UnknownFields;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoFileDescriptorSupplier;
+import io.grpc.reflection.v1.ErrorResponse;
+import io.grpc.reflection.v1.ExtensionNumberResponse;
+import io.grpc.reflection.v1.FileDescriptorResponse;
+import io.grpc.reflection.v1.ListServiceResponse;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * gRPC's reflection service, which describes the available services to tools. The one of
+ * grpc-java needs the server of grpc-java. Immutable.
+ */
+public final class ReflectionService {
+
+	/** The previous name of the service, which older tools use. */
+	private static final String OLDER = "grpc.reflection.v1alpha.ServerReflection";
+
+	private final TreeSet<String> services = new TreeSet<>(List.of(ServerReflectionGrpc.SERVICE_NAME, OLDER));
+
+	private final Map<String, FileDescriptor> files = new LinkedHashMap<>();
+
+	/** The files by the full names of their symbols. */
+	private final Map<String, FileDescriptor> symbols = new LinkedHashMap<>();
+
+	/** By the full name of the extended type. */
+	private final Map<String, List<FieldDescriptor>> extensions = new LinkedHashMap<>();
+
+	/** Describes services, in addition to reflection itself. */
+	public ReflectionService(List<ServerServiceDefinition> described) {
+		add(ServerReflectionRequest.getDescriptor().getFile());
+		for (ServerServiceDefinition service : described) {
+			this.services.add(service.getServiceDescriptor().getName());
+			if (service.getServiceDescriptor().getSchemaDescriptor() instanceof ProtoFileDescriptorSupplier file) {
+				add(file.getFileDescriptor());
+			}
+		}
+	}
+
+	/**
+	 * Creates both versions of the service.
+	 * @param reflection returns the current description, for each call
+	 * @return the services
+	 */
+	public static List<ServerServiceDefinition> services(Supplier<ReflectionService> reflection) {
+		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method = ServerReflectionGrpc
+			.getServerReflectionInfoMethod();
+		MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> older = method.toBuilder()
+			.setFullMethodName(MethodDescriptor.generateFullMethodName(OLDER, "ServerReflectionInfo"))
+			.build();
+		return List.of(
+				ServerServiceDefinition.builder(ServerReflectionGrpc.SERVICE_NAME)
+					.addMethod(method, ServerCalls.asyncBidiStreamingCall(Responder.of(reflection)))
+					.build(),
+				ServerServiceDefinition.builder(OLDER)
+					.addMethod(older, ServerCalls.asyncBidiStreamingCall(Responder.of(reflection)))
+					.build());
+	}
+
+	private void add(FileDescriptor file) {
+		if (this.files.putIfAbsent(file.getName(), file) != null) {
+			return;
+		}
+		file.getDependencies().forEach(this::add);
+		for (ServiceDescriptor service : file.getServices()) {
+			this.symbols.put(service.getFullName(), file);
+			service.getMethods().forEach((method) -> this.symbols.put(method.getFullName(), file));
+		}
+		file.getMessageTypes().forEach(this::add);
+		file.getEnumTypes().forEach(this::add);
+		file.getExtensions().forEach(this::add);
+	}
+
+	private void add(Descriptor type) {
+		this.symbols.put(type.getFullName(), type.getFile());
+		type.getNestedTypes().forEach(this::add);
+		type.getEnumTypes().forEach(this::add);
+		type.getExtensions().forEach(this::add);
+	}
+
+	private void add(EnumDescriptor type) {
+		this.symbols.put(type.getFullName(), type.getFile());
+	}
+
+	private void add(FieldDescriptor extension) {
+		this.symbols.put(extension.getFullName(), extension.getFile());
+		this.extensions.computeIfAbsent(extension.getContainingType().getFullName(), (name) -> new ArrayList<>())
+			.add(extension);
+	}
+
+	private ServerReflectionResponse respond(ServerReflectionRequest request) {
+		ServerReflectionResponse.Builder response = ServerReflectionResponse.newBuilder()
+			.setValidHost(request.getHost())
+			.setOriginalRequest(request);
+		switch (request.getMessageRequestCase()) {
+			case FILE_BY_FILENAME -> addFile(response, this.files.get(request.getFileByFilename()));
+			case FILE_CONTAINING_SYMBOL -> addFile(response, this.symbols.get(request.getFileContainingSymbol()));
+			case FILE_CONTAINING_EXTENSION ->
+				addFile(response, file(request.getFileContainingExtension().getContainingType(),
+						request.getFileContainingExtension().getExtensionNumber()));
+			case ALL_EXTENSION_NUMBERS_OF_TYPE -> addNumbers(response, request.getAllExtensionNumbersOfType());
+			case LIST_SERVICES -> {
+				ListServiceResponse.Builder list = ListServiceResponse.newBuilder();
+				this.services.forEach((name) -> list.addService(ServiceResponse.newBuilder().setName(name)));
+				response.setListServicesResponse(list);
+			}
+			case MESSAGEREQUEST_NOT_SET -> addError(response, Status.Code.UNIMPLEMENTED, "not implemented");
+		}
+		return response.build();
+	}
+
+	private @Nullable FileDescriptor file(String type, int number) {
+		for (FieldDescriptor extension : this.extensions.getOrDefault(type, List.of())) {
+			if (extension.getNumber() == number) {
+				return extension.getFile();
+			}
+		}
+		return null;
+	}
+
+	private void addNumbers(ServerReflectionResponse.Builder response, String type) {
+		if (!this.symbols.containsKey(type)) {
+			addError(response, Status.Code.NOT_FOUND, "unknown type " + type);
+			return;
+		}
+		ExtensionNumberResponse.Builder numbers = ExtensionNumberResponse.newBuilder().setBaseTypeName(type);
+		this.extensions.getOrDefault(type, List.of())
+			.forEach((extension) -> numbers.addExtensionNumber(extension.getNumber()));
+		response.setAllExtensionNumbersResponse(numbers);
+	}
+
+	/** Includes all dependencies, so that tools do not need further requests. */
+	private static void addFile(ServerReflectionResponse.Builder response, @Nullable FileDescriptor file) {
+		if (file == null) {
+			addError(response, Status.Code.NOT_FOUND, "not found");
+			return;
+		}
+		Map<String, FileDescriptor> needed = new LinkedHashMap<>();
+		collect(file, needed);
+		FileDescriptorResponse.Builder files = FileDescriptorResponse.newBuilder();
+		needed.values().forEach((each) -> files.addFileDescriptorProto(each.toProto().toByteString()));
+		response.setFileDescriptorResponse(files);
+	}
+
+	private static void collect(FileDescriptor file, Map<String, FileDescriptor> needed) {
+		if (needed.putIfAbsent(file.getName(), file) == null) {
+			file.getDependencies().forEach((dependency) -> collect(dependency, needed));
+		}
+	}
+
+	private static void addError(ServerReflectionResponse.Builder response, Status.Code code, String text) {
+		response.setErrorResponse(ErrorResponse.newBuilder().setErrorCode(code.value()).setErrorMessage(text));
+	}
+
+	/**
+	 * A call. The next request is only read when the client is ready for its response.
+	 */
+	private static final class Responder implements StreamObserver<ServerReflectionRequest> {
+
+		private final ReflectionService reflection;
+
+		private final ServerCallStreamObserver<ServerReflectionResponse> responses;
+
+		private boolean requested;
+
+		private Responder(ReflectionService reflection, ServerCallStreamObserver<ServerReflectionResponse> responses) {
+			this.reflection = reflection;
+			this.responses = responses;
+		}
+
+		static ServerCalls.BidiStreamingMethod<ServerReflectionRequest, ServerReflectionResponse> of(
+				Supplier<ReflectionService> reflection) {
+			return (responses) -> {
+				Responder responder = new Responder(reflection.get(),
+						(ServerCallStreamObserver<ServerReflectionResponse>) responses);
+				responder.responses.disableAutoRequest();
+				responder.responses.setOnReadyHandler(responder::requestNext);
+				return responder;
+			};
+		}
+
+		private void requestNext() {
+			if (!this.requested && this.responses.isReady()) {
+				this.requested = true;
+				this.responses.request(1);
+			}
+		}
+
+		@Override
+		public void onNext(ServerReflectionRequest request) {
+			this.responses.onNext(this.reflection.respond(UnknownFields.without(request)));
+			this.requested = false;
+			requestNext();
+		}
+
+		@Override
+		public void onError(Throwable cancelled) {
+			// There is nothing to cancel.
+		}
+
+		@Override
+		public void onCompleted() {
+			this.responses.onCompleted();
+		}
+
+	}
+
+}

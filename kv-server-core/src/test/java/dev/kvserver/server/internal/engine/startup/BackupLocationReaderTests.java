@@ -1,0 +1,98 @@
+package dev.kvserver.server.internal.engine.startup;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.server.backup.BackupOwner;
+import dev.kvserver.server.backup.BackupSource;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.backup.TimelineHead;
+import dev.kvserver.server.failure.RestoreException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BackupLocationReaderTests {
+
+	private final Owned location = new Owned();
+
+	private long nanos;
+
+	private final BackupLocationReader reader = new BackupLocationReader(this.location,
+			new BackupOwner(1, "token", "name", true, null, Clock.system()), () -> this.nanos, Runnable::run);
+
+	@Test
+	void anOwnerThatCouldNotBeAskedIsNotGone() {
+		this.location.writable = false;
+		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.UNKNOWN);
+		this.location.writable = true;
+		assertThat(presenceAfter(2)).isEqualTo(BackupLocationView.Presence.ALIVE);
+	}
+
+	@Test
+	void anOwnerIsGoneWhenItsTimeToRespondHasPassed() {
+		assertThat(presenceAfter(60)).isEqualTo(BackupLocationView.Presence.ALIVE);
+		this.location.running = false;
+		assertThat(presenceAfter(20)).isEqualTo(BackupLocationView.Presence.ALIVE);
+		assertThat(presenceAfter(2)).isEqualTo(BackupLocationView.Presence.GONE);
+	}
+
+	private BackupLocationView.Presence presenceAfter(int seconds) {
+		for (int i = 0; i < seconds; i++) {
+			this.nanos += TimeUnit.SECONDS.toNanos(1);
+			this.reader.refresh();
+		}
+		return this.reader.view().owners().get(0).presence();
+	}
+
+	/** A location with one idle owner. */
+	private static final class Owned implements KvBackup {
+
+		private boolean writable = true;
+
+		private boolean running = true;
+
+		private long sequence;
+
+		@Override
+		public List<TimelineHead> heads() {
+			return List
+				.of(new TimelineHead("timeline", EpochHistory.BLANK, this.sequence, Duration.ofSeconds(20), false));
+		}
+
+		@Override
+		public void probe(BackupOwner asking) {
+			if (!this.writable) {
+				throw new RestoreException("The location is full", null);
+			}
+			this.sequence += this.running ? 1 : 0;
+		}
+
+		@Override
+		public boolean restoresIfEmpty() {
+			return false;
+		}
+
+		@Override
+		public boolean readOnly() {
+			return false;
+		}
+
+		@Override
+		public @Nullable Fetched fetch(BackupOwner owner) {
+			throw new UnsupportedOperationException();
+		}
+
+		@Override
+		public Running start(BackupSource source) {
+			throw new UnsupportedOperationException();
+		}
+
+	}
+
+}

@@ -1,0 +1,143 @@
+package dev.kvserver.server.internal.store.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+import dev.kvserver.server.failure.StorageException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Each way of using damaged files reports the damage. */
+class RocksCorruptionTests {
+
+	private static final int KEYS = 100;
+
+	private final List<String> reports = new ArrayList<>();
+
+	@TempDir
+	Path directory;
+
+	@ParameterizedTest
+	@ValueSource(strings = { "get", "scan", "defragment", "save" })
+	void damageIsReportedAndVerifiedAtTheNextStart(String use) throws IOException {
+		Path table;
+		try (Storage storage = openFilled()) {
+			table = largest(".sst");
+			change(table);
+			storage.verifyAfterDamage();
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> use(storage, use))
+				.withMessageContaining("remove it from the cluster");
+			assertThat(this.reports).singleElement().asString().contains(table.getFileName().toString());
+		}
+		try (Storage storage = open()) {
+			assertThatExceptionOfType(StorageException.class).isThrownBy(storage::verifyAfterDamage);
+		}
+		change(table);
+		try (Storage storage = open()) {
+			storage.verifyAfterDamage();
+		}
+		assertThat(this.directory.resolve("db").resolve("DAMAGED")).doesNotExist();
+	}
+
+	private void use(Storage storage, String use) {
+		switch (use) {
+			case "get" -> Stream.iterate(0, (i) -> i + 1).limit(KEYS).forEach((i) -> storage.get(Bucket.KEY, key(i)));
+			case "scan" -> {
+				try (Storage.Scan scan = storage.scan(Bucket.KEY, new byte[0], null)) {
+					while (scan.next()) {
+						assertThat(scan.value()).isEqualTo(new byte[1_000]);
+					}
+				}
+			}
+			case "defragment" -> {
+				write(storage, 2);
+				storage.defragment();
+			}
+			default -> storage.save(this.directory.resolve("saved"));
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ ".sst,delete", ".sst,shorten", "MANIFEST,delete", "MANIFEST,shorten", "MANIFEST,change",
+			"MANIFEST,blank", "OPTIONS,delete" })
+	void damagedFilesAreNotSaved(String name, String damage) throws IOException {
+		try (Storage storage = openFilled()) {
+			Path file = largest(name);
+			byte[] content = Files.readAllBytes(file);
+			switch (damage) {
+				case "delete" -> Files.delete(file);
+				case "shorten" -> Files.write(file, Arrays.copyOf(content, content.length / 2));
+				case "blank" ->
+					Files.write(file, Arrays.copyOf(Arrays.copyOf(content, content.length / 2), content.length));
+				default -> change(file);
+			}
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> use(storage, "save"));
+			assertThat(this.reports).hasSize(1);
+		}
+	}
+
+	@Test
+	void otherFailuresAreNoDamage() throws IOException {
+		Files.createDirectory(this.directory.resolve("saved"));
+		try (Storage storage = openFilled()) {
+			assertThatExceptionOfType(StorageException.class).isThrownBy(() -> use(storage, "save"));
+			assertThat(this.reports).isEmpty();
+		}
+	}
+
+	private Storage open() {
+		Storage storage = RocksStorage.open(this.directory.resolve("db"), RocksOptions.DEFAULTS);
+		storage.onDamage(this.reports::add);
+		return storage;
+	}
+
+	private Storage openFilled() {
+		Storage storage = open();
+		write(storage, KEYS);
+		storage.flush();
+		return storage;
+	}
+
+	private static void write(Storage storage, int keys) {
+		try (WriteBatch batch = storage.newBatch()) {
+			for (int i = 0; i < keys; i++) {
+				batch.put(Bucket.KEY, key(i), new byte[1_000]);
+			}
+			storage.write(batch);
+		}
+	}
+
+	private static byte[] key(int number) {
+		return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+	}
+
+	private Path largest(String name) throws IOException {
+		try (Stream<Path> files = Files.list(this.directory.resolve("db"))) {
+			return files.filter((file) -> file.getFileName().toString().contains(name))
+				.max(Comparator.<Path>comparingLong((file) -> file.toFile().length())
+					.thenComparing(Comparator.naturalOrder()))
+				.orElseThrow();
+		}
+	}
+
+	/** Changes a bit, or changes it back. */
+	private static void change(Path file) throws IOException {
+		byte[] content = Files.readAllBytes(file);
+		content[content.length / 2] ^= 1;
+		Files.write(file, content);
+	}
+
+}
