@@ -155,7 +155,7 @@
 						<manifest>
 							<addClasspath>true</addClasspath>
 							<addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-							<mainClass>dev.kvserver.etcd.Main</mainClass>
+							<mainClass>dev.kvserver.etcd.internal.Main</mainClass>
 						</manifest>
 						<manifestEntries>
 							<!-- RocksDB and Netty load native libraries; newer JDKs warn without this. -->
@@ -310,7 +310,7 @@
 								</goals>
 								<configuration>
 									<target>
-										<java sourcefile="${project.build.testSourceDirectory}/dev/kvserver/etcd/RelocatedLibraries.java" classpathref="maven.compile.classpath" fork="true" failonerror="true">
+										<java sourcefile="${project.build.testSourceDirectory}/dev/kvserver/etcd/internal/RelocatedLibraries.java" classpathref="maven.compile.classpath" fork="true" failonerror="true">
 											<arg file="../kv-server-raft/target/bom.json" />
 											<arg file="../kv-console/target/bom.json" />
 											<arg file="${project.build.directory}/bom.json" />

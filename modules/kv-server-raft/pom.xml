@@ -202,15 +202,15 @@
 					<relocations>
 						<relocation>
 							<pattern>com.google.protobuf.ZeroByteStringHelper</pattern>
-							<shadedPattern>dev.kvserver.raft.replacement.JRaftByteStrings</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftByteStrings</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft.util.SignalHelper</pattern>
-							<shadedPattern>dev.kvserver.raft.replacement.JRaftSignals</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftSignals</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>com.alipay.sofa.jraft.rpc.ProtobufMsgFactory</pattern>
-							<shadedPattern>dev.kvserver.raft.replacement.JRaftMessageTypes</shadedPattern>
+							<shadedPattern>dev.kvserver.raft.internal.replacement.JRaftMessageTypes</shadedPattern>
 						</relocation>
 						<relocation>
 							<pattern>org.slf4j.LoggerFactory</pattern>

@@ -11,7 +11,7 @@ import java.util.zip.ZipFile;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.kvserver.raft.RaftProvider;
+import dev.kvserver.raft.internal.RaftProvider;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 

@@ -22,7 +22,8 @@ final class DefaultLogLevels implements ApplicationListener<ApplicationEnvironme
 	 * The loggers of the libraries shaded into kv-server-raft, and of the messages that
 	 * etcd's start scripts expect. An application's own SOFAJRaft is not affected.
 	 */
-	private static final List<String> LOGGERS = List.of("dev.kvserver.shaded", "dev.kvserver.raft.peer.EtcdMessages");
+	private static final List<String> LOGGERS = List.of("dev.kvserver.shaded",
+			"dev.kvserver.raft.internal.peer.EtcdMessages");
 
 	@Override
 	public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {

@@ -1,0 +1,150 @@
+package dev.kvserver.etcd.internal;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
+import dev.kvserver.server.options.AutopilotOptions;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flags of a cluster with autopilot. Unlike in etcd, {@code --initial-cluster} counts
+ * at every start: its first {@code --cluster-size} replicas should vote.
+ */
+final class AutopilotFlags {
+
+	private AutopilotFlags() {
+	}
+
+	/**
+	 * Checks the flags. Without an autopilot, {@code --force-new-cluster} is a boolean
+	 * afterwards.
+	 * @throws FlagException if they contradict each other
+	 */
+	static void check(FlagValues values) throws FlagException {
+		requireWith(values, EtcdFlag.CLUSTER_SIZE, EtcdFlag.AUTOPILOT);
+		requireWith(values, EtcdFlag.RESTORE_FROM, EtcdFlag.AUTOPILOT);
+		requireWith(values, EtcdFlag.RESTORE_BUMP_REVISION, EtcdFlag.RESTORE_FROM);
+		if (values.bool(EtcdFlag.AUTOPILOT)) {
+			checkReplicas(values);
+		}
+		else if (values.value(EtcdFlag.FORCE_NEW_CLUSTER) instanceof String text) {
+			try {
+				values.put(EtcdFlag.FORCE_NEW_CLUSTER, EtcdFlag.FORCE_NEW_CLUSTER.read(text));
+			}
+			catch (FlagException ex) {
+				throw new FlagException("--force-new-cluster with a name requires --autopilot");
+			}
+		}
+	}
+
+	private static void requireWith(FlagValues values, EtcdFlag flag, EtcdFlag required) throws FlagException {
+		if (!values.isDefault(flag) && values.isDefault(required)) {
+			throw new FlagException("--" + flag.flagName() + " requires --" + required.flagName());
+		}
+	}
+
+	private static void checkReplicas(FlagValues values) throws FlagException {
+		Map<String, List<String>> replicas = replicas(values);
+		if (!values.isSet(EtcdFlag.INITIAL_CLUSTER) || replicas.isEmpty() || replicas.containsKey("")) {
+			throw new FlagException("--autopilot requires --initial-cluster with each replica as name=URL");
+		}
+		if (values.number(EtcdFlag.CLUSTER_SIZE) > replicas.size()) {
+			throw new FlagException("--cluster-size is " + values.number(EtcdFlag.CLUSTER_SIZE)
+					+ ", but --initial-cluster only has " + replicas.size());
+		}
+		if (!replicas.containsKey(values.text(EtcdFlag.NAME)) && values.isDefault(EtcdFlag.CLUSTER_SIZE)) {
+			throw new FlagException("--initial-cluster does not contain --name "
+					+ GoText.quote(values.text(EtcdFlag.NAME)) + "; if it is only a client, set --cluster-size");
+		}
+		if (values.number(EtcdFlag.MAX_LEARNERS) < 1) {
+			throw new FlagException("--autopilot adds members as learners, so --max-learners must be at least 1");
+		}
+		forcedMember(values, replicas);
+	}
+
+	/** Returns the peer URLs by name, in the order of the flag. */
+	private static Map<String, List<String>> replicas(FlagValues values) throws FlagException {
+		String text = values.text(EtcdFlag.INITIAL_CLUSTER);
+		Map<String, List<String>> urls = EtcdUrl.parseMembers(text);
+		Map<String, List<String>> ordered = new LinkedHashMap<>();
+		for (String entry : text.split(",", -1)) {
+			EtcdUrl.parseMembers(entry).keySet().forEach((name) -> ordered.put(name, urls.get(name)));
+		}
+		return ordered;
+	}
+
+	private static @Nullable String forcedMember(FlagValues values, Map<String, List<String>> replicas)
+			throws FlagException {
+		String name = values.value(EtcdFlag.FORCE_NEW_CLUSTER).toString();
+		if (name.isEmpty() || name.equals("false")) {
+			return null;
+		}
+		if (!replicas.containsKey(name)) {
+			throw new FlagException("with --autopilot, --force-new-cluster must name the one member that continues, "
+					+ "as in --force-new-cluster=" + replicas.keySet().iterator().next()
+					+ "; the logs of the running members say which of them has the newest data");
+		}
+		return name;
+	}
+
+	/**
+	 * Checks that the data suits the flags, and sets the peer URLs of this replica to
+	 * those that the others know.
+	 * @param values the flags, checked
+	 * @param directories the location of the data
+	 * @throws FlagException if the replica cannot start
+	 */
+	static void prepare(FlagValues values, EtcdDirectories directories) throws FlagException {
+		if (directories.needsImport()) {
+			throw new FlagException("--autopilot does not import the data of an etcd in " + directories.directory()
+					+ "; start once without it, or use an empty directory and a snapshot in --restore-from");
+		}
+		String name = values.text(EtcdFlag.NAME);
+		List<String> own = replicas(values).get(name);
+		if (own != null) {
+			if (!values.isSet(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)) {
+				values.set(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS, String.join(",", own));
+			}
+			ClusterFlags.check(values);
+		}
+		else if (directories.isOfCluster() || directories.isOfSingleServer()) {
+			throw new FlagException("--initial-cluster does not contain --name " + GoText.quote(name)
+					+ ", which has data in " + directories.directory() + "; to remove a member, list it after the "
+					+ "first --cluster-size members; to use it as a client, remove its data");
+		}
+	}
+
+	/**
+	 * The options for the other replicas. A new cluster needs all of its members, since a
+	 * missing one may have data.
+	 * @param values the flags, checked
+	 */
+	static PeerOptions peers(FlagValues values) throws FlagException {
+		Map<String, List<String>> replicas = replicas(values);
+		long size = values.isDefault(EtcdFlag.CLUSTER_SIZE) ? replicas.size() : values.number(EtcdFlag.CLUSTER_SIZE);
+		Map<String, List<String>> voters = new TreeMap<>();
+		Map<String, List<String>> spares = new TreeMap<>();
+		replicas.forEach((name, urls) -> ((voters.size() < size) ? voters : spares).put(name, urls));
+		return ClusterFlags.options(values, voters)
+			.existing(values.text(EtcdFlag.INITIAL_CLUSTER_STATE).equals("existing"))
+			.autopilot(new AutopilotOptions(spares, forcedMember(values, replicas)))
+			.build();
+	}
+
+	/** Returns the snapshot to restore, {@code null} for none. */
+	static @Nullable RestoreOptions restore(FlagValues values) {
+		return values.isDefault(EtcdFlag.RESTORE_FROM) ? null : new RestoreOptions(
+				Path.of(values.text(EtcdFlag.RESTORE_FROM)), values.number(EtcdFlag.RESTORE_BUMP_REVISION));
+	}
+
+}

@@ -1,0 +1,110 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+import dev.kvserver.backup.BackupKeys;
+import dev.kvserver.backup.BackupLocation;
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.GoFiles;
+import dev.kvserver.server.backup.KvBackup;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The flags for backups. The keys are in a file, since the values of flags and variables
+ * are logged.
+ */
+final class BackupFlags {
+
+	private BackupFlags() {
+	}
+
+	/**
+	 * Reads the flags and the keys. Does not use the location.
+	 * @return the options, {@code null} for no backups
+	 * @throws FlagException if a flag cannot be used
+	 */
+	static @Nullable KvBackup options(FlagValues values) throws FlagException {
+		BackupOptions.Restore restore = restore(values);
+		if (values.isDefault(EtcdFlag.BACKUP_LOCATION)) {
+			for (EtcdFlag flag : values.given()) {
+				if (flag.flagName().startsWith("backup-") && !values.isDefault(flag)) {
+					throw new FlagException("--" + flag.flagName() + " requires --backup-location");
+				}
+			}
+			return null;
+		}
+		BackupOptions options = BackupOptions.of(location(values.text(EtcdFlag.BACKUP_LOCATION)));
+		options = with(values, EtcdFlag.BACKUP_INTERVAL, options::withInterval);
+		options = with(values, EtcdFlag.BACKUP_SNAPSHOT_INTERVAL, options::withSnapshotInterval);
+		options = with(values, EtcdFlag.BACKUP_VERIFY_INTERVAL, options::withVerifyInterval);
+		options = with(values, EtcdFlag.BACKUP_RETENTION, options::withRetention);
+		return options.withKeys(keys(values.text(EtcdFlag.BACKUP_KEY_FILE))).withRestore(restore);
+	}
+
+	static BackupOptions.Restore restore(FlagValues values) throws FlagException {
+		String text = values.text(EtcdFlag.BACKUP_RESTORE);
+		return switch (text) {
+			case "if-empty" -> BackupOptions.Restore.IF_EMPTY;
+			case "read-only" -> BackupOptions.Restore.READ_ONLY;
+			case "never" -> BackupOptions.Restore.NEVER;
+			default -> throw new FlagException(
+					"--backup-restore must be never, if-empty or read-only, not " + GoText.quote(text));
+		};
+	}
+
+	static BackupLocation location(String text) throws FlagException {
+		try {
+			return BackupLocation.of(text);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("--backup-location: " + ex.getMessage());
+		}
+	}
+
+	private static BackupOptions with(FlagValues values, EtcdFlag flag, Function<Duration, BackupOptions> copy)
+			throws FlagException {
+		try {
+			return copy.apply(values.duration(flag));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("--" + flag.flagName() + " must be between 10ms and 100 years, such as "
+					+ flag.defaultText() + "; in a configuration file, it is a number of nanoseconds");
+		}
+	}
+
+	/** Reads the keys in a file, whose name is empty for no encryption. */
+	static BackupKeys keys(String file) throws FlagException {
+		if (file.isEmpty()) {
+			return BackupKeys.NONE;
+		}
+		try {
+			// ISO 8859-1 decodes any bytes, so a binary key gets the helpful error.
+			List<String> lines = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)
+				.lines()
+				.filter((line) -> !line.isBlank())
+				.toList();
+			if (lines.isEmpty()) {
+				throw new FlagException(
+						"--backup-key-file: " + file + " has no key. Create one with 'openssl rand -base64 32'");
+			}
+			return BackupKeys.of(lines);
+		}
+		catch (IOException ex) {
+			throw new FlagException("--backup-key-file: " + GoFiles.cannotOpen(file, ex));
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("--backup-key-file: " + ex.getMessage());
+		}
+	}
+
+}

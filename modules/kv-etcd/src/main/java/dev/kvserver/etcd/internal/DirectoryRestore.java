@@ -1,0 +1,101 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import dev.kvserver.backup.Backups;
+import dev.kvserver.backup.RestorePoint;
+import dev.kvserver.backup.RestoredState;
+import dev.kvserver.etcd.internal.log.GoFiles;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.StoreOptions;
+
+/**
+ * Restores a backup as the data of a single server. A server without ports imports it
+ * into a temporary directory, which becomes {@code member} when it is complete. That is
+ * inside the data directory, since this can be the root of a volume.
+ *
+ * @param target the data directory
+ * @param progress follows the restore
+ */
+record DirectoryRestore(EtcdDirectories target, CommandProgress progress) {
+
+	RestoredState restore(Backups backups, RestorePoint point) throws FlagException {
+		Path directory = this.target.directory();
+		List<Path> missing = new ArrayList<>();
+		for (Path each = directory; each != null
+				&& Files.notExists(each, LinkOption.NOFOLLOW_LINKS); each = each.getParent()) {
+			missing.add(each);
+		}
+		try {
+			// Remove the empty directories that a failed automatic restore leaves.
+			Stream.of(this.target.member().resolve("backup-work"), this.target.member())
+				.filter((each) -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
+				.forEach((each) -> each.toFile().delete());
+			requireEmpty(directory);
+			Path work = Files.createTempDirectory(missing.isEmpty() ? directory : Files.createDirectories(directory),
+					"unfinished-restore");
+			try {
+				return restore(backups, point, work);
+			}
+			finally {
+				MoreFiles.deleteRecursively(work, RecursiveDeleteOption.ALLOW_INSECURE);
+			}
+		}
+		catch (IOException ex) {
+			throw new FlagException("--data-dir: " + GoFiles.cannotOpen(directory.toString(), ex));
+		}
+		finally {
+			// Only deletes the directories that are still empty.
+			missing.forEach((each) -> each.toFile().delete());
+		}
+	}
+
+	private static void requireEmpty(Path directory) throws IOException, FlagException {
+		if (Files.isDirectory(directory)) {
+			try (Stream<Path> files = Files.list(directory)) {
+				Path found = files.filter((file) -> !file.endsWith("lost+found")).findAny().orElse(null);
+				if (found != null) {
+					throw new FlagException("--data-dir: " + directory + " is not empty: it contains '"
+							+ found.getFileName() + "'. Choose a new directory, or move the content away");
+				}
+			}
+		}
+	}
+
+	private RestoredState restore(Backups backups, RestorePoint point, Path work) throws IOException {
+		Path snapshot = work.resolve("snapshot");
+		Path data = work.resolve("data");
+		RestoredState state = backups.restore(point, snapshot, false);
+		this.progress.update("Writing the data directory", 0, 0);
+		// The quota of the later server is not known, and an alarm would stay.
+		StoreOptions store = StoreOptions.DEFAULTS.withDirectories(data, null)
+			.withRestore(RestoreOptions.of(snapshot))
+			.withQuotaBytes(-1);
+		KvServer
+			.open(KvServerOptions.builder()
+				.store(store)
+				.memoryBytes(MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
+				.build())
+			.close();
+		this.progress.requireRunning();
+		Files.move(data, this.target.member());
+		try (FileChannel channel = FileChannel.open(this.target.directory())) {
+			channel.force(true);
+		}
+		return state;
+	}
+
+}

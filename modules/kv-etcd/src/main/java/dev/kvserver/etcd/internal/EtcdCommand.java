@@ -1,0 +1,193 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import dev.kvserver.etcd.internal.flags.ConfigFile;
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.etcd.internal.log.FatalMarker;
+import dev.kvserver.etcd.internal.log.LogOutputs;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A call of the command, which results in a running server or an exit code.
+ */
+final class EtcdCommand {
+
+	/** Returned instead of an exit code if the server is running. */
+	static final int RUNNING = -1;
+
+	private static final Logger logger = LoggerFactory.getLogger(EtcdCommand.class);
+
+	/** The system property with the name by which the command was called. */
+	static final String COMMAND_NAME = "kv.etcd.called-as";
+
+	static final int FAILED = 1;
+
+	static final int USAGE_ERROR = 2;
+
+	private final List<String> arguments;
+
+	private final Map<String, String> environment;
+
+	private final OutputStream out;
+
+	private final OutputStream err;
+
+	/**
+	 * Creates a call.
+	 * @param arguments the arguments, without the name of the command
+	 * @param environment the environment variables
+	 * @param out the standard output
+	 * @param err the standard error
+	 */
+	EtcdCommand(List<String> arguments, Map<String, String> environment, OutputStream out, OutputStream err) {
+		this.arguments = arguments;
+		this.environment = environment;
+		this.out = out;
+		this.err = err;
+	}
+
+	/**
+	 * Runs the command.
+	 * @return the exit code, or {@link #RUNNING}
+	 * @throws IOException if printing fails
+	 */
+	int run() throws IOException {
+		if (!this.arguments.isEmpty() && List.of("gateway", "grpc-proxy").contains(this.arguments.get(0))) {
+			print(this.err, "etcd " + this.arguments.get(0) + " is not part of this server\n");
+			return FAILED;
+		}
+		if (this.arguments.indexOf("backup") == 0) {
+			return BackupCommand.run(this.arguments.subList(1, this.arguments.size()), this.environment, this.out,
+					this.err);
+		}
+		if (this.arguments.indexOf("data") == 0) {
+			return DataCommand.run(this.arguments.subList(1, this.arguments.size()), this.environment, this.out,
+					this.err);
+		}
+		CommandArguments line;
+		try {
+			line = CommandArguments.parse(this.arguments, this.environment);
+		}
+		catch (UsageException ex) {
+			print(this.err, ex.getMessage() + "\n" + HelpText.usage() + "\n");
+			return USAGE_ERROR;
+		}
+		if (line.help()) {
+			print(this.err, HelpText.usage() + "\n");
+			print(this.out, HelpText.flags() + "\n");
+			return 0;
+		}
+		if (line.rest() == null && line.values().bool(EtcdFlag.VERSION)) {
+			print(this.out, version());
+			return 0;
+		}
+		return start(line);
+	}
+
+	private static void print(OutputStream stream, String text) throws IOException {
+		stream.write(text.getBytes(StandardCharsets.UTF_8));
+		stream.flush();
+	}
+
+	/**
+	 * Launchers parse the first line, and some expect the number of lines that etcd
+	 * prints.
+	 */
+	private static String version() {
+		String implementation = EtcdCommand.class.getPackage().getImplementationVersion();
+		return "etcd Version: " + ServerOptions.ETCD_VERSION + "\nGit SHA: KV Server "
+				+ ((implementation != null) ? implementation : "not packaged") + "\nGo Version: none, but Java "
+				+ Runtime.version() + "\nGo OS/Arch: " + System.getProperty("os.name").toLowerCase(Locale.ROOT) + "/"
+				+ System.getProperty("os.arch") + "\n";
+	}
+
+	private int start(CommandArguments line) throws IOException {
+		FlagValues values;
+		try {
+			values = values(line);
+		}
+		catch (FlagException ex) {
+			if (String.valueOf(ex.getMessage()).startsWith(ConfigFile.WRONG_URL)) {
+				print(this.err, ex.getMessage() + "\n");
+				return FAILED;
+			}
+			if (String.valueOf(ex.getMessage()).startsWith(LogOutputs.WRONG_LEVEL)) {
+				print(this.err, "panic: " + ex.getMessage() + "\n");
+				return USAGE_ERROR;
+			}
+			logArguments();
+			logger.atWarn().addKeyValue("error", ex.getMessage()).log("failed to verify flags");
+			if (FlagChecks.NOTHING_ADVERTISED.equals(ex.getMessage())) {
+				logger.atWarn().addKeyValue("error", ex.getMessage()).log("advertise client URLs are not set");
+			}
+			return FAILED;
+		}
+		catch (FatalException ex) {
+			return fatal(String.valueOf(ex.getMessage()), ex.field(), ex.value());
+		}
+		logArguments();
+		try {
+			ServerProcess process = new ServerProcess(values, this.environment);
+			process.awaitReady(process.start());
+			return RUNNING;
+		}
+		catch (FatalException ex) {
+			return fatal(String.valueOf(ex.getMessage()), ex.field(), ex.value());
+		}
+	}
+
+	private void logArguments() {
+		List<String> all = new ArrayList<>(List.of(System.getProperty(COMMAND_NAME, "etcd")));
+		all.addAll(this.arguments);
+		logger.atInfo().addKeyValue("args", all).log("Running: ");
+	}
+
+	private static int fatal(String message, String field, String value) {
+		logger.atError().addMarker(FatalMarker.FATAL).addKeyValue(field, value).log(message);
+		return FAILED;
+	}
+
+	private FlagValues values(CommandArguments line) throws FlagException, FatalException {
+		if (line.rest() != null) {
+			throw new FlagException(GoText.quote(line.rest()) + " is not a valid flag");
+		}
+		String file = line.values().text(EtcdFlag.CONFIG_FILE);
+		if (file.isEmpty()) {
+			file = this.environment.getOrDefault(EtcdFlag.CONFIG_FILE.variable(), "");
+		}
+		FlagValues values;
+		if (file.isEmpty()) {
+			values = line.values();
+			EnvironmentVariables.read(this.environment, values);
+		}
+		else {
+			values = FileSettings.read(file);
+		}
+		LogOutputs.configure(values);
+		for (EtcdFlag flag : values.given()) {
+			if (flag.deprecation() != null) {
+				logger.warn(flag.deprecation());
+			}
+		}
+		FlagChecks.check(values, !file.isEmpty());
+		if (!file.isEmpty()) {
+			logger.atInfo()
+				.addKeyValue("path", file)
+				.log("loaded server configuration, other configuration command line flags and environment variables "
+						+ "will be ignored if provided");
+		}
+		return values;
+	}
+
+}

@@ -1,0 +1,324 @@
+package dev.kvserver.etcd.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.google.common.base.Splitter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.backup.BackupOptions;
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FeatureGates;
+import dev.kvserver.etcd.internal.flags.FlagEffect;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.server.KvDataDirectory;
+import dev.kvserver.server.backup.EpochHistory;
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoDuration;
+import dev.kvserver.server.flags.GoText;
+import dev.kvserver.server.options.AuthOptions;
+import dev.kvserver.server.options.ClusterOptions;
+import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.CompactionPolicy;
+import dev.kvserver.server.options.FailurePolicy;
+import dev.kvserver.server.options.FlushPolicy;
+import dev.kvserver.server.options.HttpAccess;
+import dev.kvserver.server.options.HttpEndpoints;
+import dev.kvserver.server.options.KeepaliveOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.LeaseOptions;
+import dev.kvserver.server.options.LogOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MetricsLevel;
+import dev.kvserver.server.options.PeerOptions;
+import dev.kvserver.server.options.PortAddress;
+import dev.kvserver.server.options.PortAddress.Serves;
+import dev.kvserver.server.options.PortLimits;
+import dev.kvserver.server.options.PortOptions;
+import dev.kvserver.server.options.RequestLogOptions;
+import dev.kvserver.server.options.RestoreOptions;
+import dev.kvserver.server.options.SocketOptions;
+import dev.kvserver.server.options.StoreOptions;
+import dev.kvserver.server.options.SyncPolicy;
+import dev.kvserver.server.tls.TlsOptions;
+
+/** Converts etcd's flags to the options of the server, and lists those that set none. */
+final class ServerOptions {
+
+	/**
+	 * The release of etcd that this command replaces.
+	 */
+	static final String ETCD_VERSION = "3.7.3";
+
+	private static final Logger logger = LoggerFactory.getLogger(ServerOptions.class);
+
+	/** More streams than any connection can have. */
+	private static final long STREAMS_MAX = Integer.MAX_VALUE;
+
+	private static final Duration PROGRESS_MIN = Duration.ofMillis(100);
+
+	/** The pause of etcd if the flag is 0, which is its default. */
+	private static final Duration COMPACTION_PAUSE_DEFAULT = Duration.ofMillis(10);
+
+	private final FlagValues values;
+
+	private final EtcdDirectories directories;
+
+	private ServerOptions(FlagValues values, EtcdDirectories directories) {
+		this.values = values;
+		this.directories = directories;
+	}
+
+	/**
+	 * Creates the options.
+	 * @param values the flags, checked
+	 * @param directories the location of the data
+	 * @param database the database of etcd to import, {@code null} for none
+	 * @return the options
+	 * @throws FlagException if a value is invalid that etcd only rejects at its start
+	 */
+	static KvServerOptions of(FlagValues values, EtcdDirectories directories, @Nullable Path database)
+			throws FlagException {
+		return new ServerOptions(values, directories)
+			.options((database != null) ? RestoreOptions.of(database) : AutopilotFlags.restore(values));
+	}
+
+	/** Whether a flag has an effect in this server, and why not. */
+	static FlagEffect effect(EtcdFlag flag) {
+		return switch (flag) {
+			case INITIAL_ELECTION_TICK_ADVANCE, RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT, DISCOVERY_KEEPALIVE_TIME,
+					DISCOVERY_KEEPALIVE_TIMEOUT, DISCOVERY_FALLBACK, V2_DEPRECATION, CLIENT_CERT_FILE, CLIENT_KEY_FILE,
+					ENABLE_DISTRIBUTED_TRACING, DISTRIBUTED_TRACING_ADDRESS, DISTRIBUTED_TRACING_SERVICE_NAME,
+					DISTRIBUTED_TRACING_INSTANCE_ID, DISTRIBUTED_TRACING_SAMPLING_RATE, COMPACT_HASH_CHECK_TIME,
+					DOWNGRADE_CHECK_TIME ->
+				FlagEffect.NEVER;
+			case MAX_SNAPSHOTS, MEMORY_MLOCK, BACKEND_BBOLT_FREELIST_TYPE, BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES ->
+				FlagEffect.OTHER_STORAGE;
+			case BACKEND_BATCH_INTERVAL, BACKEND_BATCH_LIMIT -> FlagEffect.OWN_BATCHES;
+			case SOCKET_REUSE_ADDRESS, PRE_VOTE -> FlagEffect.ALWAYS;
+			default -> FlagEffect.FULL;
+		};
+	}
+
+	private KvServerOptions options(@Nullable RestoreOptions restore) throws FlagException {
+		long memoryBytes = this.values.number(EtcdFlag.MEMORY_BYTES);
+		try {
+			KvServerOptions options = KvServerOptions.builder()
+				.name(this.values.text(EtcdFlag.NAME))
+				.version(ETCD_VERSION)
+				.port(port())
+				.advertisedUrls(EtcdUrl.texts(this.values.urls(EtcdFlag.ADVERTISE_CLIENT_URLS)))
+				.cluster(cluster(restore))
+				.store(StoreOptions.DEFAULTS.withDirectories(this.directories.member(), this.directories.log())
+					.withRestore(restore)
+					.withDiscardedBranches(discardedBranches())
+					.withBackup(BackupFlags.options(this.values))
+					.withQuotaBytes(this.values.number(EtcdFlag.QUOTA_BACKEND_BYTES)))
+				.endpoints(endpoints())
+				.maxTxnOps(number(EtcdFlag.MAX_TXN_OPS))
+				.watchProgressNotifyInterval(progress())
+				.compaction(CompactionOptions.DEFAULTS.withPolicy(compaction())
+					.withBatchLimit(batchLimit())
+					.withPause(compactionPause()))
+				.log(new LogOptions(this.values.bool(EtcdFlag.UNSAFE_NO_FSYNC) ? SyncPolicy.NEVER : SyncPolicy.ALWAYS,
+						flushes()))
+				.lease(leases())
+				.onFailure(new FailurePolicy(FailurePolicy.Action.EXIT, FailurePolicy.DEFAULT.recoveryTimeout()))
+				.requestLog(RequestLogOptions.DEFAULTS.withSlowApply(notZero(EtcdFlag.WARNING_APPLY_DURATION))
+					.withSlowCall(notZero(EtcdFlag.WARNING_UNARY_REQUEST_DURATION)))
+				.auth(auth())
+				.memoryBytes((memoryBytes > 0) ? memoryBytes : MemoryPlan.inOwnProcess(MemoryPlan.heapBytes()))
+				.build();
+			MemoryPlan.check(options, "--memory-bytes", "--max-request-bytes", "");
+			return options;
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException(String.valueOf(ex.getMessage()));
+		}
+	}
+
+	private ClusterOptions cluster(@Nullable RestoreOptions restore) throws FlagException {
+		PeerOptions peers = peers(restore);
+		boolean restores = BackupFlags.restore(this.values) != BackupOptions.Restore.NEVER;
+		if (peers != null && peers.autopilot() == null && restores) {
+			throw new FlagException("--backup-restore=if-empty requires --autopilot for a member of a cluster, since "
+					+ "another member may have data; add --autopilot, or remove --backup-restore");
+		}
+		PortOptions port = peerPort();
+		// Without autopilot, the command behaves like etcd, and only warns.
+		boolean authAllowed = peers == null || peers.autopilot() == null || !port.acceptsClientsWithoutCertificate();
+		return new ClusterOptions(EtcdUrl.texts(this.values.urls(EtcdFlag.INITIAL_ADVERTISE_PEER_URLS)),
+				this.values.text(EtcdFlag.INITIAL_CLUSTER_TOKEN), port, peers)
+			.withAuthAllowed(authAllowed)
+			.withMaxLearners(number(EtcdFlag.MAX_LEARNERS))
+			.withGrowth(ClusterFlags.growth(this.values));
+	}
+
+	private List<String> discardedBranches() throws FlagException {
+		List<String> names = Splitter.on(',')
+			.omitEmptyStrings()
+			.splitToList(this.values.text(EtcdFlag.DISCARD_HISTORY));
+		if (!names.stream().allMatch(EpochHistory.BRANCH.asMatchPredicate())) {
+			throw new FlagException("--discard-history must have names from the log, such as 5f3a9c01d2e4b687-29");
+		}
+		return names;
+	}
+
+	/** Imported data has no other members, unless etcdutl has restored it for them. */
+	private @Nullable PeerOptions peers(@Nullable RestoreOptions restore) throws FlagException {
+		if (this.values.bool(EtcdFlag.AUTOPILOT)) {
+			return AutopilotFlags.peers(this.values);
+		}
+		if (restore == null) {
+			return ClusterFlags.peers(this.values, this.directories.isOfCluster());
+		}
+		return (!this.values.bool(EtcdFlag.FORCE_NEW_CLUSTER) && KvDataDirectory.isOfRestoredCluster(restore.from()))
+				? ClusterFlags.peers(this.values, true) : null;
+	}
+
+	private HttpEndpoints endpoints() {
+		boolean extensive = this.values.text(EtcdFlag.METRICS).equals("extensive");
+		return HttpEndpoints.builder()
+			.gateway(this.values.bool(EtcdFlag.ENABLE_GRPC_GATEWAY))
+			.metricsLevel(extensive ? MetricsLevel.EXTENSIVE : MetricsLevel.BASIC)
+			.pprof(profiles())
+			.build();
+	}
+
+	/** Whether to enable pprof. As in etcd, the debug log level also enables it. */
+	private boolean profiles() {
+		return this.values.bool(EtcdFlag.ENABLE_PPROF) || this.values.text(EtcdFlag.LOG_LEVEL).equals("debug");
+	}
+
+	/** Larger values have the same effect as the maximum. */
+	private int number(EtcdFlag flag) {
+		return (int) Math.min(Integer.MAX_VALUE, this.values.number(flag));
+	}
+
+	/** Zero is the default. */
+	private int batchLimit() {
+		int limit = number(EtcdFlag.COMPACTION_BATCH_LIMIT);
+		return (limit > 0) ? limit : CompactionOptions.DEFAULTS.batchLimit();
+	}
+
+	/** Zero is the default. */
+	private Duration notZero(EtcdFlag flag) {
+		Duration duration = this.values.duration(flag);
+		return duration.isZero() ? new FlagValues().duration(flag) : duration;
+	}
+
+	private Duration compactionPause() {
+		Duration pause = this.values.duration(EtcdFlag.COMPACTION_SLEEP_INTERVAL);
+		return pause.isZero() ? COMPACTION_PAUSE_DEFAULT : pause;
+	}
+
+	private Duration progress() {
+		Duration interval = notZero(EtcdFlag.WATCH_PROGRESS_NOTIFY_INTERVAL);
+		return (interval.compareTo(PROGRESS_MIN) < 0) ? PROGRESS_MIN : interval;
+	}
+
+	/** Zero is the default. */
+	static int snapshotCount(FlagValues values) {
+		long count = values.number(EtcdFlag.SNAPSHOT_COUNT);
+		return (int) Math.min(Integer.MAX_VALUE,
+				(count > 0) ? count : new FlagValues().number(EtcdFlag.SNAPSHOT_COUNT));
+	}
+
+	/** Unless the flag is set, only the size of the log matters. */
+	private FlushPolicy flushes() {
+		return FlushPolicy.DEFAULTS
+			.withEntriesMax(this.values.isSet(EtcdFlag.SNAPSHOT_COUNT) ? snapshotCount(this.values) : 0)
+			.withFilesMax(number(EtcdFlag.MAX_WALS));
+	}
+
+	/** The v2 API needs lease checkpoints, or each restart would reset its TTLs. */
+	private LeaseOptions leases() {
+		boolean v2 = this.values.bool(EtcdFlag.ENABLE_V2);
+		return LeaseOptions.DEFAULTS.withCheckpoint(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT))
+			.withCheckpointPersist(v2 || this.values.gates().enabled(FeatureGates.LEASE_CHECKPOINT_PERSIST));
+	}
+
+	private CompactionPolicy compaction() {
+		if (this.values.bool(EtcdFlag.ENABLE_V2) && !this.values.isSet(EtcdFlag.AUTO_COMPACTION_RETENTION)) {
+			// Compact by default, since v2 clients never request a compaction.
+			return CompactionPolicy.parse("1h", false, ServerOptions::period);
+		}
+		return CompactionPolicy.parse(this.values.text(EtcdFlag.AUTO_COMPACTION_RETENTION),
+				this.values.text(EtcdFlag.AUTO_COMPACTION_MODE).equals("revision"), ServerOptions::period);
+	}
+
+	private static Duration period(String retention) {
+		try {
+			return GoDuration.parse(retention);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new IllegalArgumentException(
+					"error parsing CompactionRetention: time: invalid duration " + GoText.quote(retention), ex);
+		}
+	}
+
+	private AuthOptions auth() throws FlagException {
+		long cost = this.values.number(EtcdFlag.BCRYPT_COST);
+		int defaultCost = AuthOptions.DEFAULTS.bcryptCost();
+		if (cost < 4 || cost > 31) {
+			logger.atWarn()
+				.addKeyValue("min-cost", 4)
+				.addKeyValue("max-cost", 31)
+				.addKeyValue("default-cost", defaultCost)
+				.addKeyValue("given-cost", cost)
+				.log("use default bcrypt cost instead of the invalid given cost");
+			cost = defaultCost;
+		}
+		long seconds = this.values.number(EtcdFlag.AUTH_TOKEN_TTL);
+		Duration ttl = (seconds > 0) ? Duration.ofSeconds(seconds) : AuthOptions.DEFAULTS.tokenTtl();
+		try {
+			return new AuthOptions(this.values.text(EtcdFlag.AUTH_TOKEN), ttl, (int) cost);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("auth: invalid auth options");
+		}
+	}
+
+	private PortOptions port() throws FlagException {
+		long streams = this.values.number(EtcdFlag.MAX_CONCURRENT_STREAMS);
+		List<String> origins = EtcdUrl.texts(this.values.urls(EtcdFlag.CORS));
+		List<PortAddress> addresses = new ArrayList<>(
+				PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_URLS), Serves.ALL));
+		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_CLIENT_HTTP_URLS), Serves.HTTP));
+		addresses.addAll(PortAddress.of(this.values.urls(EtcdFlag.LISTEN_METRICS_URLS), Serves.METRICS));
+		return PortOptions.builder()
+			.listenAddresses(addresses)
+			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
+			.limits(PortLimits.DEFAULTS
+				.withMaxRequestBytes((int) Math.min(Integer.MAX_VALUE - PortOptions.MESSAGE_OVERHEAD_BYTES,
+						this.values.number(EtcdFlag.MAX_REQUEST_BYTES)))
+				.withMaxConcurrentStreams((streams > STREAMS_MAX) ? 0 : (int) streams))
+			.keepalive(KeepaliveOptions.DEFAULTS.withMinTime(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_MIN_TIME))
+				.withInterval(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_INTERVAL))
+				.withTimeout(this.values.duration(EtcdFlag.GRPC_KEEPALIVE_TIMEOUT)))
+			.httpAccess(HttpAccess.of(origins, this.values.texts(EtcdFlag.HOST_WHITELIST)))
+			.tls(TlsFlags.ofClients(this.values, this.directories.directory()))
+			.build();
+	}
+
+	private PortOptions peerPort() throws FlagException {
+		List<PortAddress> addresses = PortAddress.of(this.values.urls(EtcdFlag.LISTEN_PEER_URLS), Serves.ALL);
+		TlsOptions secret = SecretFlags.tls(this.values);
+		if (secret != null) {
+			addresses = addresses.stream()
+				.map((each) -> new PortAddress(each.address(), each.serves(), PortAddress.Encryption.DEFAULT))
+				.toList();
+		}
+		return PortOptions.builder()
+			.listenAddresses(addresses)
+			.sockets(SocketOptions.DEFAULTS.withReusePort(this.values.bool(EtcdFlag.SOCKET_REUSE_PORT)))
+			.tls((secret != null) ? secret : TlsFlags.ofPeers(this.values, this.directories.directory()))
+			.build();
+	}
+
+}

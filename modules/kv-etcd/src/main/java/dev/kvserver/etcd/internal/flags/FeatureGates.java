@@ -1,0 +1,119 @@
+package dev.kvserver.etcd.internal.flags;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * etcd's feature gates (etcd-contract section 6.9), for example
+ * {@code Name=true,Other=false}. Immutable.
+ */
+public final class FeatureGates {
+
+	/**
+	 * Whether the leader stores the remaining times to live of long leases in the log.
+	 */
+	public static final String LEASE_CHECKPOINT = "LeaseCheckpoint";
+
+	/** Whether the times of {@link #LEASE_CHECKPOINT} are also stored in the database. */
+	public static final String LEASE_CHECKPOINT_PERSIST = "LeaseCheckpointPersist";
+
+	/** Whether members compare their data with that of the leader when they start. */
+	public static final String INITIAL_CORRUPT_CHECK = "InitialCorruptCheck";
+
+	private static final String ALL_ALPHA = "AllAlpha";
+
+	private static final String ALL_BETA = "AllBeta";
+
+	/** All gates and their defaults. Only those in beta are enabled by default. */
+	private static final Map<String, Boolean> KNOWN = new TreeMap<>(Map.of("CompactHashCheck", false,
+			"FastLeaseKeepAlive", true, INITIAL_CORRUPT_CHECK, false, LEASE_CHECKPOINT, false, LEASE_CHECKPOINT_PERSIST,
+			false, "PriorityRequest", false, "SetMemberLocalAddr", false, "StopGRPCServiceOnDefrag", false,
+			"TxnModeWriteWithSharedBuffer", true));
+
+	private final Map<String, Boolean> given;
+
+	private FeatureGates(Map<String, Boolean> given) {
+		this.given = given;
+	}
+
+	/**
+	 * Parses the value of the flag.
+	 * @param text the value
+	 * @return the gates
+	 * @throws FlagException if a gate is unknown or its value is not a boolean
+	 */
+	static FeatureGates parse(String text) throws FlagException {
+		Map<String, Boolean> given = new LinkedHashMap<>();
+		for (String part : text.split(",", -1)) {
+			if (part.isEmpty()) {
+				continue;
+			}
+			int equals = part.indexOf('=');
+			String name = ((equals < 0) ? part : part.substring(0, equals)).strip();
+			if (equals < 0) {
+				throw new FlagException("missing bool value for " + name);
+			}
+			String word = part.substring(equals + 1).strip();
+			Boolean value = GoBoolean.parse(word);
+			if (value == null) {
+				throw new FlagException("invalid value of " + name + "=" + word + ", err: strconv.ParseBool: parsing "
+						+ GoText.quote(word) + ": invalid syntax");
+			}
+			given.put(name, value);
+		}
+		for (String name : given.keySet()) {
+			if (!KNOWN.containsKey(name) && !name.equals(ALL_ALPHA) && !name.equals(ALL_BETA)) {
+				throw new FlagException("unrecognized feature gate: " + name);
+			}
+		}
+		return new FeatureGates(given);
+	}
+
+	/**
+	 * The value of a gate, if it was set.
+	 * @param name the name of the gate
+	 * @return the value, or {@code null} if neither the gate nor all gates of its stage
+	 * were set
+	 */
+	public @Nullable Boolean given(String name) {
+		Boolean own = this.given.get(name);
+		return (own != null) ? own : this.given.get(KNOWN.getOrDefault(name, false) ? ALL_BETA : ALL_ALPHA);
+	}
+
+	/**
+	 * Whether a gate is enabled.
+	 * @param name the name of the gate
+	 * @return the value that was set, or the default
+	 */
+	public boolean enabled(String name) {
+		Boolean value = given(name);
+		return (value != null) ? value : KNOWN.getOrDefault(name, false);
+	}
+
+	/**
+	 * Describes all gates as in etcd's help.
+	 * @return a line for each gate, sorted by name
+	 */
+	public static Iterable<String> describe() {
+		Map<String, Boolean> all = new TreeMap<>(KNOWN);
+		all.put(ALL_ALPHA, false);
+		all.put(ALL_BETA, false);
+		return all.entrySet().stream().map(FeatureGates::describe).toList();
+	}
+
+	private static String describe(Map.Entry<String, Boolean> gate) {
+		boolean beta = gate.getValue() || gate.getKey().equals(ALL_BETA);
+		return gate.getKey() + "=true|false (" + (beta ? "BETA" : "ALPHA") + " - default=" + gate.getValue() + ")";
+	}
+
+	@Override
+	public String toString() {
+		return new TreeMap<>(this.given).toString().replaceAll("[{} ]", "");
+	}
+
+}

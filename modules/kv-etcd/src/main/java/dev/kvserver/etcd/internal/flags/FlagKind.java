@@ -1,0 +1,123 @@
+package dev.kvserver.etcd.internal.flags;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.flags.GoDuration;
+import dev.kvserver.server.flags.GoText;
+
+/**
+ * The types of flags: the syntax of the value, which is that of Go, and the Java type.
+ */
+public enum FlagKind {
+
+	/** Any text, read as a {@link String}. */
+	TEXT("string"),
+	/** Comma-separated texts, read as a {@link List} in the same order. */
+	TEXTS("[]string"),
+	/** Comma-separated texts, read as a sorted {@link List} without duplicates. */
+	NAMES("[]string"),
+	/** A boolean, read as a {@link Boolean}. */
+	BOOLEAN("bool"),
+	/** An integer, read as a {@link Long}. */
+	INT("int"),
+	/** An integer, read as a {@link Long}. */
+	INT64("int64"),
+	/** An unsigned integer, read as a {@link Long} of at most {@link Long#MAX_VALUE}. */
+	UINT("uint"),
+	/** An unsigned integer, read as a {@link Long} of at most {@link Long#MAX_VALUE}. */
+	UINT64("uint64"),
+	/** An unsigned integer of 32 bits, read as a {@link Long}. */
+	UINT32("uint32"),
+	/** A duration, read as a {@link Duration}. */
+	DURATION("time.Duration"),
+	/** Comma-separated URLs, read as a sorted {@link List} of {@link EtcdUrl}. */
+	URLS("string"),
+	/** The same as {@link #URLS}, or {@code *}, which is read as an empty list. */
+	ORIGINS("string"),
+	/** Feature gates, read as {@link FeatureGates}. */
+	GATES("string");
+
+	private final String goType;
+
+	FlagKind(String goType) {
+		this.goType = goType;
+	}
+
+	/** The type in etcd, which is part of its errors for configuration files. */
+	public String goType() {
+		return this.goType;
+	}
+
+	/**
+	 * Parses a value.
+	 * @param text the value on the command line or in the environment variable
+	 * @return the value, of the type of the kind
+	 * @throws FlagException if the value is invalid
+	 */
+	Object read(String text) throws FlagException {
+		return switch (this) {
+			case TEXT -> text;
+			case TEXTS -> split(text);
+			case NAMES -> List.copyOf(new TreeSet<>(split(text)));
+			case BOOLEAN -> bool(text);
+			case INT, INT64 -> number(text, true);
+			case UINT, UINT64 -> number(text, false);
+			case UINT32 -> unsigned32(text);
+			case DURATION -> duration(text);
+			case URLS -> text.isEmpty() ? List.of() : EtcdUrl.parseAll(text);
+			case ORIGINS -> text.equals("*") ? List.of() : EtcdUrl.parseAll(text);
+			case GATES -> FeatureGates.parse(text);
+		};
+	}
+
+	private static List<String> split(String text) {
+		return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+	}
+
+	private static Boolean bool(String text) throws FlagException {
+		Boolean value = GoBoolean.parse(text);
+		if (value == null) {
+			throw new FlagException("parse error");
+		}
+		return value;
+	}
+
+	private static Long number(String text, boolean signed) throws FlagException {
+		try {
+			return GoNumber.parse(text, signed, Long.SIZE);
+		}
+		catch (NumberFormatException ex) {
+			throw new FlagException("parse error");
+		}
+		catch (ArithmeticException ex) {
+			throw new FlagException("value out of range");
+		}
+	}
+
+	/** etcd parses this type itself, and its errors have more details than Go's. */
+	private static Long unsigned32(String text) throws FlagException {
+		try {
+			return GoNumber.parse(text, false, Integer.SIZE);
+		}
+		catch (NumberFormatException ex) {
+			throw new FlagException("strconv.ParseUint: parsing " + GoText.quote(text) + ": invalid syntax");
+		}
+		catch (ArithmeticException ex) {
+			throw new FlagException("strconv.ParseUint: parsing " + GoText.quote(text) + ": value out of range");
+		}
+	}
+
+	private static Duration duration(String text) throws FlagException {
+		try {
+			return GoDuration.parse(text);
+		}
+		catch (IllegalArgumentException ex) {
+			throw new FlagException("parse error");
+		}
+	}
+
+}

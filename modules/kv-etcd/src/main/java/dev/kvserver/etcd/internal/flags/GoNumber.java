@@ -1,0 +1,62 @@
+package dev.kvserver.etcd.internal.flags;
+
+import java.math.BigInteger;
+import java.util.Locale;
+
+/**
+ * Parses integers as Go's flags do: decimal, or with a prefix {@code 0x}, {@code 0b},
+ * {@code 0o} or {@code 0}, and with single underscores between digits.
+ */
+final class GoNumber {
+
+	private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
+
+	private GoNumber() {
+	}
+
+	/**
+	 * Parses an integer.
+	 * @param text the text
+	 * @param signed whether a sign is allowed
+	 * @param bits the size of the type in bits, including the sign
+	 * @return the number, at most {@link Long#MAX_VALUE}
+	 * @throws NumberFormatException if the text is invalid
+	 * @throws ArithmeticException if the number exceeds the size
+	 */
+	static long parse(String text, boolean signed, int bits) {
+		boolean negative = signed && text.startsWith("-");
+		boolean sign = negative || (signed && text.startsWith("+"));
+		BigInteger magnitude = magnitude(sign ? text.substring(1) : text);
+		BigInteger number = negative ? magnitude.negate() : magnitude;
+		// bitLength() does not include the sign.
+		if (number.bitLength() > (signed ? bits - 1 : bits)) {
+			throw new ArithmeticException("value out of range");
+		}
+		return number.min(LONG_MAX).longValue();
+	}
+
+	private static BigInteger magnitude(String text) {
+		String lower = text.toLowerCase(Locale.ROOT);
+		int radix = 10;
+		int start = 0;
+		if (lower.length() > 1 && lower.charAt(0) == '0') {
+			start = 2;
+			switch (lower.charAt(1)) {
+				case 'x' -> radix = 16;
+				case 'b' -> radix = 2;
+				case 'o' -> radix = 8;
+				default -> {
+					radix = 8;
+					start = 1;
+				}
+			}
+		}
+		String digits = lower.substring(start);
+		boolean grouped = digits.endsWith("_") || digits.contains("__") || (start == 0 && digits.startsWith("_"));
+		if (grouped || digits.startsWith("-") || digits.startsWith("+")) {
+			throw new NumberFormatException("misplaced sign or underscore");
+		}
+		return new BigInteger(digits.replace("_", ""), radix);
+	}
+
+}

@@ -1,0 +1,57 @@
+package dev.kvserver.etcd.internal.log;
+
+import java.util.Locale;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/** The levels of etcd's log in ascending order. */
+public enum LogLevel {
+
+	/** Details for debugging. */
+	DEBUG,
+	/** Normal events. */
+	INFO,
+	/** Events that may need attention. */
+	WARN,
+	/** Failures. */
+	ERROR,
+	/** As {@link #FATAL}. */
+	DPANIC,
+	/** As {@link #FATAL}. */
+	PANIC,
+	/** The reason why the process ends. */
+	FATAL;
+
+	/**
+	 * The level of a name.
+	 * @param name the name as {@code --log-level} has it, in lower or upper case
+	 * @return the level, or {@code null} if there is none
+	 */
+	public static @Nullable LogLevel of(String name) {
+		if (!name.equals(name.toLowerCase(Locale.ROOT)) && !name.equals(name.toUpperCase(Locale.ROOT))) {
+			return null;
+		}
+		for (LogLevel level : values()) {
+			if (level.name().equalsIgnoreCase(name)) {
+				return level;
+			}
+		}
+		return name.isEmpty() ? INFO : null;
+	}
+
+	/** Converts a level of SLF4J. {@code TRACE} is never logged. */
+	static LogLevel of(Level level) {
+		return switch (level) {
+			case ERROR -> ERROR;
+			case WARN -> WARN;
+			case INFO -> INFO;
+			case DEBUG, TRACE -> DEBUG;
+		};
+	}
+
+	String text() {
+		return name().toLowerCase(Locale.ROOT);
+	}
+
+}

@@ -1,0 +1,130 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.server.KvServer;
+
+import static dev.kvserver.testing.Waiting.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Servers that return from their backups, and processes that have to end. */
+@Timeout(value = 180, threadMode = ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
+class BackupProcessTests {
+
+	private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+	private static final ByteString VALUE = ByteString.copyFromUtf8("value");
+
+	private final List<Process> processes = new ArrayList<>();
+
+	@TempDir
+	private Path directory;
+
+	@TempDir
+	private Path backups;
+
+	@AfterEach
+	void kill() {
+		this.processes.forEach((process) -> process.destroyForcibly().onExit().join());
+	}
+
+	@Test
+	void aSingleServerIsOnlyReplacedWhenItHasEnded() throws Exception {
+		Process old = launch("--data-dir=" + this.directory.resolve("old"), "--listen-peer-urls=http://127.0.0.1:0",
+				"--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:0",
+				"--log-level=error", "--backup-interval=50ms", "--backup-restore=if-empty");
+		await("a backup").until(() -> Call.of(this.directory, variables(), "backup", "verify").code() == 0);
+		FlagValues flags = flags("next", MemberFlags.freePort());
+		assertThatExceptionOfType(FatalException.class).isThrownBy(() -> start(flags))
+			.withMessageContaining("conflict with the backups");
+		assertThat(old.isAlive()).isTrue();
+		old.destroyForcibly().waitFor();
+		try (KvServer next = start(flags)) {
+			assertThat(next.status().revision()).isGreaterThan(1_000_000_000);
+			assertThat(next.options().cluster().growth()).isNull();
+		}
+	}
+
+	@Test
+	void aClusterWithAnAutopilotReturns() throws Exception {
+		FlagValues flags = flags("a", MemberFlags.freePort());
+		flags.set(EtcdFlag.AUTOPILOT, "true");
+		backUp(flags);
+		Files.move(this.directory.resolve("a"), this.directory.resolve("lost"));
+		try (KvServer server = start(flags)) {
+			assertThat(server.store().get("key", TIMEOUT)).isEqualTo(VALUE);
+		}
+	}
+
+	@Test
+	void aSignalLeavesNoPartOfARestore() throws Exception {
+		backUp(flags("a", 0));
+		Path target = this.directory.resolve("target");
+		Process restore = launch("backup", "restore", "--data-dir=" + target);
+		BufferedReader progress = restore.errorReader();
+		assertThat(progress.lines().anyMatch((line) -> line.startsWith("Downloading"))).isTrue();
+		restore.toHandle().destroy();
+		restore.waitFor();
+		// On a busy machine, the restore can be faster than the signal.
+		assertThat(target).satisfiesAnyOf((path) -> assertThat(path).doesNotExist(),
+				(path) -> assertThat(path.toFile().list()).containsExactly("member"));
+	}
+
+	private void backUp(FlagValues flags) throws FatalException {
+		try (KvServer server = start(flags)) {
+			server.store().put("key", VALUE, TIMEOUT);
+			await("a backup").until(() -> requireNonNull(server.backupStatus()).archivedRevision() == 2);
+		}
+	}
+
+	private Map<String, String> variables() {
+		return Map.of("ETCD_BACKUP_LOCATION", "file:" + this.backups);
+	}
+
+	private FlagValues flags(String name, int port) throws Exception {
+		FlagValues flags = MemberFlags.of(this.directory, name, port);
+		EnvironmentVariables.read(variables(), flags);
+		flags.set(EtcdFlag.INITIAL_CLUSTER, name + "=http://127.0.0.1:" + port);
+		flags.set(EtcdFlag.BACKUP_INTERVAL, "50ms");
+		flags.set(EtcdFlag.BACKUP_RESTORE, "if-empty");
+		return flags;
+	}
+
+	private static KvServer start(FlagValues flags) throws FatalException {
+		ServerProcess process = new ServerProcess(flags, Map.of());
+		KvServer server = process.start();
+		process.awaitReady(server);
+		return server;
+	}
+
+	private Process launch(String... arguments) throws IOException {
+		ProcessBuilder builder = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
+				"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Main.class.getName());
+		builder.command().addAll(List.of(arguments));
+		builder.environment().putAll(variables());
+		Process process = builder.start();
+		this.processes.add(process);
+		return process;
+	}
+
+}

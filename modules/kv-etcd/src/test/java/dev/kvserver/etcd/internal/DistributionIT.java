@@ -1,0 +1,123 @@
+package dev.kvserver.etcd.internal;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Compares the jars of the distribution with those that the command can use. It can use
+ * each class that one of its classes names, each provider of a service that it names, and
+ * so on. The JVM does not need annotations. The class path of this test also has the jars
+ * that the distribution leaves out.
+ */
+class DistributionIT {
+
+	/** The name of a class, as it is written in a class file. */
+	private static final Pattern CLASS_NAME = Pattern.compile("(at|com|dev|io|javax|net|org|software)/[\\w/$]+");
+
+	/** The packages of annotations, and of the types of their values. */
+	private static final Pattern ANNOTATION = Pattern.compile("\\.(annotations?|animal_sniffer)\\.");
+
+	/** Thousands of generated classes, which take long and lead to no further jar. */
+	private static final Pattern AWS_MESSAGE = Pattern.compile("awssdk\\.services\\.\\w+\\.(model|transform)\\.");
+
+	/** The AWS SDK loads it by reflection, for the service account of a pod. */
+	private static final String WEB_IDENTITY = "software.amazon.awssdk.services.sts.internal."
+			+ "StsWebIdentityCredentialsProviderFactory";
+
+	@Test
+	@Tag("integration")
+	void noJarIsUnusedAndNoneIsMissing() throws IOException {
+		try (Stream<Path> files = Files.list(Path.of("target/etcd/lib")); URLClassLoader classPath = classPath()) {
+			assertThat(files.map((file) -> file.getFileName().toString()))
+				.filteredOn((name) -> name.endsWith(".jar") && !name.equals("kv-etcd.jar"))
+				.containsExactlyInAnyOrderElementsOf(usedJars(classPath));
+		}
+	}
+
+	@Test
+	@Tag("integration")
+	void aMovedDistributionStartsWithoutWritingAClassArchive(@TempDir Path moved) throws Exception {
+		assertThat(Path.of("target/etcd/lib/classes.jsa")).as("the archive of the build").isNotEmptyFile();
+		Process process = new ProcessBuilder("sh", "-c", "cp -Rp target/etcd/* \"$0\" && \"$0/bin/etcd\" --version",
+				moved.toString())
+			.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("etcd Version");
+		assertThat(process.waitFor()).isZero();
+		assertThat(moved.resolve("lib/classes.jsa.for"))
+			.hasSameTextualContentAs(Path.of("target/etcd/lib/classes.jsa.for"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "-XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial" })
+	void collectorIsG1UnlessAnotherOneIsChosen(String option, String collector) throws IOException {
+		Process process = new ProcessBuilder("env", "JAVA_OPTS=-Xlog:gc " + option, "target/etcd/bin/etcd", "--version")
+			.start();
+		assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("Using " + collector);
+	}
+
+	/** The usual loader would also search each module of the JDK, which is slow. */
+	private static URLClassLoader classPath() throws IOException {
+		List<URL> urls = new ArrayList<>();
+		for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+			urls.add(Path.of(entry).toUri().toURL());
+		}
+		return new URLClassLoader(urls.toArray(URL[]::new));
+	}
+
+	private static Set<String> usedJars(URLClassLoader classPath) throws IOException {
+		Set<String> jars = new TreeSet<>();
+		Set<String> seen = new HashSet<>();
+		Deque<String> names = new ArrayDeque<>(
+				List.of(Main.class.getName(), CdsTrainingRun.class.getName(), WEB_IDENTITY));
+		while (!names.isEmpty()) {
+			String name = names.pop().replace('/', '.');
+			URL file = (seen.add(name) && !AWS_MESSAGE.matcher(name).find())
+					? classPath.findResource(name.replace('.', '/') + ".class") : null;
+			if (file == null || ANNOTATION.matcher(name).find()) {
+				continue;
+			}
+			URLConnection connection = file.openConnection();
+			if (connection instanceof JarURLConnection jar) {
+				jars.add(Path.of(jar.getJarFile().getName()).getFileName().toString());
+			}
+			CLASS_NAME.matcher(read(connection)).results().forEach((match) -> names.push(match.group()));
+			for (URL providers : Collections.list(classPath.findResources("META-INF/services/" + name))) {
+				read(providers.openConnection()).lines().map(String::strip).forEach(names::push);
+			}
+		}
+		return jars;
+	}
+
+	private static String read(URLConnection connection) throws IOException {
+		try (InputStream content = connection.getInputStream()) {
+			return new String(content.readAllBytes(), StandardCharsets.ISO_8859_1);
+		}
+	}
+
+}

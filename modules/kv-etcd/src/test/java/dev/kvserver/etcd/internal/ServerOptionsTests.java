@@ -1,0 +1,76 @@
+package dev.kvserver.etcd.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.kvserver.etcd.internal.flags.EtcdFlag;
+import dev.kvserver.etcd.internal.flags.FlagValues;
+import dev.kvserver.server.flags.FlagException;
+import dev.kvserver.server.options.CompactionOptions;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Values of flags that have a special meaning in etcd. */
+class ServerOptionsTests {
+
+	private final FlagValues values = new FlagValues();
+
+	private final Path directory;
+
+	ServerOptionsTests(@TempDir Path directory) {
+		this.directory = directory;
+	}
+
+	@Test
+	void snapshotCountOfZeroIsTheDefaultOfEtcd() throws FlagException {
+		assertThat(options().log().flush().entriesMax()).as("no limit without the flag").isZero();
+		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "0");
+		assertThat(options().log().flush().entriesMax()).isEqualTo(10_000);
+		this.values.set(EtcdFlag.SNAPSHOT_COUNT, "7");
+		assertThat(options().log().flush().entriesMax()).isEqualTo(7);
+	}
+
+	@Test
+	void compactionPauseOfZeroIsTheDefaultOfEtcd() throws FlagException {
+		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(10));
+		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "0");
+		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(10));
+		this.values.set(EtcdFlag.COMPACTION_SLEEP_INTERVAL, "1ms");
+		assertThat(options().compaction().pause()).isEqualTo(Duration.ofMillis(1));
+	}
+
+	@Test
+	void v2ApiTurnsOnLeaseCheckpointsAndByDefaultCompaction() throws FlagException {
+		CompactionOptions never = options().compaction();
+		this.values.set(EtcdFlag.ENABLE_V2, "true");
+		assertThat(options().lease().checkpoint()).isTrue();
+		CompactionOptions implied = options().compaction();
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "1h");
+		assertThat(options().compaction()).isEqualTo(implied).isNotEqualTo(never);
+		this.values.set(EtcdFlag.AUTO_COMPACTION_RETENTION, "0");
+		assertThat(options().compaction()).isEqualTo(never);
+	}
+
+	@Test
+	void memoryIsMostOfTheHeapAndHasToFit() throws FlagException {
+		assertThat(options().memoryBytes()).isGreaterThan(MemoryPlan.heapBytes() / 4 * 3);
+		this.values.set(EtcdFlag.MEMORY_BYTES, "100000000");
+		assertThat(options().memoryBytes()).isEqualTo(100_000_000);
+		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "20000000");
+		assertThatExceptionOfType(FlagException.class).isThrownBy(this::options)
+			.withMessageContainingAll("Set --memory-bytes to at least", "or lower --max-request-bytes");
+		this.values.set(EtcdFlag.MAX_REQUEST_BYTES, "3000000");
+		assertThat(options().memoryBytes()).isEqualTo(100_000_000);
+	}
+
+	private KvServerOptions options() throws FlagException {
+		return ServerOptions.of(this.values, new EtcdDirectories(this.directory, null), null);
+	}
+
+}

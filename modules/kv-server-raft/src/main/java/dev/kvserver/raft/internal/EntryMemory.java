@@ -1,0 +1,137 @@
+package dev.kvserver.raft.internal;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the entries that SOFAJRaft keeps until they are both stored and applied.
+ * <p>
+ * Its own limit can stop a cluster for ever. Entries of an earlier term are only
+ * committed together with the first entry of the new leader, and a follower whose memory
+ * they fill would refuse that entry. So a follower only refuses entries here if it can
+ * release others without them. The leader limits those that are not committed.
+ * Thread-safe.
+ */
+final class EntryMemory {
+
+	/** The memory of an entry besides its data. */
+	private static final int ENTRY_BYTES = 150;
+
+	private final long bytesMax;
+
+	private final LongSupplier storedIndex;
+
+	/** The size of entries appended as leader, until they are applied or dropped. */
+	private final AtomicLong proposedBytes = new AtomicLong();
+
+	/** Entries that are applied but not yet on the leader's own disk. */
+	private final Batches applied = new Batches();
+
+	private final Batches received = new Batches();
+
+	/**
+	 * Creates the limit, which the last entry or message can exceed.
+	 * @param storedIndex returns the index up to which nothing waits for the disk
+	 */
+	EntryMemory(long bytesMax, LongSupplier storedIndex) {
+		this.bytesMax = bytesMax;
+		this.storedIndex = storedIndex;
+	}
+
+	/** Whether the leader must not append further entries of clients now. */
+	boolean isFull() {
+		if (this.proposedBytes.get() + this.applied.bytes <= this.bytesMax) {
+			return false;
+		}
+		this.applied.release(this.storedIndex.getAsLong());
+		return this.proposedBytes.get() + this.applied.bytes > this.bytesMax;
+	}
+
+	/**
+	 * Counts an entry of the leader until it is {@linkplain #applied applied}, or until
+	 * the returned closure reports its failure.
+	 */
+	Closure proposed(int dataBytes, Closure failed) {
+		Proposed entry = new Proposed(this.proposedBytes, ENTRY_BYTES + (long) dataBytes, failed);
+		this.proposedBytes.addAndGet(entry.bytes());
+		return entry;
+	}
+
+	/** Returns what was counted for the entry with this closure. */
+	static long bytesOf(@Nullable Closure done) {
+		return (done instanceof Proposed entry) ? entry.bytes() : 0;
+	}
+
+	/** Keeps counting applied entries until the log is stored up to their index. */
+	void applied(long lastIndex, long bytes) {
+		if (bytes > 0) {
+			this.applied.add(lastIndex - 1, new Batch(lastIndex, bytes));
+			this.proposedBytes.addAndGet(-bytes);
+			this.applied.release(this.storedIndex.getAsLong());
+		}
+	}
+
+	/** Counts the entries of a request to a follower, unless it has to refuse them. */
+	boolean tryReceive(AppendEntriesRequest request, long appliedIndex) {
+		long before = request.getPrevLogIndex();
+		long oldest = this.received.release(Math.min(appliedIndex, this.storedIndex.getAsLong()));
+		if (this.received.bytes > this.bytesMax && oldest <= Math.min(before, request.getCommittedIndex())) {
+			return false;
+		}
+		long entries = request.getEntriesCount();
+		this.received.add(before, new Batch(before + entries, entries * ENTRY_BYTES + request.getData().size()));
+		return true;
+	}
+
+	/** The sizes of consecutive parts of the log. */
+	private static final class Batches {
+
+		private final Deque<Batch> batches = new ArrayDeque<>();
+
+		/** Written under the lock. */
+		private volatile long bytes;
+
+		/** Entries that are sent again, or overwritten, only count once. */
+		synchronized void add(long previousIndex, Batch batch) {
+			long sum = this.bytes + batch.bytes();
+			while (!this.batches.isEmpty() && this.batches.getLast().lastIndex() > previousIndex) {
+				sum -= this.batches.removeLast().bytes();
+			}
+			this.batches.add(batch);
+			this.bytes = sum;
+		}
+
+		/** Removes batches up to an index, and returns the next batch's last index. */
+		synchronized long release(long index) {
+			long sum = this.bytes;
+			while (!this.batches.isEmpty() && this.batches.getFirst().lastIndex() <= index) {
+				sum -= this.batches.removeFirst().bytes();
+			}
+			this.bytes = sum;
+			return this.batches.isEmpty() ? Long.MAX_VALUE : this.batches.getFirst().lastIndex();
+		}
+
+	}
+
+	private record Batch(long lastIndex, long bytes) {
+
+	}
+
+	private record Proposed(AtomicLong sum, long bytes, Closure failed) implements Closure {
+
+		@Override
+		public void run(Status status) {
+			this.sum.addAndGet(-this.bytes);
+			this.failed.run(status);
+		}
+
+	}
+
+}

@@ -1,0 +1,112 @@
+package dev.kvserver.raft.internal;
+
+import java.util.function.Consumer;
+
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.peer.PeerService;
+import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.support.loop.Agent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that this member still belongs to the cluster. It connects to all members, which
+ * reject it if it was removed while it was down, and to its own address, where another
+ * process can have a copy of its data.
+ */
+final class IdentityCheck implements Agent {
+
+	private static final Logger logger = LoggerFactory.getLogger(IdentityCheck.class);
+
+	private final long memberId;
+
+	private final long process;
+
+	private final StateMachine state;
+
+	private final Leadership leadership;
+
+	private final Peers peers;
+
+	private final long intervalNanos;
+
+	private final Consumer<MembershipException> leave;
+
+	private volatile boolean removed;
+
+	private boolean left;
+
+	private long checkedNanos;
+
+	/**
+	 * Creates the agent.
+	 * @param memberId the id of this member
+	 * @param process the number of this process
+	 * @param state knows the members
+	 * @param leadership the leadership
+	 * @param peers the connections to them
+	 * @param intervalNanos the time between two checks
+	 * @param leave called once if this member must stop; must not block
+	 */
+	IdentityCheck(long memberId, long process, StateMachine state, Leadership leadership, Peers peers,
+			long intervalNanos, Consumer<MembershipException> leave) {
+		this.memberId = memberId;
+		this.process = process;
+		this.state = state;
+		this.leadership = leadership;
+		this.peers = peers;
+		this.intervalNanos = intervalNanos;
+		this.checkedNanos = System.nanoTime() - intervalNanos;
+		this.leave = leave;
+	}
+
+	/**
+	 * Called when another member has rejected a connection. Any thread. If the other one
+	 * belongs to another cluster, its options can be wrong, so this one continues.
+	 */
+	void refused(long id, String reason) {
+		// Start scripts look for etcd's field.
+		logger.atWarn()
+			.addKeyValue("error", reason.startsWith(PeerService.OTHER_CLUSTER) ? PeerService.OTHER_CLUSTER : reason)
+			.log("Member {} rejects this one: {}", Long.toHexString(id), reason);
+		if (reason.equals(PeerService.REMOVED)) {
+			this.removed = true;
+		}
+	}
+
+	@Override
+	public int doWork() {
+		long now = System.nanoTime();
+		if (this.left || now - this.checkedNanos < this.intervalNanos) {
+			return 0;
+		}
+		this.checkedNanos = now;
+		this.state.members().stream().map(Member::getID).forEach(this.peers::isReachable);
+		// Stay while there is a leader, which needs this vote to commit the removal.
+		if (this.removed && !this.leadership.hasLeader()) {
+			leave(MembershipException.ofRemoved());
+		}
+		else if (this.peers.isDuplicated(this.process)) {
+			leave(duplicate());
+		}
+		return 0;
+	}
+
+	private MembershipException duplicate() {
+		return this.state.members()
+			.stream()
+			.filter((member) -> member.getID() == this.memberId)
+			.findFirst()
+			.map((self) -> MembershipException.ofDuplicate(self.getName(), self.getPeerURLsList()))
+			.orElseGet(MembershipException::ofRemoved);
+	}
+
+	private void leave(MembershipException reason) {
+		this.left = true;
+		this.leave.accept(reason);
+	}
+
+}

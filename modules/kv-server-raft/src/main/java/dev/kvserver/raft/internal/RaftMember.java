@@ -1,0 +1,545 @@
+package dev.kvserver.raft.internal;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.raft.internal.log.RaftLog;
+import dev.kvserver.raft.internal.peer.MemberNames;
+import dev.kvserver.raft.internal.peer.PeerReceiver;
+import dev.kvserver.raft.internal.peer.PeerRequests;
+import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.raft.internal.snapshot.SnapshotStore;
+import dev.kvserver.server.failure.MembershipException;
+import dev.kvserver.server.internal.replication.consensus.ClusterMember;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+import dev.kvserver.server.internal.replication.consensus.StateMachine;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.PendingProposals;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.store.storage.MemberProgress;
+import dev.kvserver.server.internal.support.loop.Agent;
+import dev.kvserver.server.internal.support.loop.CompositeAgent;
+import dev.kvserver.server.internal.support.loop.LoopThread;
+import dev.kvserver.server.internal.support.loop.StallDetector;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import dev.kvserver.server.internal.support.metrics.LogMetrics;
+import dev.kvserver.server.internal.support.metrics.ProposalMetrics;
+import dev.kvserver.server.options.PeerOptions;
+
+/**
+ * A member of a cluster. It connects SOFAJRaft with the transport and the state machine
+ * of the server.
+ */
+final class RaftMember implements Consensus {
+
+	/**
+	 * As in etcd, the timeout is five seconds for the disk and the network, and two
+	 * election timeouts.
+	 */
+	private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	private static final int ELECTIONS = 2;
+
+	private final long memberId;
+
+	private final String version;
+
+	private final StateMachine state;
+
+	private final PeerOptions options;
+
+	private final Leadership leadership;
+
+	private final ClusterMetrics metrics;
+
+	private final Peers peers;
+
+	/** The number with which the entries start, until this member is opened again. */
+	private final long incarnation = LoggedRequest.newIncarnation();
+
+	private final PendingProposals proposals;
+
+	private final JRaftNode node;
+
+	private final ReadIndexBatcher reads;
+
+	private final Voters voters;
+
+	private final LeadershipTransfers transfers;
+
+	private final PeerReceiver receiver;
+
+	/** Receives the handler for requests of other members. */
+	private final Consumer<@Nullable PeerReceiver> receivers;
+
+	/** The last known index of a committed entry. */
+	private volatile long committedIndex;
+
+	private final LoopThread loop;
+
+	private final SnapshotStore snapshots;
+
+	private final RaftLog log;
+
+	private final ProgressRecorder progress;
+
+	private final FirstStart firstStart;
+
+	private final Executor blocking;
+
+	private final IdentityCheck identityCheck;
+
+	private final StallCheck stalls;
+
+	private final StallDetector voting;
+
+	/**
+	 * Opens the member. Blocks on the disk.
+	 * @param member the identity and the options of the member
+	 * @param state the state machine
+	 * @param blocking runs blocking work without a limit of threads
+	 * @param receivers receives the handler for requests of other members, {@code null}
+	 * when there is none
+	 * @param metrics the metrics about other members
+	 */
+	RaftMember(ClusterMember member, StateMachine state, Executor blocking, Consumer<@Nullable PeerReceiver> receivers,
+			ClusterMetrics metrics) {
+		JRaftOptions.requireRequestsFit(member.limits().requestBytesMax());
+		this.memberId = member.identity().memberId();
+		this.version = member.version();
+		this.state = state;
+		this.blocking = blocking;
+		this.options = member.peers();
+		long electionNanos = this.options.electionTimeout().toNanos();
+		long timeoutNanos = REQUEST_NANOS + ELECTIONS * electionNanos;
+		this.metrics = metrics;
+		this.peers = new Peers(member, this.incarnation, blocking, this::urls, this::notTaken, this::refused,
+				this.metrics);
+		MemberFiles files = MemberFiles.open(member, state, this.peers, blocking);
+		this.progress = files.progress();
+		this.leadership = new Leadership(this.memberId, files.votes().getTerm());
+		TimeoutErrors timeouts = new TimeoutErrors(this.leadership, this.peers, this.memberId, member.clock(),
+				electionNanos);
+		this.proposals = new PendingProposals(this.memberId, Instant.now().toEpochMilli(), this::send,
+				() -> this.committedIndex, state::appliedIndex, member.limits(), member.clock(), timeoutNanos,
+				timeouts);
+		this.log = files.log();
+		this.snapshots = files.snapshots();
+		EntryMemory memory = new EntryMemory(member.unappliedBytes(), this.log::storedIndex);
+		JRaftStateMachine machine = new JRaftStateMachine(state, this.proposals, this.incarnation, this.leadership,
+				this.peers, this.progress, member.limits().batchBytesMax(), memory, blocking);
+		this.node = new JRaftNode(member.identity(),
+				JRaftOptions.of(this.options, this.peers, machine,
+						this.options.existing() ? List.of() : MemberFiles.voters(state)),
+				files, memory, (raft) -> new HistoryGuard(raft, files, state::history, this.leadership, this::leave));
+		NodeImpl jraft = this.node.jraft();
+		this.reads = new ReadIndexBatcher(jraft, this::canReadIndex, () -> !machine.isBroken(), member.clock(),
+				timeoutNanos, ELECTIONS * electionNanos, this.metrics);
+		this.voters = new Voters(this.node, this.memberId, state, this.leadership, this.peers, this::membersChanged);
+		this.transfers = new LeadershipTransfers(jraft, this.leadership, member.clock(), timeoutNanos);
+		this.receiver = new PeerReceiver(member.identity(), this.version, this.incarnation, state::isRemoved,
+				new PeerRequests(this.node::running, files.votes()::storedTerm, new RequestsToLeader(), blocking),
+				files.upload(), this.peers);
+		this.receivers = receivers.andThen(this.peers::serve);
+		SnapshotTrigger snapshotTrigger = new SnapshotTrigger(jraft, this.memberId, state, this.snapshots,
+				files.upload(), this.log, (id) -> this.peers.matchIndex(id, this.leadership.term()), this.options);
+		this.voting = files.votes().progress();
+		this.stalls = new StallCheck(this.memberId, this.node, state, this.leadership, this.peers,
+				List.of(this.log.progress(), this.voting, machine.progress()), blocking,
+				this.options.electionTimeout());
+		this.firstStart = newFirstStart();
+		this.identityCheck = new IdentityCheck(this.memberId, this.incarnation, state, this.leadership, this.peers,
+				electionNanos, this::leave);
+		this.loop = new LoopThread("kv-raft",
+				agents(this.proposals, this.peers, this.firstStart, this.identityCheck, this.reads, this.transfers,
+						new Running(this.voters), new Running(snapshotTrigger), new Running(this::resetLastLeaderTime),
+						this::updateCommittedIndex),
+				state::failed);
+		this.leadership.onChange(() -> {
+			timeouts.leaderChanged();
+			this.proposals.leaderChanged();
+			this.loop.wakeUp();
+		});
+	}
+
+	private FirstStart newFirstStart() {
+		Member self = Member.newBuilder().setID(this.memberId).setName(isRestored() ? FirstStart.RESTORED : "").build();
+		return new FirstStart(MemberFiles.others(this.state, this.memberId).stream().map(Member::getID).toList(),
+				this.options, System::nanoTime,
+				(id, response) -> this.peers.call(id, LeaderCall.MAY_START, self, response), this.peers::failure,
+				(mayStart) -> this.blocking.execute(() -> firstStart(mayStart)));
+	}
+
+	private static Agent agents(Agent first, Agent... others) {
+		Agent all = new RetryingAgent(first);
+		for (Agent other : others) {
+			all = new CompositeAgent(all, new RetryingAgent(other));
+		}
+		return all;
+	}
+
+	private int resetLastLeaderTime() {
+		this.node.resetLastLeaderTime();
+		return 0;
+	}
+
+	private int updateCommittedIndex() {
+		this.committedIndex = committedForApplying();
+		return 0;
+	}
+
+	/**
+	 * A member that joins only knows the ids of the first members. It finds any other one
+	 * by trying all addresses, since members reject connections to another id.
+	 */
+	private List<String> urls(long id) {
+		List<String> known = this.state.members()
+			.stream()
+			.filter((member) -> member.getID() == id)
+			.findFirst()
+			.map(Member::getPeerURLsList)
+			.map(List::<String>copyOf)
+			.orElse(List.of());
+		return (known.isEmpty() && this.state.appliedIndex() == 0)
+				? this.options.initialMembers().values().stream().flatMap(List::stream).toList() : known;
+	}
+
+	@Override
+	public void start() {
+		this.state.onDamage((damage) -> leave(MembershipException.ofDamage(this.memberId, damage)));
+		// A joining member was already checked for data loss when it got its ID. A member
+		// that has voted passed the check at an earlier start.
+		if (hasLog() || this.leadership.term() > firstIndex() || (this.options.existing() && !isRestored())
+				|| MemberFiles.others(this.state, this.memberId).isEmpty()) {
+			this.firstStart.skip();
+			startNode();
+		}
+		this.receivers.accept(this.receiver);
+		this.loop.start();
+		this.stalls.start();
+	}
+
+	private boolean hasLog() {
+		return this.log.getLastLogIndex() > firstIndex() || this.state.appliedIndex() > firstIndex();
+	}
+
+	/** The index, and the term, with which a member starts. */
+	private long firstIndex() {
+		return isRestored() ? MemberProgress.RESTORED : 0;
+	}
+
+	private boolean isRestored() {
+		return this.progress.history().isRestored();
+	}
+
+	private void firstStart(boolean mayStart) {
+		try {
+			if (mayStart) {
+				startNode();
+			}
+			else {
+				leave(MembershipException.ofLostData(this.memberId));
+			}
+		}
+		catch (RuntimeException ex) {
+			this.state.failed(ex);
+		}
+	}
+
+	private void startNode() {
+		this.node.start();
+		if (this.node.running() != null && this.options.forceNewCluster()) {
+			this.node.resetToSingleMember();
+		}
+	}
+
+	/** Stops voting and serving. */
+	private void leave(MembershipException reason) {
+		this.firstStart.skip();
+		this.state.failed(reason);
+		this.receivers.accept(null);
+		this.blocking.execute(this.node::close);
+	}
+
+	private void refused(long id, String reason) {
+		this.identityCheck.refused(id, reason);
+	}
+
+	JRaftNode node() {
+		return this.node;
+	}
+
+	/** Whether this member is changing the voting members. */
+	boolean isChangingVoters() {
+		return this.voters.isChanging();
+	}
+
+	/** The index up to which this member does not need the log any more. */
+	long snapshotIndex() {
+		return this.snapshots.index();
+	}
+
+	private void send(long id, InternalRaftRequest request, long term) {
+		byte[] entry = LoggedRequest.encode(this.incarnation, id, request);
+		long leaderId = this.leadership.leaderId();
+		if (term != PendingProposals.ANY_TERM) {
+			this.node.log(ByteBuffer.wrap(entry), term,
+					() -> this.proposals.refuse(id, EtcdError.LEADER_CHANGED.exception()));
+		}
+		else if (this.node.leads()) {
+			this.voters.log(request, ByteBuffer.wrap(entry), () -> notTaken(id));
+		}
+		else if (leaderId == Leadership.NO_LEADER || leaderId == this.memberId) {
+			notTaken(id);
+		}
+		else {
+			this.peers.propose(leaderId, id, entry, this.proposals.isSingle());
+		}
+	}
+
+	private void notTaken(long id) {
+		if (this.proposals.notTaken(id)) {
+			this.loop.wakeUp();
+		}
+	}
+
+	@Override
+	public Proposer proposer() {
+		return this.proposals;
+	}
+
+	@Override
+	public Proposer proposerOfLeader(long term) {
+		return this.proposals.ofLeader(term);
+	}
+
+	/** A new leader serves ReadIndex only after applying its term's first entry. */
+	private boolean canReadIndex() {
+		return this.node.running() != null
+				&& (!this.node.leads() || (this.leadership.isLeading() && this.node.votes()));
+	}
+
+	@Override
+	public void readIndex(ReadBarrier.Reader reader) {
+		this.reads.add(reader);
+	}
+
+	@Override
+	public Leadership leadership() {
+		return this.leadership;
+	}
+
+	@Override
+	public void callLeader(LeaderCall call, Message request, Completion response) {
+		long leaderId = this.leadership.leaderId();
+		if (leaderId == this.memberId) {
+			this.state.handle(call, request, response);
+		}
+		else if (leaderId == Leadership.NO_LEADER) {
+			response.failed(EtcdError.NO_LEADER.exception());
+		}
+		else {
+			this.peers.call(leaderId, call, request, response);
+		}
+	}
+
+	@Override
+	public void transferLeadership(long target, Completion response) {
+		this.transfers.begin(target, response);
+	}
+
+	@Override
+	public Peer peer(long id) {
+		if (!this.leadership.isLeading()) {
+			return Peer.UNCONNECTED;
+		}
+		return (id == this.memberId) ? new Peer(true, this.state.appliedIndex(), this.version) : new Peer(
+				this.peers.isActive(id), this.peers.matchIndex(id, this.leadership.term()), this.peers.version(id));
+	}
+
+	@Override
+	public Set<Long> voters() {
+		return (this.node.running() == null) ? Set.of()
+				: this.node.jraft()
+					.getCurrentConf()
+					.listPeers()
+					.stream()
+					.map(MemberNames::id)
+					.collect(Collectors.toUnmodifiableSet());
+	}
+
+	@Override
+	public String failure(long id) {
+		return this.peers.failure(id);
+	}
+
+	@Override
+	public void membersChanged() {
+		this.loop.wakeUp();
+	}
+
+	@Override
+	public void awaitVoters(Completion response) {
+		this.voters.await(response);
+	}
+
+	@Override
+	public void isolate(boolean isolated) {
+		this.receivers.accept(isolated ? null : this.receiver);
+		this.peers.isolate(isolated);
+	}
+
+	@Override
+	public long committedIndex() {
+		return Math.max(committedForApplying(), this.peers.announcedIndex());
+	}
+
+	/** SOFAJRaft only reports the index that its apply thread has taken up. */
+	private long committedForApplying() {
+		// Until there is a leader, only the progress has the index from before a restart.
+		long known = Math.max(this.state.appliedIndex(), this.progress.progress().committedIndex());
+		return Math.max(isLocked() ? this.committedIndex : this.node.committedIndex(), known);
+	}
+
+	/** Whether a call of the node would wait for the disk. */
+	private boolean isLocked() {
+		return this.voting.busyNanos() > 0;
+	}
+
+	@Override
+	public String stallReason() {
+		return this.stalls.stallReason();
+	}
+
+	@Override
+	public long appliedIndex(long stateIndex) {
+		return isLocked() ? stateIndex : Math.max(this.node.appliedIndex(), stateIndex);
+	}
+
+	@Override
+	public ProposalMetrics proposals() {
+		return this.proposals.metrics();
+	}
+
+	@Override
+	public LogMetrics logMetrics() {
+		return this.log.metrics();
+	}
+
+	@Override
+	public ClusterMetrics clusterMetrics() {
+		return this.metrics;
+	}
+
+	@Override
+	public void stop() {
+		this.proposals.stop();
+		this.reads.stop();
+		this.stalls.failed();
+	}
+
+	@Override
+	public void close() {
+		this.voters.awaitRemoval();
+		if (this.leadership.isLeading()) {
+			new ShutdownTransfer(this.node, this.peers, this.memberId, this.options.electionTimeout())
+				.run(this.leadership.term());
+		}
+		this.stalls.close();
+		stop();
+		this.receivers.accept(null);
+		this.node.close();
+		this.log.shutdown();
+		this.progress.close();
+		this.loop.close();
+		this.peers.close();
+	}
+
+	/** Runs an agent only while the node is running. */
+	private final class Running implements Agent {
+
+		private final Agent agent;
+
+		Running(Agent agent) {
+			this.agent = agent;
+		}
+
+		@Override
+		public int doWork() throws Exception {
+			return (RaftMember.this.node.running() != null && !isLocked()) ? this.agent.doWork() : 0;
+		}
+
+		@Override
+		public long idleNanos() {
+			return this.agent.idleNanos();
+		}
+
+	}
+
+	/** The requests of other members to this one as the leader. */
+	private final class RequestsToLeader implements PeerRequests.Leading {
+
+		@Override
+		public void log(ByteBuffer entry, Runnable notTaken) {
+			InternalRaftRequest request = LoggedRequest.requireReadable(entry);
+			RaftMember.this.state.check(request);
+			RaftMember.this.voters.log(request, entry, notTaken);
+		}
+
+		@Override
+		public boolean mayConfirmReads() {
+			return RaftMember.this.node.votes();
+		}
+
+		@Override
+		public boolean hasData() {
+			return hasLog();
+		}
+
+		@Override
+		public boolean mayLead(RequestVoteRequest candidate) {
+			return RaftMember.this.node.mayLead(candidate);
+		}
+
+		@Override
+		public void handle(LeaderCall call, Message request, Completion response) {
+			if (call == LeaderCall.IS_HEALTHY) {
+				response.done(BoolValue.of(RaftMember.this.stalls.isHealthy()));
+			}
+			else if (RaftMember.this.leadership.isLeading()) {
+				RaftMember.this.state.handle(call, request, response);
+			}
+			else if (call != LeaderCall.MAY_START) {
+				response.failed(EtcdError.NO_LEADER.exception());
+			}
+			else if (hasLog() || (isRestored() && !((Member) request).getName().equals(FirstStart.RESTORED))) {
+				// The caller only knows the initial members, and the leader may be
+				// another one.
+				callLeader(call, request, FirstStart.forwarded(response));
+			}
+			else {
+				response.done(BoolValue.of(true));
+			}
+		}
+
+	}
+
+}

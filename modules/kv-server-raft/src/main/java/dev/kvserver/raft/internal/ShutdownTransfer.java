@@ -1,0 +1,50 @@
+package dev.kvserver.raft.internal;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import dev.kvserver.raft.internal.peer.MemberNames;
+import dev.kvserver.raft.internal.peer.Peers;
+import dev.kvserver.server.internal.replication.consensus.Leadership;
+
+/**
+ * Transfers the leadership of a member that stops to the one with most of the log, so
+ * that the others need not wait for an election.
+ *
+ * @param node the Raft node of the leader
+ * @param peers the connections to other members
+ * @param memberId the id of the leader
+ * @param timeout the maximum time to wait
+ */
+record ShutdownTransfer(JRaftNode node, Peers peers, long memberId, Duration timeout) {
+
+	private static final int POLL_MILLIS = 10;
+
+	/**
+	 * Waits until the new leader has committed an entry, which is faster while this
+	 * member confirms entries, too.
+	 * @param term the term in which this member leads
+	 */
+	void run(long term) {
+		long next = this.node.jraft()
+			.getCurrentConf()
+			.listPeers()
+			.stream()
+			.map(MemberNames::id)
+			.filter((id) -> id != this.memberId && this.peers.isActive(id))
+			.max(Comparator.comparingLong((id) -> this.peers.matchIndex(id, term)))
+			.orElse(Leadership.NO_LEADER);
+		if (next == Leadership.NO_LEADER || !this.node.jraft().transferLeadershipTo(MemberNames.of(next)).isOk()) {
+			return;
+		}
+		long looks = this.timeout.toMillis() / POLL_MILLIS;
+		while (this.node.committedTerm() <= term && this.peers.isReachable(next) && looks > 0
+				&& !Thread.currentThread().isInterrupted()) {
+			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+			looks--;
+		}
+	}
+
+}

@@ -1,0 +1,87 @@
+package dev.kvserver.raft.internal.peer;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.tls.TlsOptions;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettySslContextChannelCredentials;
+import io.grpc.stub.MetadataUtils;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import org.jspecify.annotations.Nullable;
+
+/** A link to another replica on a channel of grpc-java. */
+public final class GrpcReplicaLink implements ReplicaLink {
+
+	private static final ApplicationProtocolConfig HTTP2 = new ApplicationProtocolConfig(Protocol.ALPN,
+			SelectorFailureBehavior.NO_ADVERTISE, SelectedListenerFailureBehavior.ACCEPT, "h2");
+
+	private final GrpcKvStore store;
+
+	/** Blocks to load the credentials. */
+	public GrpcReplicaLink(String url, InetSocketAddress address, @Nullable TlsOptions tls, Duration timeout) {
+		URI uri = URI.create(url);
+		Metadata headers = new Metadata();
+		headers.put(OF_REPLICA, "true");
+		this.store = GrpcKvStore.on(NettyChannelBuilder.forAddress(address, credentials(uri, tls))
+			.overrideAuthority(uri.getRawAuthority())
+			.maxInboundMessageSize(Integer.MAX_VALUE)
+			.flowControlWindow(WINDOW_BYTES)
+			.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+			.intercept(new FailFast(), MetadataUtils.newAttachHeadersInterceptor(headers))
+			.build(), timeout);
+	}
+
+	private static ChannelCredentials credentials(URI url, @Nullable TlsOptions tls) {
+		return PeerCredentials.isSecure(url)
+				? NettySslContextChannelCredentials.create(new JdkSslContext(TlsOptions.contextForMembers(tls), true,
+						null, IdentityCipherSuiteFilter.INSTANCE_DEFAULTING_TO_SUPPORTED_CIPHERS, HTTP2,
+						ClientAuth.NONE, null, false))
+				: InsecureChannelCredentials.create();
+	}
+
+	@Override
+	public Channel channel() {
+		return this.store.channel();
+	}
+
+	@Override
+	public KvStore store() {
+		return this.store;
+	}
+
+	@Override
+	public void close() {
+		this.store.close();
+	}
+
+	/** The caller tries another replica instead of waiting for this one. */
+	private static final class FailFast implements ClientInterceptor {
+
+		@Override
+		public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+			return next.newCall(method, options.withoutWaitForReady());
+		}
+
+	}
+
+}

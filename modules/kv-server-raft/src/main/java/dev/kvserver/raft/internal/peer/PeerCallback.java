@@ -1,0 +1,15 @@
+package dev.kvserver.raft.internal.peer;
+
+/**
+ * Receives the outcome of a request to another member. Either method is called once, on
+ * any thread, and must not block.
+ */
+interface PeerCallback {
+
+	/** Called with the response, of kind RESPONSE or ERROR. */
+	void responded(byte[] message);
+
+	/** Called if there will be no response. */
+	void failed(PeerException failure);
+
+}

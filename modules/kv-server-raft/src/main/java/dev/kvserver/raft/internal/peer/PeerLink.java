@@ -1,0 +1,439 @@
+package dev.kvserver.raft.internal.peer;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLException;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.google.protobuf.MessageLite;
+import dev.kvserver.server.flags.EtcdUrl;
+import dev.kvserver.server.internal.support.metrics.ClusterMetrics;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Connects to another member when necessary. Each connection uses the current URLs of the
+ * member and resolves their hosts again. After a failure, the next URL is used.
+ * Thread-safe; no method blocks.
+ */
+final class PeerLink implements PeerConnection.Listener {
+
+	private static final Logger logger = LoggerFactory.getLogger(PeerLink.class);
+
+	/** A separate logger for etcd's messages, so that applications can disable it. */
+	private static final Logger etcdLogger = LoggerFactory.getLogger("dev.kvserver.raft.internal.peer.EtcdMessages");
+
+	/** The time before another handshake, which takes much processor time. */
+	private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+	private final Settings peer;
+
+	private final InboundConnections inbound;
+
+	private final PeerTimeout timeout;
+
+	/**
+	 * The last reason that was reported; empty after the member has accepted this one.
+	 */
+	private volatile String refusal = "";
+
+	/** Why there was no connection the last time. */
+	private volatile String failure = "not connected yet";
+
+	/** The last known version of the member; empty if unknown. */
+	private volatile String version = "";
+
+	/** The last known number of its process; empty if unknown. */
+	private volatile String process = "";
+
+	/** The URL of the last attempt to connect. Guarded by this. */
+	private @Nullable URI attempted;
+
+	/** Whether it was logged that the member cannot be reached, and still cannot be. */
+	private volatile boolean reported;
+
+	/** Only changed while this is locked. */
+	private volatile @Nullable PeerConnection connection;
+
+	/** The number of closed connections; guarded by this. */
+	private int ended;
+
+	/** When the last connection was started; guarded by this. */
+	private long connectingNanos;
+
+	/** When the next connection may be opened; guarded by this. */
+	private long retryNanos = System.nanoTime();
+
+	/** Guarded by this. */
+	private boolean closed;
+
+	private volatile Matched matched = new Matched(0, 0);
+
+	/** The last committed index that was sent to the member. */
+	private volatile long sentCommit;
+
+	/** The last committed index for which clients of the member may be waiting. */
+	private volatile long awaitedCommit;
+
+	private volatile Heartbeat heartbeat = new Heartbeat(AppendEntriesRequest.getDefaultInstance(), 0);
+
+	/** When the last heartbeat was sent again; only used by one thread. */
+	private long repeatedNanos = System.nanoTime();
+
+	private volatile long respondedNanos;
+
+	private volatile boolean everResponded;
+
+	PeerLink(Settings peer) {
+		this.peer = peer;
+		this.inbound = new InboundConnections(peer::allowsCallBacks, 2 * peer.electionNanos());
+		this.timeout = new PeerTimeout(2 * peer.electionNanos());
+	}
+
+	/**
+	 * Sends a request. Its timeout is at least an election timeout, and is longer in a
+	 * slow network: SOFAJRaft would drop each response to a heartbeat there.
+	 */
+	void call(StreamType streamType, MessageKind kind, MessageLite request, long timeoutNanos, PeerCallback callback) {
+		PeerConnection current = connection();
+		if (current == null) {
+			callback.failed(
+					PeerException.unreachable(this.peer.urls().get().isEmpty() ? PeerRoute.NO_ADDRESS : this.failure));
+			return;
+		}
+		current.call(streamType, kind, request,
+				Math.max(timeoutNanos, this.peer.electionNanos()) + 2 * roundTripNanos(), callback);
+	}
+
+	void propose(long id, byte[] entry, boolean single) {
+		PeerConnection current = connection();
+		if (current == null) {
+			this.peer.notTaken().accept(id);
+			return;
+		}
+		current.propose(id, entry, single);
+	}
+
+	/** Whether the member is connected. Starts to connect if it is not. */
+	boolean isReachable() {
+		PeerConnection current = connection();
+		return current != null && current.reach();
+	}
+
+	private synchronized @Nullable PeerConnection connection() {
+		if (this.connection == null && !this.closed && System.nanoTime() - this.retryNanos >= 0) {
+			URI url = url();
+			if (url != null || this.inbound.current(System.nanoTime()) != null) {
+				this.connectingNanos = System.nanoTime();
+				this.connection = connect(url);
+			}
+		}
+		return this.connection;
+	}
+
+	/** The URL for the next connection; {@code null} if there is none. */
+	private synchronized @Nullable URI url() {
+		List<URI> usable = this.peer.urls()
+			.get()
+			.stream()
+			.flatMap(this.peer.credentials()::urls)
+			.flatMap(PeerLink::usable)
+			.toList();
+		this.attempted = usable.isEmpty() ? null : usable.get(this.ended % usable.size());
+		return this.attempted;
+	}
+
+	/**
+	 * Skips URLs without a host and a port, such as those of unix sockets. As in etcd,
+	 * clients can add members with them.
+	 */
+	private static Stream<URI> usable(String url) {
+		try {
+			return EtcdUrl.address(url).isPresent() ? Stream.of(new URI(url)) : Stream.empty();
+		}
+		catch (URISyntaxException ex) {
+			return Stream.empty();
+		}
+	}
+
+	private PeerConnection connect(@Nullable URI url) {
+		PeerSocket.Target target = (url != null) ? new PeerSocket.Target(url, this.peer.headers(),
+				this.peer.credentials(), 2 * this.peer.electionNanos()) : null;
+		return new PeerConnection(new PeerRoute(target, this.inbound, this.timeout, this.peer.blocking(), this::failed),
+				this.peer, this);
+	}
+
+	/** How the member was reached; {@code null} if it is not connected yet. */
+	@Nullable PeerRoute route() {
+		PeerConnection current = connection();
+		return (current != null && current.reach()) ? current.route() : null;
+	}
+
+	InboundConnections inbound() {
+		return this.inbound;
+	}
+
+	/** The recent time for a request and its response, at most an election timeout. */
+	long roundTripNanos() {
+		PeerConnection current = this.connection;
+		return (current != null) ? Math.min(current.roundTripNanos(), this.peer.electionNanos()) : 0;
+	}
+
+	@Override
+	public synchronized void ended(PeerConnection old, String reason) {
+		if (this.connection == old) {
+			this.connection = null;
+			this.ended++;
+			this.failure = reason;
+			if (!old.wasOpen() && !this.closed && !this.peer.isSelf()) {
+				reportUnreachable(reason);
+			}
+		}
+	}
+
+	/**
+	 * Logs the first attempt that fails. That is normal for a member that has not been
+	 * seen yet. An application can start its log later than this member.
+	 */
+	private synchronized void reportUnreachable(String reason) {
+		Level level = this.process.isEmpty() ? Level.INFO : Level.WARN;
+		if (!this.reported && logger.isEnabledForLevel(level)) {
+			this.reported = true;
+			logger.atLevel(level)
+				.log("Member {} at {} cannot be reached: {}", Long.toHexString(this.peer.memberId()),
+						(this.attempted != null) ? this.attempted : "no known address", reason);
+		}
+	}
+
+	/** Called when this member could not connect. The other one may still call back. */
+	private void failed(Status status) {
+		String reason = PeerException.describe(status);
+		synchronized (this) {
+			this.failure = reason;
+			if (status.getCause() instanceof SSLException) {
+				this.retryNanos = System.nanoTime() + HANDSHAKE_NANOS;
+			}
+			else if (status.getCause() == null && this.connection != null && !this.connection.isOpen()) {
+				// The member is starting, for example. Handshakes must leave it time for
+				// that.
+				long now = System.nanoTime();
+				this.retryNanos = now + Math.min(HANDSHAKE_NANOS, 2 * (now - this.connectingNanos));
+			}
+		}
+		// Each connection is rejected again, but only the first one is worth a report.
+		if (status.getCode() == Status.Code.FAILED_PRECONDITION && !reason.equals(this.refusal)) {
+			this.refusal = reason;
+			this.peer.refusals().accept(reason);
+		}
+	}
+
+	@Override
+	public void accepted(Metadata response) {
+		this.refusal = "";
+		this.version = String.valueOf(response.get(PeerMethods.VERSION));
+		this.process = String.valueOf(response.get(PeerMethods.PROCESS));
+		if (this.reported) {
+			this.reported = false;
+			logger.info("Member {} is connected", Long.toHexString(this.peer.memberId()));
+		}
+		if (!this.peer.isSelf()) {
+			// Start scripts wait for this line of etcd.
+			etcdLogger.atInfo()
+				.addKeyValue("stream-reader-type", "stream Message")
+				.addKeyValue("local-member-id", this.peer.headers().get(PeerMethods.FROM))
+				.addKeyValue("remote-peer-id", Long.toHexString(this.peer.memberId()))
+				.log("established TCP streaming connection with remote peer");
+		}
+	}
+
+	/** Why the member is not connected; empty if it is. */
+	String failure() {
+		PeerConnection current = this.connection;
+		return (current != null && current.isOpen()) ? "" : this.failure;
+	}
+
+	String version() {
+		return this.version;
+	}
+
+	String process() {
+		return this.process;
+	}
+
+	void expire(long nowNanos) {
+		PeerConnection current;
+		synchronized (this) {
+			current = this.connection;
+		}
+		if (current != null) {
+			current.expire(nowNanos);
+			repeatHeartbeat(current, nowNanos);
+		}
+	}
+
+	/**
+	 * SOFAJRaft only sends a heartbeat after the response to the previous one. In a slow
+	 * network, the member receives copies meanwhile, so that it starts no election.
+	 */
+	private void repeatHeartbeat(PeerConnection current, long nowNanos) {
+		Heartbeat last = this.heartbeat;
+		long interval = this.peer.electionNanos() / 4;
+		long age = nowNanos - last.nanos;
+		if (last.term() > 0 && age > interval && age < roundTripNanos() && nowNanos - this.repeatedNanos > interval) {
+			this.repeatedNanos = nowNanos;
+			current.notify(MessageKind.COMMITTED, last.request);
+		}
+	}
+
+	/**
+	 * Called when the member has confirmed to the leader of a term that it has the log up
+	 * to an index.
+	 */
+	synchronized void matched(long term, long index) {
+		Matched before = this.matched;
+		if (term > before.term || (term == before.term && index > before.index)) {
+			this.matched = new Matched(term, index);
+		}
+	}
+
+	/**
+	 * The last index that the member has confirmed to the leader of a term; 0 if it is
+	 * not known.
+	 */
+	long matchIndex(long term) {
+		Matched known = this.matched;
+		return (known.term == term) ? known.index : 0;
+	}
+
+	/** Called when the member has proposed an entry up to a committed index. */
+	void awaiting(long committedIndex) {
+		this.awaitedCommit = committedIndex;
+	}
+
+	/** Whether clients of the member may be waiting for the committed index. */
+	boolean isAwaiting() {
+		return this.awaitedCommit > this.sentCommit;
+	}
+
+	/** Called when the committed index is sent to the member. */
+	void sending(long committedIndex) {
+		this.sentCommit = committedIndex;
+	}
+
+	/**
+	 * Sends the committed index to the member, if it has all entries up to it and was not
+	 * notified yet.
+	 * @param term the term in which this member leads
+	 * @param index the committed index
+	 * @param notice creates a heartbeat with the committed index
+	 * @return whether the member knows that all of its entries are committed
+	 */
+	boolean sendCommit(long term, long index, Supplier<AppendEntriesRequest> notice) {
+		long matched = matchIndex(term);
+		if (matched >= index && this.sentCommit < index) {
+			PeerConnection current = connection();
+			if (current != null) {
+				sending(index);
+				current.notify(MessageKind.COMMITTED, notice.get());
+			}
+		}
+		return matched <= this.sentCommit;
+	}
+
+	/**
+	 * Called for each heartbeat. Returns whether it is much later than planned. A member
+	 * that does not respond gets fewer heartbeats, which is not counted.
+	 */
+	boolean isHeartbeatLate(AppendEntriesRequest request, long limitNanos) {
+		Heartbeat before = this.heartbeat;
+		Heartbeat now = new Heartbeat(request, System.nanoTime());
+		this.heartbeat = now;
+		return before.term() == now.term() && now.nanos - before.nanos > limitNanos
+				&& this.respondedNanos - before.nanos >= 0;
+	}
+
+	void responded() {
+		this.respondedNanos = System.nanoTime();
+		this.everResponded = true;
+	}
+
+	/** Whether the member has responded within the last election timeout. */
+	boolean isActive() {
+		return this.everResponded && System.nanoTime() - this.respondedNanos < this.peer.electionNanos();
+	}
+
+	void close() {
+		synchronized (this) {
+			this.closed = true;
+		}
+		disconnect("this member is stopping");
+	}
+
+	/** Closes the connection, if there is one. */
+	void disconnect(String reason) {
+		PeerConnection last;
+		synchronized (this) {
+			last = this.connection;
+		}
+		if (last != null) {
+			last.end(reason);
+		}
+	}
+
+	/**
+	 * What a link needs.
+	 *
+	 * @param memberId the id of the other member
+	 * @param urls returns its current peer URLs
+	 * @param headers the headers of calls to it
+	 * @param credentials the credentials of this member
+	 * @param blocking runs blocking work without a limit of threads
+	 * @param electionNanos the election timeout
+	 * @param notTaken receives the ids of proposals that were certainly not appended
+	 * @param refusals receives the reasons for which the other member rejects this one
+	 * @param receiver returns the handlers of this member, {@code null} if there are none
+	 * @param metrics the metrics of the other member
+	 * @param bytesMax returns the memory for requests that have no response yet
+	 */
+	record Settings(long memberId, Supplier<List<String>> urls, Metadata headers, PeerCredentials credentials,
+			Executor blocking, long electionNanos, LongConsumer notTaken, Consumer<String> refusals,
+			Supplier<@Nullable PeerReceiver> receiver, ClusterMetrics.Peer metrics, LongSupplier bytesMax) {
+
+		/** Whether the link leads to the address of this member, to find a duplicate. */
+		boolean isSelf() {
+			return Long.toHexString(this.memberId).equals(this.headers.get(PeerMethods.FROM));
+		}
+
+		/** Whether the peer port would accept the member. */
+		boolean allowsCallBacks() {
+			PeerReceiver current = this.receiver.get();
+			return current != null && !isSelf() && !current.removed().test(this.memberId);
+		}
+
+	}
+
+	private record Heartbeat(AppendEntriesRequest request, long nanos) {
+
+		long term() {
+			return this.request.getTerm();
+		}
+
+	}
+
+	private record Matched(long term, long index) {
+	}
+
+}

@@ -1,0 +1,105 @@
+package dev.kvserver.raft.internal.peer;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+
+/**
+ * The gRPC service between members. Its messages are byte arrays, since
+ * {@link PeerMessage} encodes and decodes them.
+ */
+final class PeerMethods {
+
+	static final String SERVICE = "dev.kvserver.raft.Peer";
+
+	/**
+	 * The maximum size of a message. It must be larger than a batch of entries and one
+	 * more request.
+	 */
+	static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+	/** Messages in order, in both directions. */
+	static final MethodDescriptor<byte[], byte[]> MESSAGES = method(MethodType.BIDI_STREAMING, "Messages");
+
+	/** Transfers the whole state of the leader. */
+	static final MethodDescriptor<byte[], byte[]> SNAPSHOT = method(MethodType.SERVER_STREAMING, "Snapshot");
+
+	/** Like the other two methods, but the member that is called is the client. */
+	static final MethodDescriptor<byte[], byte[]> CALL_BACK = method(MethodType.BIDI_STREAMING, "CallBack");
+
+	/** The number of the request to call back. */
+	static final Metadata.Key<String> NUMBER = key("x-kv-call-back");
+
+	/** The cluster of the sender, in the header of etcd. */
+	static final Metadata.Key<String> CLUSTER = key("x-etcd-cluster-id");
+
+	static final Metadata.Key<String> FROM = key("x-server-from");
+
+	/** The receiver, since another member may have the address meanwhile. */
+	static final Metadata.Key<String> TO = key("x-raft-to");
+
+	/** The version of a member, in the header of etcd. */
+	static final Metadata.Key<String> VERSION = key("x-server-version");
+
+	/** A random number of a member, by which a second process is noticed. */
+	static final Metadata.Key<String> PROCESS = key("x-kv-process");
+
+	private PeerMethods() {
+	}
+
+	static Metadata headers(MemberIdentity sender, String version, long process, long receiver) {
+		Metadata headers = new Metadata();
+		headers.put(CLUSTER, Long.toHexString(sender.clusterId()));
+		headers.put(FROM, Long.toHexString(sender.memberId()));
+		headers.put(TO, Long.toHexString(receiver));
+		headers.put(VERSION, version);
+		headers.put(PROCESS, Long.toHexString(process));
+		return headers;
+	}
+
+	/** The headers by which a member accepts a call. */
+	static Metadata accepted(PeerReceiver receiver) {
+		Metadata headers = new Metadata();
+		headers.put(VERSION, receiver.version());
+		headers.put(PROCESS, Long.toHexString(receiver.process()));
+		return headers;
+	}
+
+	private static Metadata.Key<String> key(String name) {
+		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+	}
+
+	private static MethodDescriptor<byte[], byte[]> method(MethodType type, String name) {
+		Bytes bytes = new Bytes();
+		return MethodDescriptor.newBuilder(bytes, bytes)
+			.setType(type)
+			.setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
+			.build();
+	}
+
+	private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+
+		@Override
+		public InputStream stream(byte[] value) {
+			return new ByteArrayInputStream(value);
+		}
+
+		@Override
+		public byte[] parse(InputStream stream) {
+			try {
+				return stream.readAllBytes();
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException("Memory cannot fail to be read", ex);
+			}
+		}
+
+	}
+
+}

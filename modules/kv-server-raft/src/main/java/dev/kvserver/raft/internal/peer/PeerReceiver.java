@@ -1,0 +1,48 @@
+package dev.kvserver.raft.internal.peer;
+
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.google.protobuf.Empty;
+import dev.kvserver.server.internal.store.storage.MemberIdentity;
+
+/**
+ * The handlers for requests of other members.
+ *
+ * @param self the identity of this member
+ * @param version the version of this member
+ * @param process a random number that no other process has
+ * @param removed whether the member with an id was removed from the cluster
+ * @param requests processes messages
+ * @param snapshots sends the whole state; may block
+ * @param peers the connections of this member to the others
+ */
+public record PeerReceiver(MemberIdentity self, String version, long process, LongPredicate removed,
+		PeerRequests requests, Consumer<SnapshotSink> snapshots, Peers peers) {
+
+	private static final ErrorResponse ONE_WAY = ErrorResponse.newBuilder()
+		.setErrorCode(RaftError.EHOSTDOWN.getNumber())
+		.setErrorMsg("this member cannot send requests to the sender")
+		.build();
+
+	/**
+	 * Processes a message. This member neither elects nor follows one that takes none of
+	 * its requests, so that a leader that cannot serve a majority loses its leadership.
+	 */
+	void handle(long sender, byte[] message, PeerReplies replies) {
+		MessageKind kind = PeerMessage.kind(message);
+		boolean leads = kind == MessageKind.APPEND || kind == MessageKind.VOTE || kind == MessageKind.COMMITTED;
+		if (kind == MessageKind.PROBE) {
+			replies.send(MessageKind.RESPONSE, PeerMessage.id(message), Empty.getDefaultInstance());
+		}
+		else if (leads && this.peers.link(sender).inbound().isOneWay()) {
+			replies.send(MessageKind.ERROR, PeerMessage.id(message), ONE_WAY);
+		}
+		else {
+			this.requests.handle(message, replies);
+		}
+	}
+
+}

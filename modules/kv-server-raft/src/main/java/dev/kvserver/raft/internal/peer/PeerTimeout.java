@@ -1,0 +1,74 @@
+package dev.kvserver.raft.internal.peer;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long another member may take to accept a call, or to respond. With a fixed time, a
+ * member that lacks processor time would never finish a TLS handshake, since each new one
+ * takes more of that time. So the timeout grows whenever it was too short, and shrinks
+ * while the member responds fast. Thread-safe.
+ */
+final class PeerTimeout {
+
+	private static final int FACTOR_MAX = 16;
+
+	/** The time with fast responses after which the timeout is halved. */
+	private static final long SHRINK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/** The timeout does not shrink below so many round trips. */
+	private static final int ROUND_TRIPS_MIN = 4;
+
+	private final long nanosMin;
+
+	/** Guarded by this. */
+	private long nanos;
+
+	/** Guarded by this. */
+	private long changedNanos = System.nanoTime();
+
+	/** Whether a call was ever open; guarded by this. */
+	private boolean opened;
+
+	PeerTimeout(long nanosMin) {
+		this.nanosMin = nanosMin;
+		this.nanos = nanosMin;
+	}
+
+	synchronized long nanos() {
+		return this.nanos;
+	}
+
+	/** Called for each round trip. */
+	synchronized void responded(long roundTripNanos, long nowNanos) {
+		if (ROUND_TRIPS_MIN * roundTripNanos > this.nanos / 2) {
+			this.changedNanos = nowNanos;
+		}
+		else if (nowNanos - this.changedNanos > SHRINK_NANOS) {
+			this.changedNanos = nowNanos;
+			this.nanos = Math.max(this.nanosMin, this.nanos / 2);
+		}
+	}
+
+	/**
+	 * The time for a connection with TLS. The first handshake of a JVM takes by far the
+	 * longest, so it gets the maximum.
+	 */
+	synchronized long handshakeNanos() {
+		return this.opened ? this.nanos : FACTOR_MAX * this.nanosMin;
+	}
+
+	/** Called when a call is open after some time. */
+	synchronized void opened(long tookNanos, long nowNanos) {
+		this.opened = true;
+		needed(tookNanos, nowNanos);
+	}
+
+	/** Called when the member has needed at least so long. Allows twice as much. */
+	synchronized void needed(long tookNanos, long nowNanos) {
+		if (2 * tookNanos > this.nanos) {
+			this.changedNanos = nowNanos;
+			this.nanos = Math.min(FACTOR_MAX * this.nanosMin, 2 * tookNanos);
+		}
+	}
+
+}

@@ -1,0 +1,191 @@
+package dev.kvserver.raft.internal;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.proto.etcdserverpb.AlarmType;
+import dev.kvserver.server.KvServer;
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.report.KvClusterStatus.MemberStatus;
+import dev.kvserver.server.report.KvClusterStatus.Role;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Replicas that lose their data, change in number, and lose their majority. */
+@Timeout(600)
+@Tag("integration")
+class AutopilotTests {
+
+	@TempDir
+	Path directory;
+
+	@Test
+	void aReplicaBeyondTheSizeIsAClientWithoutData() throws IOException {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 3)) {
+			cluster.startAll();
+			assertThat(cluster.awaitVoters(3).failuresTolerated()).isOne();
+			cluster.put(3, "key");
+			assertThat(cluster.has(0, "key")).isTrue();
+			assertThat(cluster.status(3).role()).isEqualTo(Role.CLIENT);
+			assertThat(cluster.directory(3)).doesNotExist();
+			await().until(() -> probe(cluster.get(3), "/readyz") == 200);
+			cluster.stop(0);
+			cluster.awaitWarning(3, "The cluster can bear no further failure. Missing: app-0");
+			assertThat(cluster.has(3, "key")).isTrue();
+			assertThat(probe(cluster.get(3), "/readyz/fault_tolerance")).isEqualTo(503);
+			cluster.stop(1);
+			await().until(() -> cluster.status(3).failuresTolerated() == -1);
+			assertThat(probe(cluster.get(3), "/readyz")).isEqualTo(503);
+			assertThat(probe(cluster.get(3), "/livez")).isEqualTo(200);
+		}
+	}
+
+	private static int probe(KvServer server, String path) throws IOException {
+		InetSocketAddress address = server.addresses().get(0);
+		URI uri = URI.create("http://" + address.getHostString() + ":" + address.getPort() + path);
+		HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+		try {
+			return connection.getResponseCode();
+		}
+		finally {
+			connection.disconnect();
+		}
+	}
+
+	@Test
+	void membersWithLostAndDamagedDataAreReplaced() throws IOException {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+			cluster.startAll();
+			List<Long> before = ids(cluster.awaitVoters(3));
+			cluster.put(0, "key");
+			cluster.get(2).controls().alarm(AlarmType.NOSPACE, true, Duration.ofMinutes(1));
+			cluster.lose(2);
+			cluster.start(2);
+			assertThat(cluster.has(2, "key")).isTrue();
+			cluster.put(2, "when the alarm of the lost member has ended");
+			await().until(() -> !ids(cluster.awaitVoters(3)).contains(before.get(2)));
+			cluster.stop(1);
+			Files.writeString(cluster.directory(1).resolve("progress"), "damaged");
+			cluster.start(1);
+			await().until(() -> !ids(cluster.awaitVoters(3)).contains(before.get(1)));
+			assertThat(cluster.directory(1).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
+			cluster.stop(0);
+			assertThat(cluster.has(1, "key")).isTrue();
+		}
+	}
+
+	private static List<Long> ids(KvClusterStatus status) {
+		return status.members().stream().map(MemberStatus::id).toList();
+	}
+
+	@Test
+	void theSizeChangesWhenTheLastReplicaIsUpdated() {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 1)) {
+			cluster.start(2, 1, 0);
+			cluster.awaitVoters(1);
+			cluster.put(2, "key");
+			for (int[] sizes : new int[][] { { 1, 3 }, { 3, 1 } }) {
+				cluster.size = sizes[1];
+				cluster.update(2);
+				cluster.update(1);
+				cluster.awaitWarning(1, "different sizes");
+				cluster.awaitVoters(sizes[0]);
+				cluster.update(0);
+				cluster.awaitVoters(sizes[1]);
+				assertThat(cluster.has(2, "key")).isTrue();
+			}
+			await().until(() -> cluster.status(2).role() == Role.CLIENT);
+		}
+	}
+
+	@Test
+	@SuppressWarnings("try") // the connection is only held
+	void aNewReplicaStartsAlthoughItsFirstPollHasMissedTheCluster() throws IOException {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 4, 2)) {
+			cluster.start(3, 2, 1, 0);
+			cluster.put(0, "key");
+			cluster.awaitVoters(2);
+			cluster.stop(3, 2, 1, 0);
+			cluster.size = 4;
+			CompletableFuture<?> started;
+			// The poll waits for this port, while the members return.
+			try (ServerSocket silent = new ServerSocket()) {
+				silent.bind(cluster.peerAddress(3));
+				started = CompletableFuture.runAsync(() -> cluster.start(2), (task) -> new Thread(task).start());
+				try (Socket clusterView = silent.accept()) {
+					cluster.start(0, 1);
+				}
+			}
+			started.join();
+			assertThat(cluster.has(2, "key")).isTrue();
+		}
+	}
+
+	@Test
+	void aLostMajorityIsOnlyRecoveredOnANamedMemberWithData() {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+			cluster.startAll();
+			cluster.awaitVoters(3);
+			cluster.stop(2);
+			cluster.put(1, "key");
+			cluster.stop(1);
+			cluster.lose(0);
+			cluster.forced = "app-0";
+			cluster.start(1, 0);
+			cluster.awaitWarning(0, "it has no data, so no cluster is forced");
+			cluster.awaitWarning(0, "app-1 has the newest data");
+			cluster.stop(0, 1);
+			cluster.forced = "app-1";
+			cluster.start(0, 1);
+			await().until(() -> cluster.status(1).leaderId() != 0);
+			cluster.start(2);
+			List<Long> ids = ids(cluster.awaitVoters(3));
+			assertThat(cluster.has(2, "key")).isTrue();
+			assertThat(cluster.directory(2).resolve("set-aside")).isDirectoryRecursivelyContaining("glob:**/meta");
+			cluster.stop(0, 1, 2);
+			cluster.start(1);
+			cluster.awaitWarning(1, "has no further effect");
+			cluster.start(0, 2);
+			assertThat(ids(cluster.awaitVoters(3))).isEqualTo(ids);
+		}
+	}
+
+	@Test
+	void aSnapshotIsOnlyRestoredWhileNoReplicaHasData() throws IOException {
+		try (PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3)) {
+			cluster.startAll();
+			cluster.put(0, "saved");
+			cluster.awaitVoters(3);
+			cluster.snapshot = cluster.get(0).saveSnapshot(this.directory.resolve("backup.db")).file();
+			cluster.lose(0, 1);
+			cluster.start(0, 1);
+			cluster.awaitWarning(0, "forms no new cluster, since there is data on app-2");
+			cluster.lose(2);
+			cluster.start(2);
+			long replaced = ids(cluster.awaitVoters(3)).get(2);
+			cluster.put(0, "later");
+			assertThat(cluster.get(0).status().compactRevision()).as("the revision of the recovery")
+				.isGreaterThan(1_000_000);
+			cluster.update(1);
+			cluster.lose(2);
+			cluster.start(2);
+			await().until(() -> !ids(cluster.awaitVoters(3)).contains(replaced));
+			assertThat(cluster.has(2, "saved") && cluster.has(1, "later")).isTrue();
+		}
+	}
+
+}

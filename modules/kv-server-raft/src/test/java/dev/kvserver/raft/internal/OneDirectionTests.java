@@ -1,0 +1,145 @@
+package dev.kvserver.raft.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.server.report.KvServerStatus;
+import dev.kvserver.server.tls.ClientAuthentication;
+import dev.kvserver.server.tls.TlsOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Members of which only one can connect to the other. */
+@Tag("integration")
+class OneDirectionTests {
+
+	private final ProxiedCluster cluster;
+
+	private final ServerCluster members;
+
+	OneDirectionTests(@TempDir Path directory) {
+		this.cluster = new ProxiedCluster(directory);
+		this.members = this.cluster.members;
+	}
+
+	@AfterEach
+	void close() throws IOException {
+		this.cluster.close();
+	}
+
+	@Test
+	void followerIsServedByALeaderWhoseConnectionsHang() throws IOException {
+		this.cluster.start(2, Duration.ZERO);
+		int leader = this.members.leader();
+		int follower = 1 - leader;
+		this.cluster.awaitService(follower);
+
+		this.cluster.proxy(leader).hold();
+
+		this.cluster.awaitService(follower);
+		this.members.get(follower)
+			.store()
+			.leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build())
+			.join();
+		// Renewals are calls to the leader.
+		await().ignoreExceptions()
+			.until(() -> this.members.get(follower).store().leaseKeepAlive(1).join().getTTL() > 0);
+	}
+
+	@Test
+	void memberAtANewAddressReceivesEntriesAndVotes() throws IOException {
+		this.cluster.start(2, Duration.ZERO);
+		this.cluster.awaitService(1);
+		this.members.stop(1);
+		this.cluster.proxy(1).refuse();
+
+		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.peer")) {
+			this.members.start(1);
+
+			this.cluster.awaitService(0);
+			this.cluster.awaitService(1);
+			// Start scripts wait for this line.
+			assertThat(log.contain("established TCP streaming connection with remote peer")).isTrue();
+		}
+	}
+
+	@Test
+	void snapshotIsReceivedFromMembersThatAcceptNoConnections() throws IOException {
+		this.cluster.start(3, Duration.ZERO);
+		int leader = this.members.leader();
+		int behind = this.members.follower();
+		this.cluster.awaitService(behind);
+		this.members.stop(behind);
+		int other = 3 - leader - behind;
+		// The other one leads next, and does not know which entries to keep for the
+		// member.
+		this.members.stop(leader);
+		this.members.start(leader, (peers) -> peers.electionTimeout(Duration.ofSeconds(30)));
+		for (int cuts = 0; cuts < 2; cuts++) {
+			this.members.shortenLog(other);
+		}
+		this.cluster.awaitService(leader);
+		// The two stay connected.
+		this.cluster.proxy(leader).refuseNew();
+		this.cluster.proxy(other).refuseNew();
+
+		try (LogMessages log = new LogMessages("dev.kvserver.raft.internal.snapshot");
+				LogMessages startup = new LogMessages("dev.kvserver.server.internal.engine.startup")) {
+			this.members.start(behind);
+
+			this.cluster.awaitService(behind);
+			assertThat(log.contain("Receiving the whole state")).isTrue();
+			assertThat(log.contain("Received the whole state")).isTrue();
+			assertThat(startup.contain("Importing the received state")).isTrue();
+			assertThat(startup.contain("Imported the received state")).isTrue();
+			await().until(() -> log.contain("The whole state was sent"));
+		}
+	}
+
+	@Test
+	void memberWithACertificateForServerUseOnlyServes() throws Exception {
+		PeerTls authority = new PeerTls();
+		this.members.secure((member) -> (member == 0) ? authority.forServerUseOnly(this.members.host(0))
+				: authority.options(List.of(this.members.host(member))));
+
+		this.cluster.start(2, Duration.ZERO);
+
+		this.cluster.awaitService(0);
+		this.cluster.awaitService(1);
+	}
+
+	/** It must not call back, and then the other member cannot use it as the leader. */
+	@Test
+	void leaderThatDoesNotAllowTheNamesOfTheOthersStepsDown() throws Exception {
+		PeerTls authority = new PeerTls();
+		this.members.secure((member) -> authority.options(List.of(this.members.host(member))));
+		this.cluster.start(2, Duration.ZERO);
+		this.cluster.awaitService(0);
+		// The one that stops last has the longer log.
+		this.members.stop(1);
+		this.members.stop(0);
+		this.members
+			.secure((member) -> TlsOptions.builder(authority.options(List.of(this.members.host(member))).source())
+				.clientAuth(ClientAuthentication.REQUIRE)
+				.allowedHostnames(List.of(this.members.host(0)))
+				.build());
+		this.cluster.proxy(0).hold();
+		this.members.start(0);
+		this.members.start(1);
+		assertThat(this.members.leader()).isZero();
+
+		this.cluster.proxy(0).pass();
+
+		await("the end of the leadership").until(() -> this.members.status(0, KvServerStatus::leaderId) == 0
+				&& this.members.get(1).health().reason().contains("bad certificate"));
+	}
+
+}

@@ -1,0 +1,55 @@
+package dev.kvserver.raft.internal;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The dependencies of the module on the server.
+ */
+class RaftArchitectureTests {
+
+	private static final JavaClasses CLASSES = new ClassFileImporter()
+		.withImportOption(new ImportOption.DoNotIncludeTests())
+		.importPackages("dev.kvserver.raft.internal");
+
+	@Test
+	void stateOfTheServerIsNotUsed() {
+		assertThat(CLASSES).hasSizeGreaterThan(20);
+		noClasses().should()
+			.dependOnClassesThat()
+			.resideInAnyPackage("dev.kvserver.server", "..internal.engine..", "..internal.transport..",
+					"..internal.service..", "..replication.apply..", "..store.auth..", "..store.lease..",
+					"..store.mvcc..", "org.springframework..")
+			.check(CLASSES);
+	}
+
+	@Test
+	void lowerPackagesDoNotUseHigherOnes() {
+		noClasses().that()
+			.resideInAnyPackage("dev.kvserver.raft.internal.peer..", "dev.kvserver.raft.internal.snapshot..")
+			.should()
+			.dependOnClassesThat()
+			.resideInAPackage("dev.kvserver.raft.internal")
+			.check(CLASSES);
+		noClasses().that()
+			.resideInAPackage("dev.kvserver.raft.internal.peer..")
+			.should()
+			.dependOnClassesThat()
+			.resideInAPackage("dev.kvserver.raft.internal.snapshot..")
+			.check(CLASSES);
+	}
+
+	@Test
+	void transportOfJRaftIsNotUsed() {
+		noClasses().should()
+			.dependOnClassesThat()
+			.resideInAnyPackage("com.alipay.remoting..", "com.alipay.sofa.jraft.rpc.impl..", "io.grpc.internal..")
+			.check(CLASSES);
+	}
+
+}

@@ -1,0 +1,157 @@
+package dev.kvserver.raft.internal;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.kvserver.server.report.KvClusterStatus;
+import dev.kvserver.server.tls.ClusterSecret;
+import dev.kvserver.server.tls.TlsOptions;
+
+import static dev.kvserver.testing.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Replicas whose data has parted, or seems to be alone. */
+@Tag("integration")
+@Timeout(600)
+class TwoHistoriesTests {
+
+	@TempDir
+	Path directory;
+
+	@Test
+	void forcingIsNeitherAdvisedNorDoneWhileOthersRefuseTheSecret() {
+		try (PilotedCluster cluster = start()) {
+			TlsOptions usual = cluster.tls;
+			cluster.stop(2);
+			cluster.tls = ClusterSecret.of("Zr4+1cV8nBxM5qWeRtYuIoPaSdFgHjKl9zXcVbNm0aQ=")
+				.options(false)
+				.withTlsForAllUrls();
+			cluster.forced = "app-2";
+			cluster.start(2);
+			cluster.awaitWarning(2, "No cluster is forced, since a server at");
+			assertThat(cluster.status(2).warnings()).noneMatch((text) -> text.contains("force-new-cluster=app"));
+			cluster.put(0, "key");
+			cluster.tls = usual;
+			cluster.update(2);
+			cluster.awaitVoters(3);
+			assertThat(cluster.has(2, "key")).isTrue();
+			assertNothingIsSetAside(cluster);
+		}
+	}
+
+	@Test
+	void aForcedClusterDoesNotReplaceAMajorityThatHasWrittenSince() {
+		try (PilotedCluster cluster = start()) {
+			cluster.stop(0, 1, 2);
+			cluster.forced = "app-2";
+			cluster.start(2);
+			cluster.put(2, "forced");
+			long token = cluster.get(2).status().revision();
+			cluster.stop(2);
+			cluster.forced = null;
+			cluster.start(0, 1);
+			cluster.put(0, "majority");
+			cluster.start(2);
+			discardWritesOf("app-2", cluster);
+			assertThat(cluster.has(2, "majority")).isTrue();
+			assertThat(cluster.has(2, "forced")).isFalse();
+			assertThat(cluster.get(0).status().compactRevision()).isGreaterThan(token);
+		}
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "app-0, false", "'app-1, app-2', true" })
+	void aMemberThatCanProveALossKeepsItsDataUntilTheOperatorDecides(String losers, boolean kept) {
+		try (PilotedCluster cluster = start()) {
+			cluster.stop(2, 1);
+			FileTrees.copy(cluster.directory(1), this.directory.resolve("copy"));
+			cluster.start(1);
+			cluster.put(0, "key");
+			long token = cluster.get(0).status().revision();
+			cluster.stop(0);
+			cluster.lose(1);
+			FileTrees.copy(this.directory.resolve("copy"), cluster.directory(1));
+			cluster.start(1, 2);
+			assertThat(cluster.has(1, "key")).isFalse();
+			cluster.start(0);
+			cluster.awaitWarning(0, "This member keeps its data at revision " + token);
+			await("higher revisions").until(() -> cluster.get(1).status().compactRevision() > token);
+			cluster.put(1, "the majority goes on");
+			assertThat(cluster.get(0).health().reason()).contains("keeps its data");
+			long last = cluster.get(1).status().revision();
+			discardWritesOf(losers, cluster);
+			assertThat(cluster.has(2, "key")).isEqualTo(kept);
+			assertThat(cluster.get(2).status().revision()).isGreaterThan(last);
+		}
+	}
+
+	/** Each side has one election, so that their entries get the same terms. */
+	@Test
+	void logsWithTheSameTermsAreNotMixed() {
+		try (PilotedCluster cluster = start()) {
+			IntStream.range(0, 3).forEach((replica) -> cluster.get(replica).controls().isolate(true));
+			cluster.stop(0, 1, 2);
+			FileTrees.copy(cluster.directory(1), this.directory.resolve("copy"));
+			writeWithMember1(cluster, 0, 3);
+			FileTrees.delete(cluster.directory(1));
+			FileTrees.copy(this.directory.resolve("copy"), cluster.directory(1));
+			writeWithMember1(cluster, 2, 8);
+			cluster.start(0, 1);
+			cluster.awaitWarning(0, "Two histories have diverged");
+			cluster.start(2);
+			cluster.put(2, "later");
+			discardWritesOf("app-1, app-2", cluster);
+			assertThat(cluster.has(1, "0/2")).isTrue();
+			assertThat(cluster.has(1, "2/7")).isFalse();
+		}
+	}
+
+	private static void writeWithMember1(PilotedCluster cluster, int replica, int keys) {
+		cluster.start(replica, 1);
+		IntStream.range(0, keys).forEach((key) -> cluster.put(replica, replica + "/" + key));
+		assertThat(cluster.has(1, replica + "/0")).isTrue();
+		cluster.get(replica).controls().isolate(true);
+		cluster.stop(1, replica);
+	}
+
+	private PilotedCluster start() {
+		PilotedCluster cluster = new PilotedCluster(this.directory, 3, 3);
+		cluster.startAll();
+		cluster.put(2, "common");
+		cluster.awaitVoters(3);
+		return cluster;
+	}
+
+	/** Waits until all replicas report the conflict, and follows their advice. */
+	private static void discardWritesOf(String names, PilotedCluster cluster) {
+		Pattern advice = Pattern.compile("of " + names + ", set 'kv.server.store.discard-history=([^']+)'");
+		for (int replica : List.of(0, 1, 2)) {
+			KvClusterStatus status = await("the advice").until(() -> cluster.status(replica),
+					(each) -> advice.matcher(each.warnings().toString()).find());
+			assertThat(status.decisionNeeded()).isTrue();
+			cluster.discarded = advice.matcher(status.warnings().toString())
+				.results()
+				.map((each) -> each.group(1))
+				.toList();
+		}
+		assertNothingIsSetAside(cluster);
+		cluster.stop(0, 1, 2);
+		cluster.startAll();
+		cluster.awaitVoters(3);
+	}
+
+	private static void assertNothingIsSetAside(PilotedCluster cluster) {
+		IntStream.range(0, 3)
+			.forEach((replica) -> assertThat(cluster.directory(replica).resolve("set-aside")).doesNotExist());
+	}
+
+}
