@@ -7,8 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.proto.etcdserverpb.AlarmRequest;
 import dev.kvserver.proto.etcdserverpb.AlarmResponse;
@@ -146,7 +146,7 @@ public final class KvTestControls {
 	private <T extends Message> void propose(InternalRaftRequest request, Class<T> type, Duration timeout) {
 		FutureCompletion<T> done = new FutureCompletion<>(type);
 		this.engine.get().proposer().propose(request, done);
-		BlockingCall.await(done.future(), timeout);
+		KvStore.await(done.future(), timeout);
 	}
 
 }

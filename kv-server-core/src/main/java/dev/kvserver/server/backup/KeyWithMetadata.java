@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
 
@@ -100,10 +100,10 @@ record KeyWithMetadata(@Nullable KeyValue stored, @Nullable KeyValue meta, @Null
 
 	private static void replace(@Nullable KeyValue found, @Nullable KeyValue wanted, List<RequestOp> operations) {
 		if (wanted != null) {
-			operations.add(LockKeys.put(wanted.getKey(), wanted.getValue(), wanted.getLease()));
+			operations.add(Requests.putOp(wanted.getKey(), wanted.getValue(), wanted.getLease()));
 		}
 		else if (found != null) {
-			operations.add(LockKeys.delete(found.getKey()));
+			operations.add(Requests.deleteOp(found.getKey()));
 		}
 	}
 

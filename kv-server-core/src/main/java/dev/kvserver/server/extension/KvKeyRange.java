@@ -2,6 +2,8 @@ package dev.kvserver.server.extension;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.internal.Keys;
+
 /**
  * One key or a range of keys, in the form of etcd's requests. Immutable.
  *
@@ -12,24 +14,13 @@ import com.google.protobuf.ByteString;
  */
 public record KvKeyRange(ByteString key, ByteString rangeEnd) {
 
-	private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
-
 	/**
 	 * Creates the range of the keys with a prefix.
 	 * @param prefix the prefix, empty for all keys
 	 * @return the range
 	 */
 	public static KvKeyRange ofPrefix(ByteString prefix) {
-		int length = prefix.size();
-		while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) {
-			length--;
-		}
-		if (length == 0) {
-			return new KvKeyRange(prefix, NO_END);
-		}
-		byte[] end = prefix.substring(0, length).toByteArray();
-		end[length - 1]++;
-		return new KvKeyRange(prefix, ByteString.copyFrom(end));
+		return new KvKeyRange(prefix, Keys.prefixEnd(prefix));
 	}
 
 	/**
@@ -48,11 +39,11 @@ public record KvKeyRange(ByteString key, ByteString rangeEnd) {
 	 */
 	public boolean isWithin(ByteString prefix) {
 		ByteString end = ofPrefix(prefix).rangeEnd;
-		return this.key.startsWith(prefix) && (end.equals(NO_END) || !endsAfter(end));
+		return this.key.startsWith(prefix) && (end.equals(Keys.OPEN_END) || !endsAfter(end));
 	}
 
 	private boolean endsAfter(ByteString other) {
-		return this.rangeEnd.equals(NO_END) || isBefore(other, this.rangeEnd);
+		return this.rangeEnd.equals(Keys.OPEN_END) || isBefore(other, this.rangeEnd);
 	}
 
 	private static boolean isBefore(ByteString left, ByteString right) {

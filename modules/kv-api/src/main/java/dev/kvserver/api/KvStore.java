@@ -2,6 +2,9 @@ package dev.kvserver.api;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
@@ -21,6 +24,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +112,7 @@ public interface KvStore {
 	 */
 	default @Nullable ByteString get(String key, Duration timeout) {
 		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-		RangeResponse response = BlockingCall.await(range(request), timeout);
+		RangeResponse response = await(range(request), timeout);
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
 
@@ -121,7 +125,7 @@ public interface KvStore {
 	 */
 	default long put(String key, ByteString value, Duration timeout) {
 		PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build();
-		return BlockingCall.await(put(request), timeout).getHeader().getRevision();
+		return await(put(request), timeout).getHeader().getRevision();
 	}
 
 	/**
@@ -132,7 +136,34 @@ public interface KvStore {
 	 */
 	default boolean delete(String key, Duration timeout) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
-		return BlockingCall.await(deleteRange(request), timeout).getDeleted() > 0;
+		return await(deleteRange(request), timeout).getDeleted() > 0;
+	}
+
+	/**
+	 * Blocks until the future of a call is done.
+	 * @param <T> the type of the response
+	 * @param future the future
+	 * @param timeout how long to wait at most, not negative
+	 * @return the response
+	 * @throws KvTimeoutException if there is no response in time
+	 * @throws KvException if the thread is interrupted; its interrupt flag stays set
+	 */
+	static <T> T await(CompletableFuture<T> future, Duration timeout) {
+		try {
+			return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (TimeoutException ex) {
+			throw new KvTimeoutException("No response within " + timeout.toMillis() + " ms");
+		}
+		catch (InterruptedException ex) {
+			throw KvException.interrupted(ex);
+		}
+		catch (ExecutionException ex) {
+			if (ex.getCause() instanceof RuntimeException failure) {
+				throw failure;
+			}
+			throw new KvException(Status.Code.UNKNOWN, ex.getMessage(), ex.getCause());
+		}
 	}
 
 	/** A running watch. */

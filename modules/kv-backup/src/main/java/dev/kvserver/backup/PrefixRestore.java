@@ -9,19 +9,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 
-import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.LockKeys;
-import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -84,7 +82,7 @@ final class PrefixRestore {
 
 	/** Fails before a long download if the store cannot be used. */
 	void requireAccess() {
-		BlockingCall.await(this.store.range(range(this.prefix).setCountOnly(true).build()), TIMEOUT);
+		KvStore.await(this.store.range(range(this.prefix).setCountOnly(true).build()), TIMEOUT);
 	}
 
 	RestoredPrefix restore(Path file, RestoredState state) {
@@ -97,14 +95,14 @@ final class PrefixRestore {
 		RestoreRule rule = new RestoreRule(this.earlier::get, this.current::get, this::leaseExists, this.onlyMissing);
 		KvSnapshotFiles.readKeys(file, (key) -> {
 			if (key.getKey().startsWith(this.prefix)) {
-				follow(rule, key.getKey(), LockKeys.put(key.getKey(), key.getValue(), key.getLease()));
+				follow(rule, key.getKey(), Requests.putOp(key.getKey(), key.getValue(), key.getLease()));
 			}
 		});
 		this.current.keySet()
 			.stream()
 			.filter((key) -> !this.earlier.containsKey(key))
 			.sorted(ByteString.unsignedLexicographicalComparator())
-			.forEach((key) -> follow(rule, key, LockKeys.delete(key)));
+			.forEach((key) -> follow(rule, key, Requests.deleteOp(key)));
 		awaitUntil(0);
 		return new RestoredPrefix(state, this.written, this.deleted, this.unchanged, this.skipped);
 	}
@@ -114,7 +112,7 @@ final class PrefixRestore {
 		RangeResponse page;
 		do {
 			this.progress.update("Comparing the keys", 0, 0);
-			page = BlockingCall.await(this.store.range(range(from).setLimit(PAGE_KEYS).build()), TIMEOUT);
+			page = KvStore.await(this.store.range(range(from).setLimit(PAGE_KEYS).build()), TIMEOUT);
 			for (KeyValue key : page.getKvsList()) {
 				KeyValue found = shrink(key);
 				KeyValue wanted = this.earlier.getOrDefault(key.getKey(), found);
@@ -127,13 +125,7 @@ final class PrefixRestore {
 	}
 
 	private RangeRequest.Builder range(ByteString from) {
-		byte[] end = this.prefix.toByteArray();
-		int length = end.length;
-		while (length > 0 && ++end[length - 1] == 0) {
-			length--;
-		}
-		// If the prefix is all 0xff, the range end is a zero byte, which means no limit.
-		return RangeRequest.newBuilder().setKey(from).setRangeEnd(ByteString.copyFrom(end, 0, Math.max(1, length)));
+		return Requests.prefix(this.prefix).setKey(from);
 	}
 
 	/** Replaces a value by its hash where the rule allows it, to save memory. */
@@ -157,11 +149,11 @@ final class PrefixRestore {
 	 */
 	private boolean probeLease(KeyValue key) {
 		TxnRequest probe = TxnRequest.newBuilder()
-			.addSuccess(LockKeys.put(key.getKey(), ByteString.EMPTY, key.getLease()))
-			.addSuccess(LockKeys.get(LockKeys.one(key.getKey()).toBuilder().setRevision(Long.MAX_VALUE).build()))
+			.addSuccess(Requests.putOp(key.getKey(), ByteString.EMPTY, key.getLease()))
+			.addSuccess(Requests.op(Requests.range(key.getKey()).toBuilder().setRevision(Long.MAX_VALUE).build()))
 			.build();
 		try {
-			BlockingCall.await(this.store.txn(probe), TIMEOUT);
+			KvStore.await(this.store.txn(probe), TIMEOUT);
 		}
 		catch (EtcdException ex) {
 			if (ex.error() != EtcdError.LEASE_NOT_FOUND && ex.error() != EtcdError.FUTURE_REV) {
@@ -191,10 +183,8 @@ final class PrefixRestore {
 		this.doneBytes += operation.getSerializedSize();
 		this.progress.update(BackupProgress.WRITING_KEYS, this.doneBytes, 0);
 		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(Compare.newBuilder()
-				.setKey(key)
-				.setTarget(Compare.CompareTarget.MOD)
-				.setModRevision(this.current.getOrDefault(key, KeyValue.getDefaultInstance()).getModRevision()))
+			.addCompare(Requests.modifiedAt(key,
+					this.current.getOrDefault(key, KeyValue.getDefaultInstance()).getModRevision()))
 			.addSuccess(operation)
 			.addAllSuccess(write.companions())
 			.build();
@@ -223,18 +213,15 @@ final class PrefixRestore {
 
 	private static CompletableFuture<Boolean> recover(CompletableFuture<Boolean> call, EtcdError error,
 			Supplier<CompletableFuture<Boolean>> next) {
-		return call.exceptionallyCompose((failure) -> {
-			Throwable cause = (failure instanceof CompletionException) ? failure.getCause() : failure;
-			return (cause instanceof EtcdException refusal && refusal.error() == error) ? next.get()
-					: CompletableFuture.failedFuture(failure);
-		});
+		return call.exceptionallyCompose(
+				(failure) -> Futures.failedWith(failure, error) ? next.get() : CompletableFuture.failedFuture(failure));
 	}
 
 	private void awaitUntil(int left) {
 		while (this.pending.size() > left) {
 			Pending write = this.pending.remove();
 			try {
-				if (!BlockingCall.await(write.succeeded(), TIMEOUT)) {
+				if (!KvStore.await(write.succeeded(), TIMEOUT)) {
 					this.skipped.put(write.key(), SkipReason.CHANGED);
 				}
 				else if (this.earlier.containsKey(write.key())) {

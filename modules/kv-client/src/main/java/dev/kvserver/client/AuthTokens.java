@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +44,11 @@ final class AuthTokens {
 			if (failure == null) {
 				requested.complete(token);
 			}
-			else if (CallFailures.is(failure, EtcdError.AUTH_NOT_ENABLED)) {
+			else if (Futures.failedWith(failure, EtcdError.AUTH_NOT_ENABLED)) {
 				requested.complete(NONE);
 			}
 			else {
-				requested.completeExceptionally(CallFailures.unwrap(failure));
+				requested.completeExceptionally(Futures.unwrap(failure));
 			}
 		});
 		return requested;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +29,14 @@ record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullable Durat
 
 	RequestOp toOp(ToLongFunction<Duration> leases) {
 		if (this.value == null) {
-			return LockKeys.delete(this.key);
+			return Requests.deleteOp(this.key);
 		}
 		PutRequest.Builder put = PutRequest.newBuilder()
 			.setKey(this.key)
 			.setValue(this.value)
 			.setIgnoreLease(this.keepsLease)
 			.setLease((this.timeToLive != null) ? leases.applyAsLong(this.timeToLive) : 0);
-		return RequestOp.newBuilder().setRequestPut(put).build();
+		return Requests.op(put.build());
 	}
 
 }

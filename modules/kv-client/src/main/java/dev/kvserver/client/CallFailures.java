@@ -5,16 +5,14 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
 import io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /** Converts gRPC's errors to those of the store, and decides whether to retry. */
 final class CallFailures {
@@ -73,41 +71,21 @@ final class CallFailures {
 		return of(status.withDescription(reason));
 	}
 
-	/** Removes the wrappers that futures add. */
-	static RuntimeException unwrap(Throwable failure) {
-		Throwable cause = failure;
-		while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-				&& cause.getCause() != null) {
-			cause = cause.getCause();
-		}
-		return (cause instanceof RuntimeException unchecked) ? unchecked
-				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
-	}
-
 	/**
 	 * Whether the same call may succeed later, or on another server. A full store stays
 	 * full until somebody deletes something, so the caller has to learn of it.
 	 */
 	static boolean isTransient(RuntimeException failure) {
-		if (isTokenRejection(failure) || is(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+		if (isTokenRejection(failure) || Futures.failedWith(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
 			return true;
 		}
 		return !(failure instanceof KvException known)
-				|| (TRANSIENT.contains(known.code()) && !is(failure, EtcdError.NO_SPACE));
+				|| (TRANSIENT.contains(known.code()) && !Futures.failedWith(failure, EtcdError.NO_SPACE));
 	}
 
 	/** Whether the server has rejected the token, and not the user. */
 	static boolean isTokenRejection(RuntimeException failure) {
-		EtcdError error = error(failure);
-		return error != null && TOKEN.contains(error);
-	}
-
-	static boolean is(Throwable failure, EtcdError error) {
-		return error(unwrap(failure)) == error;
-	}
-
-	private static @Nullable EtcdError error(RuntimeException failure) {
-		return (failure instanceof EtcdException etcd) ? etcd.error() : null;
+		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());
 	}
 
 }

@@ -9,8 +9,10 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -83,7 +85,7 @@ final class Contender {
 		this.onEnd = onEnd;
 		KvClient.Parts parts = client.parts();
 		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
-		RequestTimeout.onDone(this.outcome, (ownership, reason) -> {
+		Futures.onDone(this.outcome, (ownership, reason) -> {
 			if (ownership == null) {
 				abort();
 			}
@@ -178,10 +180,10 @@ final class Contender {
 	}
 
 	private void limitRequests() {
-		RequestTimeout.onDone(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(this.outcome),
+		Futures.onDone(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(this.outcome),
 				(ownership, reason) -> {
 					if (reason != null) {
-						this.outcome.completeExceptionally(CallFailures.unwrap(reason));
+						this.outcome.completeExceptionally(Futures.unwrap(reason));
 					}
 				});
 	}
@@ -206,7 +208,7 @@ final class Contender {
 			this.onEnd.accept(this);
 			return;
 		}
-		RequestTimeout.onDone(this.sessions.take(this.client), (session, error) -> {
+		Futures.onDone(this.sessions.take(this.client), (session, error) -> {
 			if (session == null) {
 				retry(error, this::attempt);
 			}
@@ -225,7 +227,7 @@ final class Contender {
 	/** Creates this contender's key if no key blocks it, or if it is willing to wait. */
 	private void enter(Session session, boolean queues) {
 		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
-		RequestOp put = LockKeys.put(key, this.spec.value(), session.id());
+		RequestOp put = Requests.putOp(key, this.spec.value(), session.id());
 		List<RequestOp> queue = queues ? List.of(put) : List.of();
 		boolean counts = this.spec.kind() == LockSpec.Kind.PERMIT;
 		TxnRequest enter = TxnRequest.newBuilder()
@@ -233,7 +235,7 @@ final class Contender {
 			.addSuccess(put)
 			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
 			.build();
-		RequestTimeout.onDone(this.client.txnAsync(enter), (entered, error) -> {
+		Futures.onDone(this.client.txnAsync(enter), (entered, error) -> {
 			if (entered == null) {
 				// The key may exist. It is deleted with its lease.
 				session.end();
@@ -258,10 +260,8 @@ final class Contender {
 			.setTarget(Compare.CompareTarget.VALUE)
 			.setValue(this.spec.value())
 			.build();
-		return List.of(LockKeys.get(LockKeys.oldest(this.spec.awaitedPrefix())),
-				RequestOp.newBuilder()
-					.setRequestTxn(TxnRequest.newBuilder().addCompare(samePermits).addAllSuccess(queue))
-					.build());
+		return List.of(Requests.op(LockKeys.oldest(this.spec.awaitedPrefix())),
+				Requests.op(TxnRequest.newBuilder().addCompare(samePermits).addAllSuccess(queue).build()));
 	}
 
 	/**
@@ -299,7 +299,7 @@ final class Contender {
 	 * A reused lease may have expired on the server.
 	 */
 	private void rejected(@Nullable Throwable error) {
-		if (error != null && CallFailures.is(error, EtcdError.LEASE_NOT_FOUND)) {
+		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
 			attempt();
 		}
 		else {
@@ -341,7 +341,7 @@ final class Contender {
 		if (this.outcome.isDone()) {
 			next.abort(new CancellationException());
 		}
-		RequestTimeout.onDone(next.await(), (ignored, error) -> {
+		Futures.onDone(next.await(), (ignored, error) -> {
 			synchronized (this) {
 				this.predecessors = null;
 			}
@@ -366,7 +366,7 @@ final class Contender {
 
 	/** The lease may have expired while waiting, and the own key with it. */
 	private void verify(OwnedKey position) {
-		RequestTimeout.onDone(this.client.txnAsync(position.check()), (found, error) -> {
+		Futures.onDone(this.client.txnAsync(position.check()), (found, error) -> {
 			if (found == null) {
 				retry(error, () -> await(position));
 			}
@@ -411,7 +411,7 @@ final class Contender {
 	 * clean up.
 	 */
 	private void retry(@Nullable Throwable error, Runnable step) {
-		RuntimeException cause = CallFailures.unwrap((error != null) ? error : new CancellationException());
+		RuntimeException cause = Futures.unwrap((error != null) ? error : new CancellationException());
 		boolean permanent;
 		synchronized (this) {
 			this.failure = cause;

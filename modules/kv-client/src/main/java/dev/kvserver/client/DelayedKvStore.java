@@ -1,31 +1,20 @@
 package dev.kvserver.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.CompactionResponse;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.PutResponse;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 
 /**
  * Holds requests back until a start, and then sends them in their order. Watches are not
  * delayed, since they reconnect anyway. Thread-safe.
  */
-final class DelayedKvStore implements KvStore {
+final class DelayedKvStore extends ForwardingKvStore {
 
 	private final KvStore store;
 
@@ -37,56 +26,19 @@ final class DelayedKvStore implements KvStore {
 		this.sent = start;
 	}
 
+	@Override
 	@SuppressWarnings("FutureReturnValueIgnored") // the inner future is returned
-	private <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> request) {
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
 		if (this.sent.isDone()) {
-			return request.get();
+			return send.apply(this.store);
 		}
 		synchronized (this) {
-			CompletableFuture<CompletableFuture<T>> next = this.sent.handle((before, failure) -> request.get());
+			CompletableFuture<CompletableFuture<T>> next = this.sent
+				.handle((before, failure) -> send.apply(this.store));
 			this.sent = next;
 			return next.thenCompose((response) -> response);
 		}
-	}
-
-	@Override
-	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return send(() -> this.store.range(request));
-	}
-
-	@Override
-	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return send(() -> this.store.put(request));
-	}
-
-	@Override
-	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return send(() -> this.store.deleteRange(request));
-	}
-
-	@Override
-	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return send(() -> this.store.txn(request));
-	}
-
-	@Override
-	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return send(() -> this.store.compact(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return send(() -> this.store.leaseGrant(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return send(() -> this.store.leaseRevoke(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return send(() -> this.store.leaseKeepAlive(id));
 	}
 
 	@Override

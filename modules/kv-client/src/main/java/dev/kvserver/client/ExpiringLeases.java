@@ -16,6 +16,8 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 
 /**
@@ -73,7 +75,7 @@ final class ExpiringLeases {
 			Shared lease = take(deadline);
 			used.put(deadline, lease);
 			// An interrupt must not cancel the grant for other threads.
-			return RequestTimeout.await(lease.id.copy());
+			return Futures.await(lease.id.copy());
 		};
 		try {
 			return write.apply(leases);
@@ -92,7 +94,7 @@ final class ExpiringLeases {
 		Instant deadline = roundUp(end);
 		Shared lease = take(deadline);
 		return lease.id.thenCompose(write).exceptionallyCompose((failure) -> {
-			if (!CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+			if (!Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 				return CompletableFuture.failedFuture(failure);
 			}
 			forget(Map.of(deadline, lease));
@@ -132,13 +134,12 @@ final class ExpiringLeases {
 				.toBuilder()
 				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
 				.build();
-			RequestTimeout.onDone(
-					this.responses.withTimeout(RequestTimeout.detached(() -> this.store.leaseGrant(request))),
+			Futures.onDone(this.responses.withTimeout(Futures.detached(() -> this.store.leaseGrant(request))),
 					(response, failure) -> {
 						if (failure == null) {
 							result.complete(request.getID());
 						}
-						else if (CallFailures.is(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
+						else if (Futures.failedWith(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
 							// Use another ID: that lease may be full or another user's.
 							grant(deadline, result, attempt + 1);
 						}

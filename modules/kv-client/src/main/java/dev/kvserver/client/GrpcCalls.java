@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.AuthGrpc;
 import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
 import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
@@ -93,8 +94,8 @@ final class GrpcCalls {
 		CompletableFuture<R> response = needed.get().thenCompose((token) -> {
 			CompletableFuture<R> first = send(method, request, deadline, token);
 			return first.exceptionallyCompose((failure) -> {
-				if (!CallFailures.isTokenRejection(CallFailures.unwrap(failure))) {
-					return CompletableFuture.failedFuture(CallFailures.unwrap(failure));
+				if (!CallFailures.isTokenRejection(Futures.unwrap(failure))) {
+					return CompletableFuture.failedFuture(Futures.unwrap(failure));
 				}
 				needed.rejected(token);
 				return needed.get().thenCompose((renewed) -> send(method, request, deadline, renewed));

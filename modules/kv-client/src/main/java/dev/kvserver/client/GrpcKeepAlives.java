@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
@@ -73,7 +74,7 @@ final class GrpcKeepAlives {
 	/** If the token was rejected, repeats the request on a stream with a new one. */
 	private CompletableFuture<LeaseKeepAliveResponse> renewOnce(long id) {
 		return send(id).exceptionallyCompose((failure) -> {
-			RuntimeException cause = CallFailures.unwrap(failure);
+			RuntimeException cause = Futures.unwrap(failure);
 			return (this.tokens != null && CallFailures.isTokenRejection(cause)) ? send(id)
 					: CompletableFuture.failedFuture(cause);
 		});
@@ -146,7 +147,7 @@ final class GrpcKeepAlives {
 			}
 			return GrpcKeepAlives.this.responses.withTimeout(renewal).whenComplete((response, failure) -> {
 				if (failure != null) {
-					cancel(CallFailures.unwrap(failure));
+					cancel(Futures.unwrap(failure));
 				}
 			});
 		}

@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
@@ -169,21 +172,21 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	@Override
 	public @Nullable ByteString get(String key, Duration limit) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(Keys.of(key)).build();
-		RangeResponse response = RequestTimeout.await(this.calls.call(KVGrpc.getRangeMethod(), request, limit));
+		RangeRequest request = Requests.range(Keys.of(key));
+		RangeResponse response = Futures.await(this.calls.call(KVGrpc.getRangeMethod(), request, limit));
 		return (response.getKvsCount() > 0) ? response.getKvs(0).getValue() : null;
 	}
 
 	@Override
 	public long put(String key, ByteString value, Duration limit) {
-		PutRequest request = Requests.put(key, value, 0);
-		return RequestTimeout.await(this.calls.call(KVGrpc.getPutMethod(), request, limit)).getHeader().getRevision();
+		PutRequest request = Requests.put(Keys.of(key), value, 0);
+		return Futures.await(this.calls.call(KVGrpc.getPutMethod(), request, limit)).getHeader().getRevision();
 	}
 
 	@Override
 	public boolean delete(String key, Duration limit) {
-		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(Keys.of(key)).build();
-		return RequestTimeout.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), request, limit)).getDeleted() > 0;
+		DeleteRangeRequest request = Requests.delete(Keys.of(key));
+		return Futures.await(this.calls.call(KVGrpc.getDeleteRangeMethod(), request, limit)).getDeleted() > 0;
 	}
 
 	/**

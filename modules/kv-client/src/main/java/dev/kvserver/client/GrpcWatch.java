@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchGrpc;
 import dev.kvserver.proto.etcdserverpb.WatchRequest;
@@ -81,7 +82,7 @@ final class GrpcWatch implements KvStore.Watch {
 				start(token);
 			}
 			else if (failure != null) {
-				fail(CallFailures.unwrap(failure));
+				fail(Futures.unwrap(failure));
 			}
 		});
 	}

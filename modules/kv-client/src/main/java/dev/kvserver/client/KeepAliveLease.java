@@ -8,9 +8,10 @@ import java.util.function.Consumer;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,8 +123,7 @@ final class KeepAliveLease implements KvLease {
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	CompletableFuture<?> release() {
 		if (end()) {
-			RequestTimeout
-				.detached(() -> this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(this.id).build()))
+			Futures.detached(() -> this.store.leaseRevoke(Requests.leaseRevoke(this.id)))
 				.whenComplete((response, failure) -> {
 					if (failure != null) {
 						logger.debug("Lease {} could not be revoked, it ends by itself", this.id, failure);
@@ -147,14 +147,13 @@ final class KeepAliveLease implements KvLease {
 	}
 
 	/** The next renewal does not wait for the response to this one. */
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void renew() {
 		if (!this.alive) {
 			return;
 		}
 		renewIn(this.timeToLive.dividedBy(RENEWALS_PER_TTL));
 		long sent = this.timer.nanoTime();
-		this.store.leaseKeepAlive(this.id).whenComplete((response, failure) -> {
+		Futures.onDone(this.store.leaseKeepAlive(this.id), (response, failure) -> {
 			if (response != null) {
 				renewed(response, sent);
 			}
@@ -183,7 +182,7 @@ final class KeepAliveLease implements KvLease {
 	}
 
 	private void notRenewed(Throwable failure) {
-		if (CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+		if (Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 			lose("the server does not have it");
 			return;
 		}

@@ -2,6 +2,7 @@ package dev.kvserver.client;
 
 import java.util.List;
 
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 
@@ -64,7 +65,7 @@ public final class KvClaim<T> implements KvOwnership {
 	 * and the item is either removed or returns
 	 */
 	public boolean acknowledge() {
-		return RequestTimeout.await(this.ownership.releaseWith(List.of(this.deletion)));
+		return Futures.await(this.ownership.releaseWith(List.of(this.deletion)));
 	}
 
 	@Override

@@ -18,10 +18,13 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -220,7 +223,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public @Nullable KvEntry get(String key) {
-		return RequestTimeout.await(getAsync(key));
+		return Futures.await(getAsync(key));
 	}
 
 	/**
@@ -229,7 +232,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return its value and revisions, or {@code null} if it does not exist
 	 */
 	public CompletableFuture<@Nullable KvEntry> getAsync(String key) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(Keys.of(key)).build();
+		RangeRequest request = Requests.range(Keys.of(key));
 		return this.responses.withTimeout(this.store.range(request))
 			.thenApply((response) -> (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null);
 	}
@@ -241,7 +244,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the keys in their order
 	 */
 	public List<KvEntry> getAll(String prefix) {
-		return RequestTimeout.await(getAllAsync(prefix));
+		return Futures.await(getAllAsync(prefix));
 	}
 
 	/**
@@ -263,7 +266,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value) {
-		return RequestTimeout.await(putAsync(key, value));
+		return Futures.await(putAsync(key, value));
 	}
 
 	/**
@@ -284,7 +287,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public long put(String key, ByteString value, KvLease lease) {
-		return RequestTimeout.await(putAsync(key, value, lease));
+		return Futures.await(putAsync(key, value, lease));
 	}
 
 	/**
@@ -294,7 +297,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public CompletableFuture<Long> putAsync(String key, ByteString value) {
-		return put(Requests.put(key, value, 0));
+		return put(Requests.put(Keys.of(key), value, 0));
 	}
 
 	/**
@@ -305,7 +308,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write
 	 */
 	public CompletableFuture<Long> putAsync(String key, ByteString value, KvLease lease) {
-		return put(Requests.put(key, value, lease.id()));
+		return put(Requests.put(Keys.of(key), value, lease.id()));
 	}
 
 	CompletableFuture<Long> put(PutRequest request) {
@@ -320,7 +323,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key exists
 	 */
 	public long putIfAbsent(String key, ByteString value) {
-		return RequestTimeout.await(putIfAbsentAsync(key, value));
+		return Futures.await(putIfAbsentAsync(key, value));
 	}
 
 	/**
@@ -330,7 +333,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key exists
 	 */
 	public CompletableFuture<Long> putIfAbsentAsync(String key, ByteString value) {
-		return putIf(Requests.putIfAbsent(Requests.put(key, value, 0)));
+		return putIf(Requests.createdAt(Keys.of(key), 0), Requests.put(Keys.of(key), value, 0));
 	}
 
 	/**
@@ -341,7 +344,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key exists
 	 */
 	public CompletableFuture<Long> putIfAbsentAsync(String key, ByteString value, KvLease lease) {
-		return putIf(Requests.putIfAbsent(Requests.put(key, value, lease.id())));
+		return putIf(Requests.createdAt(Keys.of(key), 0), Requests.put(Keys.of(key), value, lease.id()));
 	}
 
 	/**
@@ -353,7 +356,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key has another revision
 	 */
 	public long compareAndSet(String key, long modRevision, ByteString value) {
-		return RequestTimeout.await(compareAndSetAsync(key, modRevision, value));
+		return Futures.await(compareAndSetAsync(key, modRevision, value));
 	}
 
 	/**
@@ -365,11 +368,12 @@ public final class KvClient implements AutoCloseable {
 	 * @return the revision of the write, or 0 if the key has another revision
 	 */
 	public CompletableFuture<Long> compareAndSetAsync(String key, long modRevision, ByteString value) {
-		return putIf(Requests.compareAndSet(key, modRevision, value));
+		return putIf(Requests.modifiedAt(Keys.of(key), modRevision),
+				Requests.put(Keys.of(key), value, 0).toBuilder().setIgnoreLease(modRevision != 0).build());
 	}
 
-	private CompletableFuture<Long> putIf(TxnRequest request) {
-		return txnAsync(request)
+	private CompletableFuture<Long> putIf(Compare condition, PutRequest put) {
+		return txnAsync(Requests.txnIf(condition, Requests.op(put)))
 			.thenApply((response) -> response.getSucceeded() ? response.getHeader().getRevision() : 0L);
 	}
 
@@ -379,7 +383,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether it existed
 	 */
 	public boolean delete(String key) {
-		return RequestTimeout.await(deleteAsync(key));
+		return Futures.await(deleteAsync(key));
 	}
 
 	/**
@@ -388,7 +392,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether it existed
 	 */
 	public CompletableFuture<Boolean> deleteAsync(String key) {
-		return delete(DeleteRangeRequest.newBuilder().setKey(Keys.of(key)).build()).thenApply((count) -> count > 0);
+		return delete(Requests.delete(Keys.of(key))).thenApply((count) -> count > 0);
 	}
 
 	/**
@@ -397,7 +401,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the number of deleted keys
 	 */
 	public long deleteAll(String prefix) {
-		return RequestTimeout.await(deleteAllAsync(prefix));
+		return Futures.await(deleteAllAsync(prefix));
 	}
 
 	/**
@@ -406,11 +410,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the number of deleted keys
 	 */
 	public CompletableFuture<Long> deleteAllAsync(String prefix) {
-		ByteString bytes = Keys.of(prefix);
-		return delete(DeleteRangeRequest.newBuilder()
-			.setKey(Keys.prefixStart(bytes))
-			.setRangeEnd(Keys.prefixEnd(bytes))
-			.build());
+		return delete(Requests.deletePrefix(Keys.of(prefix)));
 	}
 
 	private CompletableFuture<Long> delete(DeleteRangeRequest request) {
@@ -424,7 +424,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return etcd's response
 	 */
 	public TxnResponse txn(TxnRequest request) {
-		return RequestTimeout.await(txnAsync(request));
+		return Futures.await(txnAsync(request));
 	}
 
 	/**
@@ -466,10 +466,10 @@ public final class KvClient implements AutoCloseable {
 	 * @return whether the lease existed
 	 */
 	public CompletableFuture<Boolean> revokeAsync(long lease) {
-		return this.responses.withTimeout(this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()))
+		return this.responses.withTimeout(this.store.leaseRevoke(Requests.leaseRevoke(lease)))
 			.handle((response, failure) -> {
-				if (failure != null && !CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
-					throw CallFailures.unwrap(failure);
+				if (failure != null && !Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
+					throw Futures.unwrap(failure);
 				}
 				return failure == null;
 			});
@@ -504,7 +504,7 @@ public final class KvClient implements AutoCloseable {
 	 * @return the lease
 	 */
 	public KvLease lease(Duration timeToLive, KvLeaseListener listener) {
-		return RequestTimeout.await(leaseAsync(timeToLive, listener));
+		return Futures.await(leaseAsync(timeToLive, listener));
 	}
 
 	/**
@@ -557,7 +557,7 @@ public final class KvClient implements AutoCloseable {
 	}
 
 	RangeResponse range(RangeRequest request) {
-		return RequestTimeout.await(this.responses.withTimeout(this.store.range(request)));
+		return Futures.await(this.responses.withTimeout(this.store.range(request)));
 	}
 
 	/** Returns the only key of a response, unless there is none or it has expired. */

@@ -10,8 +10,11 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
@@ -111,7 +114,7 @@ public final class KvCounter {
 	 * outcome is unknown, the number is added once or not at all
 	 */
 	public long addAndGet(long delta) {
-		return RequestTimeout.await(addAndGetAsync(delta));
+		return Futures.await(addAndGetAsync(delta));
 	}
 
 	/**
@@ -158,9 +161,9 @@ public final class KvCounter {
 			revoke(unused);
 			return;
 		}
-		RequestTimeout.onDone(send(batch), (response, failure) -> {
+		Futures.onDone(send(batch), (response, failure) -> {
 			if (response == null) {
-				onFailure(batch, CallFailures.unwrap(requireNonNull(failure)));
+				onFailure(batch, Futures.unwrap(requireNonNull(failure)));
 			}
 			else if (response.getSucceeded()) {
 				onCommitted(batch);
@@ -177,29 +180,25 @@ public final class KvCounter {
 			return CompletableFuture.failedFuture(new IllegalStateException("The client is closed"));
 		}
 		boolean exists = this.known.getVersion() > 0;
-		Compare absent = LockKeys.createdAt(this.key, 0);
-		Compare unchanged = absent.toBuilder()
-			.setTarget(Compare.CompareTarget.VALUE)
-			.setValue(this.known.getValue())
-			.build();
+		Compare absent = Requests.createdAt(this.key, 0);
+		Compare unchanged = Requests.hasValue(this.key, this.known.getValue());
 		PutRequest.Builder put = PutRequest.newBuilder().setKey(this.key).setValue(sum(batch)).setIgnoreLease(exists);
 		TxnRequest.Builder txn = TxnRequest.newBuilder()
 			.addCompare(exists ? unchanged : absent)
 			.addSuccess(RequestOp.newBuilder().setRequestPut(put));
-		Compare unreserved = LockKeys.createdAt(this.reservation, 0);
+		Compare unreserved = Requests.createdAt(this.reservation, 0);
 		if (this.reserved) {
-			txn.addSuccess(LockKeys.delete(this.reservation));
+			txn.addSuccess(Requests.deleteOp(this.reservation));
 		}
 		else {
 			txn.addCompare(unreserved);
 		}
 		if (this.lease != 0) {
-			RequestOp reserve = LockKeys.put(this.reservation, ByteString.EMPTY, this.lease);
-			txn.addFailure(RequestOp.newBuilder()
-				.setRequestTxn(TxnRequest.newBuilder().addCompare(unreserved).addSuccess(reserve)));
+			RequestOp reserve = Requests.putOp(this.reservation, ByteString.EMPTY, this.lease);
+			txn.addFailure(Requests.op(Requests.txnIf(unreserved, reserve)));
 		}
-		txn.addFailure(LockKeys.get(LockKeys.one(this.reservation))).addFailure(LockKeys.get(LockKeys.one(this.key)));
-		return RequestTimeout.detached(() -> this.client.background().txnAsync(txn.build()));
+		txn.addFailure(Requests.getOp(this.reservation)).addFailure(Requests.getOp(this.key));
+		return Futures.detached(() -> this.client.background().txnAsync(txn.build()));
 	}
 
 	private ByteString sum(List<Addition> batch) {
@@ -263,16 +262,15 @@ public final class KvCounter {
 	private CompletableFuture<?> awaitReservation(KeyValue holder) {
 		PredecessorWait predecessors = new PredecessorWait(this.client.parts().store(), this.reservationPrefix,
 				holder.getCreateRevision() + 1);
-		return new RequestTimeout(RESERVATION_TIME_TO_LIVE, false)
-			.withTimeout(RequestTimeout.detached(predecessors::await))
+		return new RequestTimeout(RESERVATION_TIME_TO_LIVE, false).withTimeout(Futures.detached(predecessors::await))
 			.whenComplete((nothing, failure) -> predecessors.abort(new CancellationException()));
 	}
 
 	private CompletableFuture<?> grantLease() {
 		KvClient.Parts parts = this.client.parts();
 		return parts.responses()
-			.withTimeout(RequestTimeout
-				.detached(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
+			.withTimeout(
+					Futures.detached(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
 			.thenAccept((granted) -> this.lease = granted.getID());
 	}
 
@@ -285,7 +283,7 @@ public final class KvCounter {
 		synchronized (this) {
 			this.waiting.addAll(0, batch.subList(expired, batch.size()));
 		}
-		RequestTimeout.onDone(step, (result, failure) -> write());
+		Futures.onDone(step, (result, failure) -> write());
 		for (Addition addition : batch.subList(0, expired)) {
 			addition.result()
 				.completeExceptionally(new KvConflictException("Nothing was added to the counter '"
@@ -295,7 +293,7 @@ public final class KvCounter {
 
 	private void onFailure(List<Addition> batch, RuntimeException failure) {
 		revoke(resetConflicts());
-		if (CallFailures.is(failure, EtcdError.LEASE_NOT_FOUND)) {
+		if (Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 			repeat(batch, CompletableFuture.completedFuture(null));
 			return;
 		}
@@ -315,8 +313,8 @@ public final class KvCounter {
 	@SuppressWarnings("FutureReturnValueIgnored") // it also expires by itself
 	private void revoke(long unused) {
 		if (unused != 0) {
-			LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(unused).build();
-			RequestTimeout.detached(() -> this.client.parts().store().leaseRevoke(request));
+			LeaseRevokeRequest request = Requests.leaseRevoke(unused);
+			Futures.detached(() -> this.client.parts().store().leaseRevoke(request));
 		}
 	}
 

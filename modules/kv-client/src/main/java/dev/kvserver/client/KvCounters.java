@@ -3,6 +3,8 @@ package dev.kvserver.client;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import dev.kvserver.api.internal.Keys;
+
 /**
  * The counters below a prefix. Use one object for all threads, since its counters combine
  * their concurrent additions. Thread-safe.

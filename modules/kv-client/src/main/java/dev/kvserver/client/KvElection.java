@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+
 /**
  * A candidate in an election until it is closed. After it has lost the leadership, it
  * joins the election again. Candidates lead in the order in which they joined. Elections
@@ -136,7 +139,7 @@ public final class KvElection implements AutoCloseable {
 			next = new Contender(caller, this.sessions, this.spec, true, this::ended);
 			this.contender = next;
 		}
-		RequestTimeout.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
+		Futures.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
 		next.start();
 	}
 
@@ -301,7 +304,7 @@ public final class KvElection implements AutoCloseable {
 			delay = this.backoff.next();
 			given = release(led);
 		}
-		RequestTimeout.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
+		Futures.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
 	}
 
 	/** Guarded by this. */

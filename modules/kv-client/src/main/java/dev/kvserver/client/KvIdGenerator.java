@@ -2,6 +2,8 @@ package dev.kvserver.client;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.internal.Futures;
+
 /**
  * Unique numbers from a {@link KvCounter}, which are reserved in blocks. No number is
  * returned twice, by any instance and also after a crash, unless the counter is decreased
@@ -49,7 +51,7 @@ public final class KvIdGenerator {
 				}
 				reserved = this.reservation.copy();
 			}
-			RequestTimeout.await(reserved);
+			Futures.await(reserved);
 		}
 	}
 

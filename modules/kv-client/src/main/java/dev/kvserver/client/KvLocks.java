@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -245,7 +248,7 @@ public final class KvLocks implements AutoCloseable {
 	private Contender join(LockSpec spec, boolean waits) {
 		Contender contender = new Contender(this.client, this.sessions, spec, waits, this::leave);
 		observe(contender);
-		RequestTimeout.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
+		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
 		boolean taken;
 		synchronized (this.queues) {
 			Deque<Contender> queue = this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
@@ -288,7 +291,7 @@ public final class KvLocks implements AutoCloseable {
 	private void observe(Contender contender) {
 		KvTimer timer = this.client.parts().timer();
 		long begin = timer.nanoTime();
-		RequestTimeout.onDone(contender.outcome(), (ownership, refusal) -> {
+		Futures.onDone(contender.outcome(), (ownership, refusal) -> {
 			if (ownership != null) {
 				this.listener.onAcquired(ownership.name(), Duration.ofNanos(timer.nanoTime() - begin));
 				ownership.onLost(() -> this.listener.onLost(ownership.name()));
@@ -351,7 +354,7 @@ public final class KvLocks implements AutoCloseable {
 		if (ex.getCause() instanceof TimeoutException) {
 			return null;
 		}
-		throw CallFailures.unwrap(ex);
+		throw Futures.unwrap(ex);
 	}
 
 }

@@ -8,7 +8,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +115,7 @@ public final class KvQueue<T> {
 			return search(consumer);
 		}
 		finally {
-			RequestTimeout.onDone(consumer.ended(), (nothing, never) -> this.consumers.remove(consumer));
+			Futures.onDone(consumer.ended(), (nothing, never) -> this.consumers.remove(consumer));
 			QueueConsumer next = this.idle.remove(consumer) ? this.idle.peek() : null;
 			if (next != null) {
 				next.wake();
@@ -138,7 +139,7 @@ public final class KvQueue<T> {
 			}
 			catch (KvException ex) {
 				consumer.check();
-				if (CallFailures.is(ex, EtcdError.NO_SPACE)) {
+				if (Futures.failedWith(ex, EtcdError.NO_SPACE)) {
 					throw EtcdError.NO_SPACE.exception(ex.getMessage() + ". No item of the queue '" + this.items.name()
 							+ "' can be claimed until there is space. Delete items with KvQueue.queued() or failed(), "
 							+ "or raise the quota");
@@ -168,7 +169,7 @@ public final class KvQueue<T> {
 			else if (this.items.countAttempt(consumer, claimed)) {
 				// Decode after counting the attempt, since decoding can crash the worker.
 				T value = new KvTypedEntry<>(id, item, this.codec).value();
-				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), LockKeys.delete(item.key()));
+				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), Requests.deleteOp(item.key()));
 			}
 		}
 		catch (KvDecodeException ex) {

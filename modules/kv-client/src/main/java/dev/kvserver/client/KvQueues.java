@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
+import dev.kvserver.api.internal.Keys;
+
 /**
  * The work queues below a prefix. Thread-safe. All claims are released by
  * {@link #releaseAll()} and {@link #close()}, and when the client is closed.
@@ -66,7 +68,7 @@ public final class KvQueues implements AutoCloseable {
 		if (attemptsMax < 1) {
 			throw new IllegalArgumentException("attemptsMax: " + attemptsMax + " (expected: above 0)");
 		}
-		String escaped = Keys.checkName(name).replace("%", "%25").replace("/", "%2F");
+		String escaped = Keys.escape(Keys.checkName(name));
 		QueueItems items = new QueueItems(this.client, this.sessions, name, this.prefix + escaped + "/");
 		return new KvQueue<>(this.client, items, this.consumers, codec, attemptsMax);
 	}

@@ -9,6 +9,8 @@ import java.util.function.Function;
 
 import io.grpc.NameResolver;
 
+import dev.kvserver.api.internal.Futures;
+
 /**
  * Registration and discovery of services. The keys and values are those of the package
  * {@code naming} of etcd's Go client, so programs in both languages find each other. The
@@ -90,7 +92,7 @@ public final class KvServices {
 	 * ones are returned for another time to live
 	 */
 	public List<KvServiceInstance> instances(String service) {
-		return RequestTimeout.await(instancesAsync(service));
+		return Futures.await(instancesAsync(service));
 	}
 
 	/**

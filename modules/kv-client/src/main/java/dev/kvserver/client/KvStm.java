@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -273,7 +274,7 @@ public final class KvStm {
 	private TxnRequest request(ToLongFunction<Duration> leases) {
 		TxnRequest.Builder request = TxnRequest.newBuilder();
 		this.stored.forEach((key, entry) -> request
-			.addCompare(Requests.hasRevision(key, (entry != null) ? entry.modRevision() : 0)));
+			.addCompare(Requests.modifiedAt(key, (entry != null) ? entry.modRevision() : 0)));
 		this.writes.values().forEach((write) -> request.addSuccess(write.toOp(leases)));
 		if (!this.ownerships.isEmpty()) {
 			List<Compare> held = this.ownerships.stream().map(KvOwnership::condition).toList();

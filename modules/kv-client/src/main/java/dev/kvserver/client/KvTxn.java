@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -71,7 +71,7 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn ifExists(KvValues<?> values, String key) {
-		return compare(Requests.hasRevision(values.name(this.client, key), 0)
+		return compare(Requests.modifiedAt(values.name(this.client, key), 0)
 			.toBuilder()
 			.setResult(Compare.CompareResult.GREATER)
 			.build());
@@ -85,7 +85,7 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public KvTxn ifRevision(KvValues<?> values, String key, long revision) {
-		return compare(Requests.hasRevision(values.name(this.client, key), revision));
+		return compare(Requests.modifiedAt(values.name(this.client, key), revision));
 	}
 
 	/**
@@ -98,11 +98,7 @@ public final class KvTxn {
 	 * @return this transaction
 	 */
 	public <T> KvTxn ifValue(KvValues<T> values, String key, T value) {
-		return compare(Compare.newBuilder()
-			.setKey(values.name(this.client, key))
-			.setTarget(Compare.CompareTarget.VALUE)
-			.setValue(values.encode(value))
-			.build());
+		return compare(Requests.hasValue(values.name(this.client, key), values.encode(value)));
 	}
 
 	private KvTxn compare(Compare condition) {
@@ -159,15 +155,13 @@ public final class KvTxn {
 			return;
 		}
 		TxnRequest.Builder reads = TxnRequest.newBuilder();
-		this.compared.forEach((key) -> reads.addSuccess(LockKeys.get(LockKeys.one(key))));
+		this.compared.forEach((key) -> reads.addSuccess(Requests.getOp(key)));
 		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
 			RangeResponse found = each.getResponseRange();
 			if (found.getKvsCount() > 0 && this.client.liveEntry(found) == null) {
 				ByteString key = found.getKvs(0).getKey();
-				this.client.txn(TxnRequest.newBuilder()
-					.addCompare(Requests.hasRevision(key, found.getKvs(0).getModRevision()))
-					.addSuccess(LockKeys.delete(key))
-					.build());
+				this.client.txn(Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
+						Requests.deleteOp(key)));
 			}
 		}
 	}
@@ -233,7 +227,7 @@ public final class KvTxn {
 		public Branch get(KvValues<?> values, String key) {
 			ByteString name = values.name(KvTxn.this.client, key);
 			this.reads.put(name, this.operations.size());
-			this.operations.add((leases) -> LockKeys.get(LockKeys.one(name)));
+			this.operations.add((leases) -> Requests.getOp(name));
 			return this;
 		}
 

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -68,7 +71,7 @@ public final class KvValues<T> {
 	 * @return the entry, or {@code null} if there is no value
 	 */
 	public @Nullable KvTypedEntry<T> entry(String key) {
-		KvEntry entry = this.client.liveEntry(this.client.range(RangeRequest.newBuilder().setKey(name(key)).build()));
+		KvEntry entry = this.client.liveEntry(this.client.range(Requests.range(name(key))));
 		return (entry != null) ? typed(entry) : null;
 	}
 
@@ -96,7 +99,7 @@ public final class KvValues<T> {
 	private long put(BufferedWrite write) {
 		return this.client.parts()
 			.expiring()
-			.write((leases) -> RequestTimeout.await(this.client.put(write.toOp(leases).getRequestPut())));
+			.write((leases) -> Futures.await(this.client.put(write.toOp(leases).getRequestPut())));
 	}
 
 	/**
@@ -172,7 +175,7 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
-		DeleteRangeResponse response = RequestTimeout
+		DeleteRangeResponse response = Futures
 			.await(this.client.parts().responses().withTimeout(this.client.store().deleteRange(request)));
 		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
 	}
@@ -214,11 +217,7 @@ public final class KvValues<T> {
 	}
 
 	private Stream<KvTypedEntry<T>> from(ByteString start, long pageSize) {
-		RangeRequest first = RangeRequest.newBuilder()
-			.setKey(start)
-			.setRangeEnd(Keys.prefixEnd(this.prefix))
-			.setLimit(pageSize)
-			.build();
+		RangeRequest first = Requests.prefix(this.prefix).setKey(start).setLimit(pageSize).build();
 		RangeResponse firstPage = this.client.range(first);
 		RangeRequest further = first.toBuilder().setRevision(firstPage.getHeader().getRevision()).build();
 		return Stream.iterate(firstPage, (page) -> page.getKvsCount() > 0, (page) -> after(page, further))
@@ -260,7 +259,7 @@ public final class KvValues<T> {
 	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
 		KvWatch watch = this.client.watch(request, new Changes(listener, request.withInitialValues()));
 		try {
-			RequestTimeout.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
+			Futures.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
 			return watch;
 		}
 		catch (RuntimeException ex) {

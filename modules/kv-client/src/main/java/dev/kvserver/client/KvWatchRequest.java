@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import org.jspecify.annotations.Nullable;
 

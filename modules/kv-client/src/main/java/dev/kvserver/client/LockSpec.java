@@ -1,6 +1,7 @@
 package dev.kvserver.client;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 
 /**

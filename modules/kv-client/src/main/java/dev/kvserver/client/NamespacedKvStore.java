@@ -2,21 +2,17 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.CompactionResponse;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -25,10 +21,11 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a store below a prefix. The prefix is not visible in its keys. */
-final class NamespacedKvStore implements KvStore {
+public final class NamespacedKvStore extends ForwardingKvStore {
 
 	private final KvStore store;
 
@@ -43,33 +40,34 @@ final class NamespacedKvStore implements KvStore {
 	}
 
 	/** Returns the store itself if the prefix is empty. */
-	static KvStore of(KvStore store, String prefix) {
+	public static KvStore of(KvStore store, String prefix) {
 		return prefix.isEmpty() ? store : new NamespacedKvStore(store, prefix);
 	}
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return call(() -> this.store.range(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
+		return checked(
+				() -> this.store.range(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return call(() -> this.store.put(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
+		return checked(() -> this.store.put(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return call(
+		return checked(
 				() -> this.store.deleteRange(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return call(() -> this.store.txn(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
+		return checked(() -> this.store.txn(this.namespace.addPrefix(request)).thenApply(this.namespace::stripPrefix));
 	}
 
 	/** Invalid keys are reported like errors of the store. */
-	private static <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> call) {
+	private static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
 		try {
 			return call.get();
 		}
@@ -79,23 +77,9 @@ final class NamespacedKvStore implements KvStore {
 	}
 
 	@Override
-	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return this.store.compact(request);
-	}
-
-	@Override
-	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return this.store.leaseGrant(request);
-	}
-
-	@Override
-	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return this.store.leaseRevoke(request);
-	}
-
-	@Override
-	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return this.store.leaseKeepAlive(id);
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
+		return send.apply(this.store);
 	}
 
 	@Override

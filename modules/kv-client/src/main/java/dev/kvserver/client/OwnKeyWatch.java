@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.Futures;
+
 /**
  * Reports what the server has under a key that the client has written and relies on. A
  * lease that is renewed says nothing about its key: anybody can delete or overwrite that,
@@ -74,7 +76,7 @@ final class OwnKeyWatch {
 		if (!keep(watch)) {
 			watch.close();
 		}
-		RequestTimeout.onDone(watch.started(), (revision, failure) -> {
+		Futures.onDone(watch.started(), (revision, failure) -> {
 			if (revision != null && !changes.received) {
 				this.client.parts().listeners().execute(() -> this.listener.accept(null));
 			}

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -94,12 +95,9 @@ final class OwnedKey implements KvOwnership {
 
 	/** Deletes a key that has lost its lease, or it would block the lock forever. */
 	private void deleteOverwritten(long createRevision) {
-		TxnRequest delete = TxnRequest.newBuilder()
-			.addCompare(LockKeys.createdAt(this.key, createRevision))
-			.addSuccess(LockKeys.delete(this.key))
-			.build();
-		RequestTimeout.onDone(this.client.txnAsync(delete), (response, failure) -> {
-			if (failure != null && CallFailures.isTransient(CallFailures.unwrap(failure)) && !this.client.isClosed()) {
+		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
+		Futures.onDone(this.client.txnAsync(delete), (response, failure) -> {
+			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.client.isClosed()) {
 				KvClient.Parts parts = this.client.parts();
 				parts.timer().schedule(() -> deleteOverwritten(createRevision), parts.maxBackoff());
 			}
@@ -135,7 +133,7 @@ final class OwnedKey implements KvOwnership {
 
 	@Override
 	public Compare condition() {
-		return LockKeys.createdAt(this.key, this.token);
+		return Requests.createdAt(this.key, this.token);
 	}
 
 	/**
@@ -143,7 +141,7 @@ final class OwnedKey implements KvOwnership {
 	 * linearizable; otherwise, a lagging member could answer it.
 	 */
 	TxnRequest check() {
-		return TxnRequest.newBuilder().addCompare(condition()).addSuccess(LockKeys.get(LockKeys.one(this.key))).build();
+		return Requests.txnIf(condition(), Requests.getOp(this.key));
 	}
 
 	@Override
@@ -201,7 +199,7 @@ final class OwnedKey implements KvOwnership {
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
 		return this.client.parts()
 			.responses()
-			.withTimeout(RequestTimeout.detached(() -> this.client.store().deleteRange(delete)))
+			.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete)))
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
@@ -223,9 +221,9 @@ final class OwnedKey implements KvOwnership {
 		TxnRequest txn = TxnRequest.newBuilder()
 			.addCompare(condition())
 			.addAllSuccess(operations)
-			.addSuccess(LockKeys.delete(this.key))
+			.addSuccess(Requests.deleteOp(this.key))
 			.build();
-		return RequestTimeout.detached(() -> this.client.txnAsync(txn))
+		return Futures.detached(() -> this.client.txnAsync(txn))
 			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
 			.thenApply(TxnResponse::getSucceeded);
 	}

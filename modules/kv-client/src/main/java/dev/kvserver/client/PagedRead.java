@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -117,13 +119,13 @@ final class PagedRead {
 		}
 		else {
 			this.result.completeExceptionally(
-					(failure != null) ? CallFailures.unwrap(failure) : new IllegalStateException("no response"));
+					(failure != null) ? Futures.unwrap(failure) : new IllegalStateException("no response"));
 		}
 	}
 
 	/** Whether a revision was compacted, or the server has lost its data. */
 	static boolean isRevisionLost(Throwable failure) {
-		return CallFailures.is(failure, EtcdError.COMPACTED) || CallFailures.is(failure, EtcdError.FUTURE_REV);
+		return Futures.failedWith(failure, EtcdError.COMPACTED) || Futures.failedWith(failure, EtcdError.FUTURE_REV);
 	}
 
 	private void add(RangeResponse response) {

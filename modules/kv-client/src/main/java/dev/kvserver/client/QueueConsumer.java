@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,7 +87,7 @@ final class QueueConsumer {
 			throw new KvTimeoutException("No response in time for a worker of a queue");
 		}
 		catch (ExecutionException ex) {
-			throw CallFailures.unwrap(ex);
+			throw Futures.unwrap(ex);
 		}
 	}
 
@@ -96,7 +97,7 @@ final class QueueConsumer {
 			await(others);
 			return;
 		}
-		RequestTimeout.onDone(others, (nothing, never) -> wake());
+		Futures.onDone(others, (nothing, never) -> wake());
 		while (!others.isDone() && !this.expired) {
 			awaitSignal();
 		}

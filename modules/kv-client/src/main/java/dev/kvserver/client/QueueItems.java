@@ -15,7 +15,10 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -108,7 +111,7 @@ final class QueueItems {
 	 * a key for which producers would compete.
 	 */
 	String add(ByteString value) {
-		long revision = this.client.range(LockKeys.one(this.items)).getHeader().getRevision();
+		long revision = this.client.range(Requests.range(this.items)).getHeader().getRevision();
 		String id = "%016x-%016x".formatted(revision, ThreadLocalRandom.current().nextLong());
 		this.client.put(key(Keys.of(id)).toStringUtf8(), value);
 		return id;
@@ -159,8 +162,8 @@ final class QueueItems {
 		}
 		TxnResponse response = consumer.await(this.client.background()
 			.txnAsync(TxnRequest.newBuilder()
-				.addSuccess(LockKeys.get(readClaims.build()))
-				.addSuccess(LockKeys.get(readItems.build()))
+				.addSuccess(Requests.op(readClaims.build()))
+				.addSuccess(Requests.op(readItems.build()))
 				.build()));
 		RangeResponse held = response.getResponses(0).getResponseRange();
 		RangeResponse first = response.getResponses(1).getResponseRange();
@@ -181,7 +184,7 @@ final class QueueItems {
 	}
 
 	private static RangeRequest.Builder keys(ByteString prefix) {
-		return RangeRequest.newBuilder().setKey(prefix).setRangeEnd(LockKeys.end(prefix)).setKeysOnly(true);
+		return Requests.prefix(prefix).setKeysOnly(true);
 	}
 
 	/** Returns the IDs that a claim key blocks: a claim of a/b also blocks a. */
@@ -200,7 +203,7 @@ final class QueueItems {
 		catch (InterruptedException | RuntimeException ex) {
 			// The claim may exist. It is deleted with its lease.
 			session.end();
-			if (CallFailures.is(ex, EtcdError.LEASE_NOT_FOUND)) {
+			if (Futures.failedWith(ex, EtcdError.LEASE_NOT_FOUND)) {
 				return null;
 			}
 			throw ex;
@@ -226,7 +229,7 @@ final class QueueItems {
 			return consumer.await(session);
 		}
 		catch (InterruptedException | KvTimeoutException ex) {
-			RequestTimeout.onDone(session, (unused, failure) -> {
+			Futures.onDone(session, (unused, failure) -> {
 				if (unused != null) {
 					unused.end();
 				}
@@ -243,10 +246,10 @@ final class QueueItems {
 		ByteString item = key(ids.get(0));
 		ByteString claimsOfItem = claimsOf(ids.get(0));
 		return TxnRequest.newBuilder()
-			.addCompare(LockKeys.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
+			.addCompare(Requests.createdAt(item, 0).toBuilder().setResult(Compare.CompareResult.GREATER))
 			.addCompare(LockKeys.none(claimsOfItem))
-			.addSuccess(LockKeys.get(LockKeys.one(item)))
-			.addSuccess(LockKeys.put(LockKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
+			.addSuccess(Requests.getOp(item))
+			.addSuccess(Requests.putOp(LockKeys.key(claimsOfItem, lease), ByteString.EMPTY, lease))
 			.addFailure(RequestOp.newBuilder().setRequestTxn(claimRequest(ids.subList(1, ids.size()), lease)))
 			.build();
 	}
@@ -260,7 +263,7 @@ final class QueueItems {
 		PutRequest.Builder put = PutRequest.newBuilder().setKey(item.key()).setIgnoreValue(true).setIgnoreLease(true);
 		TxnRequest count = TxnRequest.newBuilder()
 			.addCompare(claimed.ownership().condition())
-			.addCompare(LockKeys.createdAt(item.key(), item.createRevision()))
+			.addCompare(Requests.createdAt(item.key(), item.createRevision()))
 			.addSuccess(RequestOp.newBuilder().setRequestPut(put))
 			.build();
 		try {
@@ -285,11 +288,8 @@ final class QueueItems {
 	 */
 	boolean fail(QueueConsumer consumer, Claimed claimed) throws InterruptedException {
 		consumer.await(this.client.background()
-			.put(PutRequest.newBuilder()
-				.setKey(Keys.of(failedPrefix()).concat(claimed.id()))
-				.setValue(claimed.item().value())
-				.build()));
-		return consumer.await(claimed.ownership().releaseWith(List.of(LockKeys.delete(claimed.item().key()))));
+			.put(Requests.put(Keys.of(failedPrefix()).concat(claimed.id()), claimed.item().value(), 0)));
+		return consumer.await(claimed.ownership().releaseWith(List.of(Requests.deleteOp(claimed.item().key()))));
 	}
 
 	/**
@@ -299,10 +299,10 @@ final class QueueItems {
 		ByteString id = failed.key().substring(Keys.of(failedPrefix()).size());
 		return this.client
 			.txn(TxnRequest.newBuilder()
-				.addCompare(Requests.hasRevision(failed.key(), failed.modRevision()))
-				.addCompare(LockKeys.createdAt(key(id), 0))
-				.addSuccess(LockKeys.put(key(id), failed.value(), 0))
-				.addSuccess(LockKeys.delete(failed.key()))
+				.addCompare(Requests.modifiedAt(failed.key(), failed.modRevision()))
+				.addCompare(Requests.createdAt(key(id), 0))
+				.addSuccess(Requests.putOp(key(id), failed.value(), 0))
+				.addSuccess(Requests.deleteOp(failed.key()))
 				.build())
 			.getSucceeded();
 	}

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+
 import static java.util.Objects.requireNonNull;
 
 /**
@@ -55,7 +58,6 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	void register() {
 		if (this.closed) {
 			return;
@@ -68,7 +70,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 			logger.debug("{} is not registered again, since the client is closed", this.key, ex);
 			return;
 		}
-		granted.whenComplete((next, failure) -> {
+		Futures.onDone(granted, (next, failure) -> {
 			if (next != null) {
 				put(next);
 			}
@@ -78,9 +80,8 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		});
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void put(KvLease next) {
-		this.client.putAsync(this.key, this.value, next).whenComplete((revision, failure) -> {
+		Futures.onDone(this.client.putAsync(this.key, this.value, next), (revision, failure) -> {
 			if (failure != null) {
 				next.close();
 				scheduleRetry(failure);
@@ -151,7 +152,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		synchronized (this) {
 			if (this.backoff.isFirstAttempt() && !this.closed) {
 				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", this.key,
-						CallFailures.unwrap(failure).toString());
+						Futures.unwrap(failure).toString());
 			}
 			delay = this.backoff.next();
 		}

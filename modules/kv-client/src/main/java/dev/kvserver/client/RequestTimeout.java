@@ -2,16 +2,11 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
-import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvTimeoutException;
-import io.grpc.Context;
-import org.jspecify.annotations.Nullable;
+import dev.kvserver.api.internal.Futures;
 
 /** Applies the request timeout to futures, and waits for them. */
 final class RequestTimeout {
@@ -57,15 +52,15 @@ final class RequestTimeout {
 			limit(limited);
 		}
 		else {
-			onDone(this.start, (started, failure) -> limit(limited));
+			Futures.onDone(this.start, (started, failure) -> limit(limited));
 		}
 		CompletableFuture<T> outcome = limited.exceptionallyCompose((failure) -> (failure instanceof TimeoutException)
-				? expiredLater() : CompletableFuture.failedFuture(CallFailures.unwrap(failure)));
+				? expiredLater() : CompletableFuture.failedFuture(Futures.unwrap(failure)));
 		if (!(future instanceof TracedFuture)) {
 			return outcome;
 		}
 		// Propagate a timeout to the traced future, so that its span ends.
-		onDone(outcome, (response, failure) -> {
+		Futures.onDone(outcome, (response, failure) -> {
 			if (failure != null && !future.isDone()) {
 				future.completeExceptionally(failure);
 			}
@@ -83,40 +78,6 @@ final class RequestTimeout {
 		return CompletableFuture.supplyAsync(() -> {
 			throw expired();
 		});
-	}
-
-	/** Passes the outcome of a future to a receiver, which must not fail. */
-	@SuppressWarnings("FutureReturnValueIgnored") // the receiver handles both outcomes
-	static <T> void onDone(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> receiver) {
-		future.whenComplete(receiver);
-	}
-
-	/**
-	 * Sends a request that releases something. The caller may be a gRPC service whose own
-	 * call was cancelled, which would cancel this request as well.
-	 */
-	static <T> CompletableFuture<T> detached(Supplier<CompletableFuture<T>> request) {
-		Context previous = Context.ROOT.attach();
-		try {
-			return request.get();
-		}
-		finally {
-			Context.ROOT.detach(previous);
-		}
-	}
-
-	/** Blocks until a future with a timeout is done. */
-	static <T> T await(CompletableFuture<T> future) {
-		try {
-			return future.get();
-		}
-		catch (InterruptedException ex) {
-			future.cancel(true);
-			throw KvException.interrupted(ex);
-		}
-		catch (ExecutionException ex) {
-			throw CallFailures.unwrap(ex);
-		}
 	}
 
 	private KvTimeoutException expired() {

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 
@@ -170,17 +171,16 @@ final class ResumingWatch implements KvWatch {
 		}
 	}
 
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void load() {
-		PagedRead.of(this.store, this.responses, this.request.key(), this.request.rangeEnd())
-			.whenComplete((result, failure) -> this.serial.execute(() -> {
-				if (result != null) {
-					loaded(result);
-				}
-				else if (failure != null) {
-					loadFailed(CallFailures.unwrap(failure));
-				}
-			}));
+		Futures.onDone(PagedRead.of(this.store, this.responses, this.request.key(), this.request.rangeEnd()),
+				(result, failure) -> this.serial.execute(() -> {
+					if (result != null) {
+						loaded(result);
+					}
+					else if (failure != null) {
+						loadFailed(Futures.unwrap(failure));
+					}
+				}));
 	}
 
 	/** Repeated compactions are assumed to be temporary, so the read is retried. */
@@ -261,29 +261,28 @@ final class ResumingWatch implements KvWatch {
 	 * and open the watch there. If the server does not have the revision,
 	 * {@link #checkRevision} detects that.
 	 */
-	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void compare(DeliveredKeys.Check check) {
 		WatchStream checked = requireNonNull(this.stream);
 		long revision = this.next - 1;
-		this.responses.withTimeout(this.store.txn(check.request()))
-			.whenComplete((response, failure) -> this.serial.execute(() -> {
-				if (this.stream != checked) {
-					return;
-				}
-				if (failure != null && !CallFailures.is(failure, EtcdError.FUTURE_REV)
-						&& !CallFailures.is(failure, EtcdError.COMPACTED)) {
-					interrupted(CallFailures.unwrap(failure));
-				}
-				else if (response != null && !check.matches(response)) {
-					logger.warn("The server does not have the keys that a watch received up to revision {}: "
-							+ "it has lost its data or was restored", revision);
-					compacted(response.getHeader().getRevision() + 1);
-				}
-				else {
-					checked.compared();
-					this.started.complete(revision);
-				}
-			}));
+		Futures.onDone(this.responses.withTimeout(this.store.txn(check.request())),
+				(response, failure) -> this.serial.execute(() -> {
+					if (this.stream != checked) {
+						return;
+					}
+					if (failure != null && !Futures.failedWith(failure, EtcdError.FUTURE_REV)
+							&& !Futures.failedWith(failure, EtcdError.COMPACTED)) {
+						interrupted(Futures.unwrap(failure));
+					}
+					else if (response != null && !check.matches(response)) {
+						logger.warn("The server does not have the keys that a watch received up to revision {}: "
+								+ "it has lost its data or was restored", revision);
+						compacted(response.getHeader().getRevision() + 1);
+					}
+					else {
+						checked.compared();
+						this.started.complete(revision);
+					}
+				}));
 	}
 
 	/**
@@ -302,7 +301,7 @@ final class ResumingWatch implements KvWatch {
 					return;
 				}
 				if (failure != null) {
-					interrupted(CallFailures.unwrap(failure));
+					interrupted(Futures.unwrap(failure));
 				}
 				else if (response.getHeader().getRevision() < lastSeen()) {
 					long revision = response.getHeader().getRevision();

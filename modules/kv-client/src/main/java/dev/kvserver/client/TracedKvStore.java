@@ -7,77 +7,25 @@ import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.CompactionResponse;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
-import dev.kvserver.proto.etcdserverpb.TxnRequest;
-import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the requests to a store their spans. The streams of watches have none. */
-final class TracedKvStore implements KvStore {
+final class TracedKvStore extends ForwardingKvStore {
 
 	private final ClientTracing tracing;
 
 	TracedKvStore(ClientTracing tracing) {
 		this.tracing = tracing;
-	}
-
-	@Override
-	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return call(KVGrpc.getRangeMethod(), request, (store) -> store.range(request));
-	}
-
-	@Override
-	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return call(KVGrpc.getPutMethod(), request, (store) -> store.put(request));
-	}
-
-	@Override
-	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return call(KVGrpc.getDeleteRangeMethod(), request, (store) -> store.deleteRange(request));
-	}
-
-	@Override
-	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return call(KVGrpc.getTxnMethod(), request, (store) -> store.txn(request));
-	}
-
-	@Override
-	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return call(KVGrpc.getCompactMethod(), request, (store) -> store.compact(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return call(LeaseGrpc.getLeaseGrantMethod(), request, (store) -> store.leaseGrant(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return call(LeaseGrpc.getLeaseRevokeMethod(), request, (store) -> store.leaseRevoke(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-		return call(LeaseGrpc.getLeaseKeepAliveMethod(), request, (store) -> store.leaseKeepAlive(id));
 	}
 
 	@Override
@@ -87,7 +35,7 @@ final class TracedKvStore implements KvStore {
 
 	@Override
 	public @Nullable ByteString get(String key, Duration timeout) {
-		RangeRequest request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+		RangeRequest request = Requests.range(ByteString.copyFromUtf8(key));
 		return this.<@Nullable ByteString>block(KVGrpc.getRangeMethod(), request, (store) -> store.get(key, timeout));
 	}
 
@@ -99,7 +47,7 @@ final class TracedKvStore implements KvStore {
 
 	@Override
 	public boolean delete(String key, Duration timeout) {
-		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+		DeleteRangeRequest request = Requests.delete(ByteString.copyFromUtf8(key));
 		return block(KVGrpc.getDeleteRangeMethod(), request, (store) -> store.delete(key, timeout));
 	}
 
@@ -111,7 +59,8 @@ final class TracedKvStore implements KvStore {
 				: send.apply(this.tracing.store());
 	}
 
-	private <T> CompletableFuture<T> call(MethodDescriptor<?, ?> method, Message request,
+	@Override
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
 		Metadata headers = new Metadata();
 		TracedFuture<T> traced = this.tracing.start((tracer) -> tracer.call(method, request, headers));
@@ -129,7 +78,7 @@ final class TracedKvStore implements KvStore {
 	}
 
 	private static <T> void connect(CompletableFuture<T> response, TracedFuture<T> traced) {
-		RequestTimeout.onDone(response, (value, failure) -> {
+		Futures.onDone(response, (value, failure) -> {
 			if (value != null) {
 				traced.complete(value);
 			}
@@ -137,7 +86,7 @@ final class TracedKvStore implements KvStore {
 				traced.completeExceptionally(failure);
 			}
 		});
-		RequestTimeout.onDone(traced, (value, failure) -> {
+		Futures.onDone(traced, (value, failure) -> {
 			if (traced.isCancelled()) {
 				response.cancel(true);
 			}

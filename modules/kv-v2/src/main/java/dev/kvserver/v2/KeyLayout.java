@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.mvccpb.KeyValue;
@@ -87,37 +87,29 @@ final class KeyLayout {
 	}
 
 	RequestOp put(String key, String value, long lease) {
-		return RequestOp.newBuilder()
-			.setRequestPut(PutRequest.newBuilder().setKey(stored(key)).setValue(bytes(value)).setLease(lease))
-			.build();
+		return Requests.putOp(stored(key), bytes(value), lease);
 	}
 
 	RequestOp delete(String key, String end) {
-		return RequestOp.newBuilder()
-			.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(stored(key)).setRangeEnd(stored(end)))
-			.build();
+		return Requests.op(DeleteRangeRequest.newBuilder().setKey(stored(key)).setRangeEnd(stored(end)).build());
 	}
 
 	/** With the revision 0, the key must not exist. */
 	Compare.Builder createdAt(String key, long revision) {
-		return compare(key, Compare.CompareTarget.CREATE).setCreateRevision(revision);
+		return Requests.createdAt(stored(key), revision).toBuilder();
 	}
 
 	Compare.Builder modifiedAt(String key, long revision) {
-		return compare(key, Compare.CompareTarget.MOD).setModRevision(revision);
+		return Requests.modifiedAt(stored(key), revision).toBuilder();
 	}
 
 	Compare.Builder hasValue(String key, String value) {
-		return compare(key, Compare.CompareTarget.VALUE).setValue(bytes(value));
+		return Requests.hasValue(stored(key), bytes(value)).toBuilder();
 	}
 
 	/** With the revision 0, the range must be empty. */
 	Compare.Builder unchangedSince(String key, String end, long revision) {
-		return modifiedAt(key, revision + 1).setResult(Compare.CompareResult.LESS).setRangeEnd(stored(end));
-	}
-
-	private Compare.Builder compare(String key, Compare.CompareTarget target) {
-		return Compare.newBuilder().setKey(stored(key)).setTarget(target);
+		return Requests.notModifiedAfter(stored(key), revision).toBuilder().setRangeEnd(stored(end));
 	}
 
 }

@@ -13,11 +13,11 @@ import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -309,8 +309,7 @@ final class NodeWrite {
 	private void revoke(long unused) {
 		try {
 			if (unused != 0) {
-				this.caller.call(LeaseGrpc.getLeaseRevokeMethod(),
-						LeaseRevokeRequest.newBuilder().setID(unused).build());
+				this.caller.call(LeaseGrpc.getLeaseRevokeMethod(), Requests.leaseRevoke(unused));
 			}
 		}
 		catch (StatusRuntimeException ex) {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -112,7 +112,7 @@ final class PrivilegedCalls implements AutoCloseable {
 					.addCompare(this.layout.createdAt(path, 0))
 					.addCompare(this.layout.createdAt(path + '/', 0))
 					.addSuccess(this.layout.put(path + '/', "", 0));
-				BlockingCall.await(this.store.txn(txn.build()), TIMEOUT);
+				KvStore.await(this.store.txn(txn.build()), TIMEOUT);
 			}
 		}
 		catch (KvException ex) {
@@ -124,7 +124,7 @@ final class PrivilegedCalls implements AutoCloseable {
 	@SuppressWarnings("FutureReturnValueIgnored") // otherwise it ends a little later
 	void shorten(LeaseGrantResponse lease, long seconds) {
 		if (seconds >= 0 && lease.getTTL() > seconds) {
-			LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease.getID()).build();
+			LeaseRevokeRequest revoke = Requests.leaseRevoke(lease.getID());
 			this.thread.schedule(() -> {
 				this.store.leaseRevoke(revoke);
 			}, 1000 * seconds + EXPIRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
@@ -173,12 +173,12 @@ final class PrivilegedCalls implements AutoCloseable {
 			TxnRequest.Builder txn = TxnRequest.newBuilder()
 				.addCompare(this.layout.modifiedAt(node.key(), node.stored().getModRevision()))
 				.addSuccess(this.layout.delete(node.key(), path + KeyLayout.END));
-			BlockingCall.await(this.store.txn(txn.build()), TIMEOUT);
+			KvStore.await(this.store.txn(txn.build()), TIMEOUT);
 		}
 	}
 
 	private RangeResponse read(RangeRequest.Builder range) {
-		return BlockingCall.await(this.store.range(range.build()), TIMEOUT);
+		return KvStore.await(this.store.range(range.build()), TIMEOUT);
 	}
 
 	private synchronized void closeWatch() {

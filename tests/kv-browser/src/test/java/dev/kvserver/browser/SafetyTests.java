@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
@@ -187,7 +187,7 @@ class SafetyTests {
 		try (ConsoleServer hostile = new ConsoleServer(KvServerOptions.builder().name(MARKUP), false);
 				Tab viewer = new Tab(hostile.url())) {
 			expect(viewer.show("live").main()).containsText("Waiting for changes");
-			hostile.client.txn(TxnRequest.newBuilder().addSuccess(LockKeys.put(key, key, 0)).build());
+			hostile.client.txn(TxnRequest.newBuilder().addSuccess(Requests.putOp(key, key, 0)).build());
 			expect(viewer.find(".change a")).hasText(shown);
 			viewer.find(".change a").click();
 			expect(viewer.find(".detail h2")).hasText(shown);
@@ -205,7 +205,7 @@ class SafetyTests {
 	@Test
 	void hugeKeysAndValuesDoNotFreezeThePage() {
 		ByteString huge = ByteString.fromHex("ff".repeat(1_000_000));
-		this.kv.client.txn(TxnRequest.newBuilder().addSuccess(LockKeys.put(huge, ByteString.EMPTY, 0)).build());
+		this.kv.client.txn(TxnRequest.newBuilder().addSuccess(Requests.putOp(huge, ByteString.EMPTY, 0)).build());
 		this.kv.client.put("/".repeat(4_000), "deep");
 		this.kv.client.put("nested.json", "[".repeat(50_000) + "]".repeat(50_000));
 		this.kv.client.put("open.json", "[" + "\"\\".repeat(400_000));

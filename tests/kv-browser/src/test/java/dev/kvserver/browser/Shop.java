@@ -9,7 +9,7 @@ import java.util.Map;
 
 import com.google.protobuf.ByteString;
 
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvElection;
 import dev.kvserver.client.KvLockListener;
@@ -129,7 +129,7 @@ final class Shop {
 	}
 
 	static RequestOp put(String key, String value) {
-		return LockKeys.put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), 0);
+		return Requests.putOp(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), 0);
 	}
 
 }

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import com.google.protobuf.Message;
-import dev.kvserver.api.BlockingCall;
 import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
@@ -192,7 +192,7 @@ final class DeclaredAuth implements Agent {
 		// This member may be behind, and others may have taken the step meanwhile.
 		CompletableFuture<Boolean> read = new CompletableFuture<>();
 		this.consensus.readIndex(Reader.of(() -> read.complete(true), read::completeExceptionally));
-		BlockingCall.await(read, TIMEOUT);
+		KvStore.await(read, TIMEOUT);
 		if (this.state.auth().state() == before) {
 			propose(step, before);
 		}
@@ -205,7 +205,7 @@ final class DeclaredAuth implements Agent {
 		this.consensus.proposer()
 			.propose(step.request().toBuilder().setHeader(AuthInfo.EMBEDDER.header()).build(), done);
 		try {
-			BlockingCall.await(done.future(), TIMEOUT);
+			KvStore.await(done.future(), TIMEOUT);
 			this.changed.add(step.subject());
 		}
 		catch (EtcdException ex) {

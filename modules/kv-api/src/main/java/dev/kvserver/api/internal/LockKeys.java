@@ -2,10 +2,7 @@ package dev.kvserver.api.internal;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.proto.etcdserverpb.Compare;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RequestOp;
 
 /**
  * The keys of elections and locks, and requests for them. Each candidate has a key below
@@ -37,23 +34,12 @@ public final class LockKeys {
 	}
 
 	/**
-	 * The end of the range of all keys with a prefix: '0' follows the '/' it ends in.
-	 * @param prefix see {@link #prefix}
-	 * @return the exclusive end
-	 */
-	public static ByteString end(ByteString prefix) {
-		return prefix.substring(0, prefix.size() - 1).concat(ByteString.copyFromUtf8("0"));
-	}
-
-	/**
 	 * Reads the oldest key with a prefix, which is that of the leader or holder.
 	 * @param prefix see {@link #prefix}
 	 * @return the request
 	 */
 	public static RangeRequest oldest(ByteString prefix) {
-		return RangeRequest.newBuilder()
-			.setKey(prefix)
-			.setRangeEnd(end(prefix))
+		return Requests.prefix(prefix)
 			.setSortTarget(RangeRequest.SortTarget.CREATE)
 			.setSortOrder(RangeRequest.SortOrder.ASCEND)
 			.setLimit(1)
@@ -68,28 +54,11 @@ public final class LockKeys {
 	 * @return the request
 	 */
 	static RangeRequest newestBefore(ByteString prefix, long createRevision, int limit) {
-		return RangeRequest.newBuilder()
-			.setKey(prefix)
-			.setRangeEnd(end(prefix))
+		return Requests.prefix(prefix)
 			.setMaxCreateRevision(createRevision - 1)
 			.setSortTarget(RangeRequest.SortTarget.CREATE)
 			.setSortOrder(RangeRequest.SortOrder.DESCEND)
 			.setLimit(limit)
-			.build();
-	}
-
-	/**
-	 * Compares the revision that created a key.
-	 * @param key the key
-	 * @param revision the revision, 0 if the key must not exist
-	 * @return the comparison
-	 */
-	public static Compare createdAt(ByteString key, long revision) {
-		return Compare.newBuilder()
-			.setKey(key)
-			.setTarget(Compare.CompareTarget.CREATE)
-			.setResult(Compare.CompareResult.EQUAL)
-			.setCreateRevision(revision)
 			.build();
 	}
 
@@ -99,47 +68,7 @@ public final class LockKeys {
 	 * @return the comparison
 	 */
 	public static Compare none(ByteString prefix) {
-		return createdAt(prefix, 0).toBuilder().setRangeEnd(end(prefix)).build();
-	}
-
-	/**
-	 * Sets a key.
-	 * @param key the key
-	 * @param value the value
-	 * @param lease the lease of the key
-	 * @return the operation
-	 */
-	public static RequestOp put(ByteString key, ByteString value, long lease) {
-		return RequestOp.newBuilder()
-			.setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
-			.build();
-	}
-
-	/**
-	 * Reads within a transaction.
-	 * @param request what to read
-	 * @return the operation
-	 */
-	public static RequestOp get(RangeRequest request) {
-		return RequestOp.newBuilder().setRequestRange(request).build();
-	}
-
-	/**
-	 * Reads one key.
-	 * @param key the key
-	 * @return the request
-	 */
-	public static RangeRequest one(ByteString key) {
-		return RangeRequest.newBuilder().setKey(key).build();
-	}
-
-	/**
-	 * Deletes a key.
-	 * @param key the key
-	 * @return the operation
-	 */
-	public static RequestOp delete(ByteString key) {
-		return RequestOp.newBuilder().setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)).build();
+		return Requests.createdAt(prefix, 0).toBuilder().setRangeEnd(Keys.prefixEnd(prefix)).build();
 	}
 
 }

@@ -127,7 +127,7 @@ public final class PredecessorWait {
 			}
 			else {
 				request.setKey(PredecessorWait.this.prefix)
-					.setRangeEnd(LockKeys.end(PredecessorWait.this.prefix))
+					.setRangeEnd(Keys.prefixEnd(PredecessorWait.this.prefix))
 					.addFilters(WatchCreateRequest.FilterType.NOPUT)
 					.setFragment(true);
 			}

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
@@ -252,8 +252,8 @@ class PrefixRestoreTests {
 	private String v2(String method, String path) {
 		URI uri = URI.create("http://127.0.0.1:" + this.server.port() + "/v2/keys/" + path);
 		HttpRequest request = HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.noBody()).build();
-		HttpResponse<String> response = BlockingCall
-			.await(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()), Duration.ofSeconds(30));
+		HttpResponse<String> response = KvStore.await(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()),
+				Duration.ofSeconds(30));
 		assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
 		return response.body();
 	}

@@ -10,10 +10,9 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvTimer;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
@@ -97,7 +96,7 @@ final class ChangeFeed implements AutoCloseable {
 
 	/** The operation that tells all instances of a change. */
 	RequestOp announce(CacheChange change) {
-		return LockKeys.put(this.key, ByteString.copyFromUtf8(change.text()), 0);
+		return Requests.putOp(this.key, ByteString.copyFromUtf8(change.text()), 0);
 	}
 
 	/** The current epoch, even if it is not confirmed. */
@@ -154,7 +153,7 @@ final class ChangeFeed implements AutoCloseable {
 			return null;
 		}, this.threads);
 		this.checking = running;
-		var unused = CompletableFuture.completedFuture(RangeRequest.newBuilder().setKey(this.key).build())
+		var unused = CompletableFuture.completedFuture(Requests.range(this.key))
 			.thenComposeAsync(this.store::range, this.threads)
 			.thenAcceptAsync((response) -> compare(check, response), this.threads)
 			.exceptionally((failure) -> {

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -78,8 +79,7 @@ final class SharedValues {
 	}
 
 	CompletableFuture<Found> read(CacheMiss miss) {
-		return this.client
-			.txnAsync(TxnRequest.newBuilder().addSuccess(LockKeys.get(LockKeys.one(valueKey(miss)))).build())
+		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(Requests.getOp(valueKey(miss))).build())
 			.thenApply((response) -> found(miss, response, 0));
 	}
 
@@ -88,9 +88,9 @@ final class SharedValues {
 		return this.client
 			.txnAsync(MARKER_TIME,
 					(lease) -> TxnRequest.newBuilder()
-						.addSuccess(LockKeys.get(LockKeys.one(valueKey(miss))))
-						.addSuccess(LockKeys.put(markerKey(miss), ByteString.EMPTY, lease))
-						.addSuccess(LockKeys.get(LockKeys.one(markerKey(miss))))
+						.addSuccess(Requests.getOp(valueKey(miss)))
+						.addSuccess(Requests.putOp(markerKey(miss), ByteString.EMPTY, lease))
+						.addSuccess(Requests.getOp(markerKey(miss)))
 						.build())
 			.thenApply((response) -> found(miss, response,
 					response.getResponses(2).getResponseRange().getKvs(0).getCreateRevision()));
@@ -140,9 +140,9 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> fill(CacheMiss miss, ByteString value) {
 		return this.client.txnAsync(this.timeToLive,
 				(lease) -> TxnRequest.newBuilder()
-					.addCompare(LockKeys.createdAt(markerKey(miss), miss.marker()))
-					.addCompare(CacheRequests.notSetAfter(valueKey(miss), miss.revision()))
-					.addSuccess(LockKeys.put(valueKey(miss), value, lease))
+					.addCompare(Requests.createdAt(markerKey(miss), miss.marker()))
+					.addCompare(Requests.notModifiedAfter(valueKey(miss), miss.revision()))
+					.addSuccess(Requests.putOp(valueKey(miss), value, lease))
 					.build());
 	}
 
@@ -153,19 +153,19 @@ final class SharedValues {
 	CompletableFuture<TxnResponse> put(CacheMiss miss, ByteString value, RequestOp announcement) {
 		return this.client.txnAsync(this.timeToLive, (lease) -> TxnRequest.newBuilder()
 			.addAllCompare(
-					(miss.marker() > 0) ? List.of(LockKeys.createdAt(markerKey(miss), miss.marker())) : List.of())
-			.addSuccess(LockKeys.put(valueKey(miss), value, lease))
+					(miss.marker() > 0) ? List.of(Requests.createdAt(markerKey(miss), miss.marker())) : List.of())
+			.addSuccess(Requests.putOp(valueKey(miss), value, lease))
 			.addSuccess(announcement)
-			.addFailure(CacheRequests.delete(this.values, miss.id()))
+			.addFailure(deleteOp(this.values, miss.id()))
 			// A load that is running may have read the old value.
-			.addFailure(CacheRequests.delete(this.misses, miss.id()))
+			.addFailure(deleteOp(this.misses, miss.id()))
 			.addFailure(announcement)
 			.build());
 	}
 
 	/** The operations that evict an entry, or all. The first one deletes the values. */
 	List<RequestOp> evict(String id) {
-		return List.of(CacheRequests.delete(this.values, id), CacheRequests.delete(this.misses, id));
+		return List.of(deleteOp(this.values, id), deleteOp(this.misses, id));
 	}
 
 	private ByteString valueKey(CacheMiss miss) {
@@ -174,6 +174,12 @@ final class SharedValues {
 
 	private ByteString markerKey(CacheMiss miss) {
 		return ByteString.copyFromUtf8(this.misses + miss.id());
+	}
+
+	/** Deletes an entry, or {@link CacheChange#ALL}, below a prefix. */
+	private static RequestOp deleteOp(String prefix, String id) {
+		return id.equals(CacheChange.ALL) ? Requests.op(Requests.deletePrefix(Keys.of(prefix)))
+				: Requests.deleteOp(Keys.of(prefix + id));
 	}
 
 }

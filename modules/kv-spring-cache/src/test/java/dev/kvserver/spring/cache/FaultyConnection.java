@@ -6,30 +6,21 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.CompactionRequest;
-import dev.kvserver.proto.etcdserverpb.CompactionResponse;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
-import dev.kvserver.proto.etcdserverpb.PutRequest;
-import dev.kvserver.proto.etcdserverpb.PutResponse;
-import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
 
 /** The way of one instance to the store, on which a test causes failures. */
-final class FaultyConnection implements KvStore {
+final class FaultyConnection extends ForwardingKvStore {
 
 	private final KvStore store;
 
@@ -73,55 +64,22 @@ final class FaultyConnection implements KvStore {
 		return this.requests.get();
 	}
 
-	private <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
+	@Override
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
 		this.requests.incrementAndGet();
 		return switch (this.state) {
 			case DOWN -> CompletableFuture.failedFuture(EtcdError.NO_LEADER.exception());
 			case SILENT -> new CompletableFuture<>();
-			case UP, WATCH_BEHIND -> request.get();
+			case UP, WATCH_BEHIND -> send.apply(this.store);
 		};
-	}
-
-	@Override
-	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return call(() -> this.store.range(request));
-	}
-
-	@Override
-	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return call(() -> this.store.put(request));
-	}
-
-	@Override
-	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return call(() -> this.store.deleteRange(request));
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
 		CompletableFuture<?> gate = this.transactions;
 		this.transactions = CompletableFuture.completedFuture(null);
-		return gate.thenCompose((open) -> call(() -> this.store.txn(request)));
-	}
-
-	@Override
-	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return call(() -> this.store.compact(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return call(() -> this.store.leaseGrant(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return call(() -> this.store.leaseRevoke(request));
-	}
-
-	@Override
-	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return call(() -> this.store.leaseKeepAlive(id));
+		return gate.thenCompose((open) -> super.txn(request));
 	}
 
 	@Override

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -64,7 +64,7 @@ public final class KvSessionRepository implements FindByIndexNameSessionReposito
 
 	/** Needs no limit, since each request to the store has the client's timeout. */
 	static <T> T await(CompletableFuture<T> result) {
-		return BlockingCall.await(result, Duration.ofNanos(Long.MAX_VALUE));
+		return KvStore.await(result, Duration.ofNanos(Long.MAX_VALUE));
 	}
 
 }

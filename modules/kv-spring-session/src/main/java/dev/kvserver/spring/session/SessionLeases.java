@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -45,11 +46,8 @@ final class SessionLeases {
 	RequestOp register(long endSeconds, long lease) {
 		// Without "id-", the key would have the same format as the key of a lock.
 		String key = this.keys.leases(endSeconds) + "id-" + Long.toHexString(lease);
-		return RequestOp.newBuilder()
-			.setRequestTxn(TxnRequest.newBuilder()
-				.addCompare(SessionRequests.hasRevision(key, 0))
-				.addSuccess(SessionRequests.put(key, ByteString.EMPTY, lease)))
-			.build();
+		return Requests.op(Requests.txnIf(Requests.modifiedAt(Keys.of(key), 0),
+				Requests.putOp(Keys.of(key), ByteString.EMPTY, lease)));
 	}
 
 	/** Revokes overdue leases, and returns the time until the next call. Never fails. */
@@ -59,7 +57,7 @@ final class SessionLeases {
 			.setKey(ByteString.copyFromUtf8(this.keys.leasePrefix()))
 			.setRangeEnd(ByteString.copyFromUtf8(this.keys.leases(lastSeconds + 1)))
 			.setLimit(SWEPT_MAX);
-		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(LockKeys.get(soon.build())).build())
+		return this.client.txnAsync(TxnRequest.newBuilder().addSuccess(Requests.op(soon.build())).build())
 			.thenCompose((response) -> revokeOverdue(response.getResponses(0).getResponseRange()))
 			.exceptionally((failure) -> {
 				logger.debug("Overdue sessions were not deleted", failure);

@@ -15,8 +15,11 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import io.grpc.Status;
@@ -25,10 +28,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
-import static dev.kvserver.spring.session.SessionRequests.entry;
-import static dev.kvserver.spring.session.SessionRequests.get;
-import static dev.kvserver.spring.session.SessionRequests.hasRevision;
-import static dev.kvserver.spring.session.SessionRequests.put;
 import static java.util.function.Predicate.not;
 
 /**
@@ -273,11 +272,11 @@ final class SessionStore {
 	private CompletableFuture<@Nullable StoredSession> remove(StoredSession current, Retry retry) {
 		String key = this.keys.data(current.content().id());
 		TxnRequest.Builder txn = TxnRequest.newBuilder()
-			.addCompare(hasRevision(key, current.modRevision()))
-			.addSuccess(SessionRequests.delete(key))
-			.addSuccess(SessionRequests.delete(this.keys.announcement(current.content().id())))
-			.addFailure(get(key));
-		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(SessionRequests.delete(index)));
+			.addCompare(Requests.modifiedAt(Keys.of(key), current.modRevision()))
+			.addSuccess(Requests.deleteOp(Keys.of(key)))
+			.addSuccess(Requests.deleteOp(Keys.of(this.keys.announcement(current.content().id()))))
+			.addFailure(Requests.getOp(Keys.of(key)));
+		this.keys.indexes(current.content()).forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
 		return this.client.txnAsync(txn.build())
 			.thenCompose((response) -> response.getSucceeded() ? CompletableFuture.completedFuture(null)
 					: retry.with(StoredSession.of(entry(response, 0))));
@@ -353,30 +352,31 @@ final class SessionStore {
 		}
 
 		private void addConditions(TxnRequest.Builder txn) {
-			txn.addFailure(get(this.currentKey));
+			txn.addFailure(Requests.getOp(Keys.of(this.currentKey)));
 			if (this.current != null) {
-				txn.addCompare(hasRevision(this.currentKey, this.current.modRevision()));
+				txn.addCompare(Requests.modifiedAt(Keys.of(this.currentKey), this.current.modRevision()));
 			}
 			if (createsKey()) {
-				txn.addCompare(hasRevision(this.key, 0)).addFailure(get(this.key));
+				txn.addCompare(Requests.modifiedAt(Keys.of(this.key), 0)).addFailure(Requests.getOp(Keys.of(this.key)));
 			}
 		}
 
 		private void addWrites(TxnRequest.Builder txn) {
 			ByteString value = this.next.encode();
-			txn.addSuccess(put(this.key, value, this.leaseId));
+			txn.addSuccess(Requests.putOp(Keys.of(this.key), value, this.leaseId));
 			if (createsKey()) {
-				txn.addSuccess(put(temporaryKey(), (this.current == null) ? value : ByteString.EMPTY, this.leaseId));
+				txn.addSuccess(Requests.putOp(Keys.of(temporaryKey()),
+						(this.current == null) ? value : ByteString.EMPTY, this.leaseId));
 			}
 			List<String> before = (this.current != null) ? this.keys.indexes(this.current.content()) : List.of();
 			List<String> after = this.keys.indexes(this.next);
 			boolean moves = this.current == null || this.current.lease() != this.leaseId;
 			before.stream()
 				.filter(not(after::contains))
-				.forEach((index) -> txn.addSuccess(SessionRequests.delete(index)));
+				.forEach((index) -> txn.addSuccess(Requests.deleteOp(Keys.of(index))));
 			after.stream()
 				.filter((index) -> moves || !before.contains(index))
-				.forEach((index) -> txn.addSuccess(put(index, ByteString.EMPTY, this.leaseId)));
+				.forEach((index) -> txn.addSuccess(Requests.putOp(Keys.of(index), ByteString.EMPTY, this.leaseId)));
 		}
 
 		private String temporaryKey() {
@@ -399,6 +399,12 @@ final class SessionStore {
 			return retry.with(StoredSession.of(entry(response, 0)));
 		}
 
+	}
+
+	/** Returns the result of the read at a position, or {@code null}. */
+	private static @Nullable KvEntry entry(TxnResponse response, int position) {
+		RangeResponse range = response.getResponses(position).getResponseRange();
+		return (range.getKvsCount() > 0) ? KvEntry.of(range.getKvs(0)) : null;
 	}
 
 }

@@ -2,6 +2,8 @@ package dev.kvserver.spring.session;
 
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
@@ -37,7 +39,7 @@ final class TemporaryKeys {
 		CompletableFuture<?> ended;
 		Batch ready;
 		synchronized (this) {
-			this.next.txn.addSuccess(SessionRequests.delete(key));
+			this.next.txn.addSuccess(Requests.deleteOp(Keys.of(key)));
 			ended = this.next.ended;
 			ready = takeIfReady();
 		}

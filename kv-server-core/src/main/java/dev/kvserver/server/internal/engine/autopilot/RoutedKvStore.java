@@ -7,17 +7,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.api.internal.ForwardingKvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
-import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.MemberRouter.Route;
-import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
-import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -40,25 +41,16 @@ final class RoutedKvStore extends ForwardingKvStore {
 	}
 
 	@Override
-	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return new Call<>((store) -> store.range(request), true).start();
-	}
-
-	@Override
-	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return new Call<>((store) -> store.leaseKeepAlive(id), true).start();
-	}
-
-	@Override
-	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
-		return new Call<>(method, false).start();
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
+		return new Call<>(send, request instanceof RangeRequest || request instanceof LeaseKeepAliveRequest).start();
 	}
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
 		Route route = this.routes.find(MemberRouter.ANY);
 		if (route != null) {
-			return detached(() -> route.link().store().watch(request, listener));
+			return Futures.detached(() -> route.link().store().watch(request, listener));
 		}
 		Engine own = this.engine.get();
 		if (own != null) {
@@ -69,22 +61,11 @@ final class RoutedKvStore extends ForwardingKvStore {
 		};
 	}
 
-	/** Runs a call in the root gRPC context, so the caller's context cannot cancel it. */
-	private static <T> T detached(Supplier<T> call) {
-		Context before = Context.ROOT.attach();
-		try {
-			return call.get();
-		}
-		finally {
-			Context.ROOT.detach(before);
-		}
-	}
-
 	/** A call and its attempts. */
 	@SuppressWarnings("FutureReturnValueIgnored") // each attempt completes the result
 	private final class Call<T> {
 
-		private final Function<KvStore, CompletableFuture<T>> method;
+		private final Function<KvStore, CompletableFuture<T>> send;
 
 		private final boolean repeatable;
 
@@ -92,8 +73,8 @@ final class RoutedKvStore extends ForwardingKvStore {
 
 		private final CompletableFuture<T> result = new CompletableFuture<>();
 
-		Call(Function<KvStore, CompletableFuture<T>> method, boolean repeatable) {
-			this.method = method;
+		Call(Function<KvStore, CompletableFuture<T>> send, boolean repeatable) {
+			this.send = send;
 			this.repeatable = repeatable;
 		}
 
@@ -112,11 +93,11 @@ final class RoutedKvStore extends ForwardingKvStore {
 				this.result.completeExceptionally(EtcdError.NO_LEADER.exception());
 			}
 			else if (route != null) {
-				detached(() -> this.method.apply(route.link().store()))
+				Futures.detached(() -> this.send.apply(route.link().store()))
 					.whenComplete((response, failure) -> respond(route, response, failure));
 			}
 			else if (own != null && own.hasCaughtUp()) {
-				this.method.apply(own.embedded()).whenComplete(this::complete);
+				this.send.apply(own.embedded()).whenComplete(this::complete);
 			}
 			else {
 				LATER.execute(this::attempt);

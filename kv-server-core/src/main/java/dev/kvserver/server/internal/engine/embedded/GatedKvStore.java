@@ -3,11 +3,14 @@ package dev.kvserver.server.internal.engine.embedded;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.replication.consensus.StartGate;
 import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,15 +30,16 @@ public final class GatedKvStore extends ForwardingKvStore {
 	}
 
 	@Override
-	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
 		CompletableFuture<T> result = new CompletableFuture<>();
-		this.gate.await(Reader.of(() -> forward(method, result), result::completeExceptionally));
+		this.gate.await(Reader.of(() -> forward(send, result), result::completeExceptionally));
 		return result;
 	}
 
 	@SuppressWarnings("FutureReturnValueIgnored") // only the action matters
-	private <T> void forward(Function<KvStore, CompletableFuture<T>> method, CompletableFuture<T> result) {
-		method.apply(this.store).whenComplete((response, failure) -> {
+	private <T> void forward(Function<KvStore, CompletableFuture<T>> send, CompletableFuture<T> result) {
+		send.apply(this.store).whenComplete((response, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(failure);
 			}

@@ -5,10 +5,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.protobuf.Message;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.ForwardingKvStore;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
-import dev.kvserver.server.internal.engine.embedded.ForwardingKvStore;
+import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +30,10 @@ public final class CurrentKvStore extends ForwardingKvStore {
 	}
 
 	@Override
-	protected <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method) {
+	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send) {
 		KvStore current = this.store.get();
-		return (current != null) ? completedBy(this.callbacks, method.apply(current))
+		return (current != null) ? completedBy(this.callbacks, send.apply(current))
 				: CompletableFuture.failedFuture(EtcdError.STOPPED.exception());
 	}
 

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -36,9 +37,9 @@ final class CampaignCall extends CoordinationCall<CampaignResponse> {
 		return session(store(), this.request.getLease()).thenCompose((lease) -> {
 			ByteString key = LockKeys.key(this.prefix, lease);
 			TxnRequest enter = TxnRequest.newBuilder()
-				.addCompare(LockKeys.createdAt(key, 0))
-				.addSuccess(LockKeys.put(key, this.request.getValue(), lease))
-				.addFailure(LockKeys.get(LockKeys.one(key)))
+				.addCompare(Requests.createdAt(key, 0))
+				.addSuccess(Requests.putOp(key, this.request.getValue(), lease))
+				.addFailure(Requests.getOp(key))
 				.build();
 			return store().txn(enter).thenCompose((entered) -> entered(key, lease, entered));
 		});

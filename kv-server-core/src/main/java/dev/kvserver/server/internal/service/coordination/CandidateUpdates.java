@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.v3electionpb.LeaderKey;
@@ -17,10 +17,8 @@ final class CandidateUpdates {
 
 	/** Sets another value; fails if the key was deleted or replaced. */
 	static CompletableFuture<ResponseHeader> proclaim(KvStore store, LeaderKey own, ByteString value) {
-		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(LockKeys.createdAt(own.getKey(), own.getRev()))
-			.addSuccess(LockKeys.put(own.getKey(), value, own.getLease()))
-			.build();
+		TxnRequest txn = Requests.txnIf(Requests.createdAt(own.getKey(), own.getRev()),
+				Requests.putOp(own.getKey(), value, own.getLease()));
 		return store.txn(txn).thenApply((response) -> {
 			if (!response.getSucceeded()) {
 				throw CoordinationException.notLeader();
@@ -31,10 +29,8 @@ final class CandidateUpdates {
 
 	/** Deletes the key, unless it was deleted or replaced. */
 	static CompletableFuture<ResponseHeader> resign(KvStore store, LeaderKey own) {
-		TxnRequest txn = TxnRequest.newBuilder()
-			.addCompare(LockKeys.createdAt(own.getKey(), own.getRev()))
-			.addSuccess(LockKeys.delete(own.getKey()))
-			.build();
+		TxnRequest txn = Requests.txnIf(Requests.createdAt(own.getKey(), own.getRev()),
+				Requests.deleteOp(own.getKey()));
 		return store.txn(txn).thenApply((response) -> response.getHeader());
 	}
 

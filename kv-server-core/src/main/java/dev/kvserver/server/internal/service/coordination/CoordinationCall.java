@@ -1,5 +1,6 @@
 package dev.kvserver.server.internal.service.coordination;
 
+import dev.kvserver.api.internal.Futures;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -43,7 +44,7 @@ abstract class CoordinationCall<T> {
 	 */
 	final void start(StreamObserver<T> observer) {
 		((ServerCallStreamObserver<T>) observer).setOnCancelHandler(this::cancel);
-		Futures.respond(run(), observer);
+		CoordinationStatuses.respond(run(), observer);
 	}
 
 	abstract CompletableFuture<T> run();

@@ -1,14 +1,19 @@
 package dev.kvserver.server.internal.service.coordination;
 
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.Futures;
 import dev.kvserver.server.internal.support.metrics.FailureLog;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
 
 /**
  * Converts failures to the status for clients. etcd implements these services as a client
@@ -36,6 +41,19 @@ final class CoordinationStatuses {
 			FAILURES.report("A request failed", cause);
 		}
 		return Status.UNKNOWN.withDescription(cause.getMessage()).asRuntimeException();
+	}
+
+	/** Sends the outcome of a unary call to its caller. */
+	static <T> void respond(CompletableFuture<T> outcome, StreamObserver<T> observer) {
+		Futures.onDone(outcome, (response, failure) -> {
+			if (response == null) {
+				observer.onError(status(requireNonNull(failure)));
+			}
+			else {
+				observer.onNext(response);
+				observer.onCompleted();
+			}
+		});
 	}
 
 }

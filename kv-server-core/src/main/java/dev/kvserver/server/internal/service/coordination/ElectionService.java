@@ -51,7 +51,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	@Override
 	public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
 		KvStore store = this.stores.get();
-		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
+		CoordinationStatuses.respond(candidate(store, request.hasLeader(), request.getLeader())
 			.thenCompose((own) -> CandidateUpdates.proclaim(store, own, request.getValue()))
 			.thenApply((header) -> ProclaimResponse.newBuilder().setHeader(header).build()), observer);
 	}
@@ -59,7 +59,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	@Override
 	public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
 		RangeRequest oldest = LockKeys.oldest(LockKeys.prefix(request.getName()));
-		Futures.respond(this.stores.get().range(oldest).thenApply((found) -> {
+		CoordinationStatuses.respond(this.stores.get().range(oldest).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.noLeader();
 			}
@@ -77,7 +77,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 	@Override
 	public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
 		KvStore store = this.stores.get();
-		Futures.respond(candidate(store, request.hasLeader(), request.getLeader())
+		CoordinationStatuses.respond(candidate(store, request.hasLeader(), request.getLeader())
 			.thenCompose((own) -> CandidateUpdates.resign(store, own))
 			.thenApply((header) -> ResignResponse.newBuilder().setHeader(header).build()), observer);
 	}

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.PredecessorWait;
-import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -42,11 +42,11 @@ final class LockCall extends CoordinationCall<LockResponse> {
 
 	private TxnRequest enter(ByteString key, long id) {
 		return TxnRequest.newBuilder()
-			.addCompare(LockKeys.createdAt(key, 0))
-			.addSuccess(LockKeys.put(key, ByteString.EMPTY, id))
-			.addSuccess(LockKeys.get(LockKeys.oldest(this.prefix)))
-			.addFailure(LockKeys.get(LockKeys.one(key)))
-			.addFailure(LockKeys.get(LockKeys.oldest(this.prefix)))
+			.addCompare(Requests.createdAt(key, 0))
+			.addSuccess(Requests.putOp(key, ByteString.EMPTY, id))
+			.addSuccess(Requests.op(LockKeys.oldest(this.prefix)))
+			.addFailure(Requests.getOp(key))
+			.addFailure(Requests.op(LockKeys.oldest(this.prefix)))
 			.build();
 	}
 
@@ -65,7 +65,7 @@ final class LockCall extends CoordinationCall<LockResponse> {
 
 	/** The lease may have expired during the wait, which deletes the key. */
 	private CompletableFuture<LockResponse> verifyOwnership(ByteString key) {
-		return store().range(LockKeys.one(key)).thenApply((found) -> {
+		return store().range(Requests.range(key)).thenApply((found) -> {
 			if (found.getKvsCount() == 0) {
 				throw CoordinationException.expired();
 			}
@@ -74,7 +74,7 @@ final class LockCall extends CoordinationCall<LockResponse> {
 	}
 
 	private CompletableFuture<DeleteRangeResponse> release(ByteString key) {
-		return store().deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+		return store().deleteRange(Requests.delete(key));
 	}
 
 	private static LockResponse response(ResponseHeader header, ByteString key) {

@@ -3,6 +3,7 @@ package dev.kvserver.server.internal.service.coordination;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.v3lockpb.LockGrpc;
 import dev.kvserver.proto.v3lockpb.LockRequest;
@@ -41,8 +42,8 @@ public final class LockService extends LockGrpc.LockImplBase {
 
 	@Override
 	public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> observer) {
-		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(request.getKey()).build();
-		Futures.respond(
+		DeleteRangeRequest delete = Requests.delete(request.getKey());
+		CoordinationStatuses.respond(
 				this.stores.get()
 					.deleteRange(delete)
 					.thenApply((deleted) -> UnlockResponse.newBuilder().setHeader(deleted.getHeader()).build()),

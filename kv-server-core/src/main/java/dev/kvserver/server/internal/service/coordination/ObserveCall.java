@@ -5,6 +5,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.ResponseHeader;
@@ -117,7 +119,7 @@ final class ObserveCall {
 			watch(new FirstCandidate(),
 					WatchCreateRequest.newBuilder()
 						.setKey(this.prefix)
-						.setRangeEnd(LockKeys.end(this.prefix))
+						.setRangeEnd(Keys.prefixEnd(this.prefix))
 						.setFragment(true)
 						.setStartRevision(found.getHeader().getRevision()));
 		}

@@ -19,7 +19,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-import dev.kvserver.api.BlockingCall;
+import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.proto.replicapb.LeaseKeysRequest;
@@ -88,7 +88,7 @@ public record LeaseLookup(Function<LeaseKeysRequest, CompletableFuture<LeaseKeys
 
 	/** Returns the keys of a lease, none if it does not exist. Blocks. */
 	LeaseKeys read(long id, boolean linearizable) {
-		return BlockingCall.await(
+		return KvStore.await(
 				this.keys.apply(LeaseKeysRequest.newBuilder().setId(id).setLinearizable(linearizable).build()),
 				TIMEOUT);
 	}

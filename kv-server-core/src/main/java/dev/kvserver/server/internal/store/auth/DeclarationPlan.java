@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.proto.authpb.Permission;
 import dev.kvserver.proto.authpb.Role;
 import dev.kvserver.proto.authpb.User;
@@ -46,8 +47,6 @@ import static java.util.Objects.requireNonNull;
 final class DeclarationPlan {
 
 	private static final String ROOT = AuthState.ROOT;
-
-	private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
 	private final AuthState state;
 
@@ -283,13 +282,8 @@ final class DeclarationPlan {
 	}
 
 	private static Permission.Builder on(String prefix) {
-		if (prefix.isEmpty()) {
-			return Permission.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
-		}
-		// The increment cannot overflow, since UTF-8 never contains the byte 0xff.
-		byte[] end = NameOrder.bytes(prefix);
-		end[end.length - 1]++;
-		return Permission.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRangeEnd(ByteString.copyFrom(end));
+		ByteString key = Keys.of(prefix);
+		return Permission.newBuilder().setKey(Keys.prefixStart(key)).setRangeEnd(Keys.prefixEnd(key));
 	}
 
 	private void deleteRole(String name) {

@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.Clock;
-import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
@@ -114,7 +114,7 @@ class InspectModelTests {
 				long lease = this.random.nextBoolean() ? pick(LEASES) : 0;
 				String key = (this.random.nextInt(4) > 0) ? word(1, 4) : word(0, 2)
 						+ pick(List.of("/", "/read/", "/write/")) + Long.toString((kind == 8) ? 10 : lease, 16);
-				puts.put(key, LockKeys.put(bytes(key), bytes(word(0, 6)), lease));
+				puts.put(key, Requests.putOp(bytes(key), bytes(word(0, 6)), lease));
 			}
 			server.store().txn(TxnRequest.newBuilder().addAllSuccess(puts.values()).build()).join();
 		}

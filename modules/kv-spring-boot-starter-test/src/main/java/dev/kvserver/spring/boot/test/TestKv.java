@@ -17,11 +17,11 @@ import dev.kvserver.api.Clock;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.proto.etcdserverpb.PutResponse;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
@@ -75,7 +75,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 		this.clock = clock;
 		this.scopes = new TestScopes(namespace, this.plain);
 		this.interceptor = new FaultInterceptor(this.scopes.shared().faults());
-		this.store = new ScopedKvStore(this.plain, this.scopes);
+		this.store = new ScopedKvStore(this.scopes);
 		this.scopes.shared().setStartRevision(revision() + 1);
 	}
 
@@ -216,7 +216,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	}
 
 	private CompletableFuture<PutResponse> begin(String key, String value, long lease) {
-		PutRequest request = PutRequest.newBuilder().setKey(utf8(key)).setValue(utf8(value)).setLease(lease).build();
+		PutRequest request = Requests.put(utf8(key), utf8(value), lease);
 		return this.scopes.current().store().put(request);
 	}
 
@@ -232,7 +232,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 
 	/** Returns a key with its metadata, or {@code null}. */
 	@Nullable KeyValue find(String key) {
-		RangeResponse response = range(RangeRequest.newBuilder().setKey(utf8(key)).build());
+		RangeResponse response = range(Requests.range(utf8(key)));
 		return (response.getKvsCount() > 0) ? response.getKvs(0) : null;
 	}
 
@@ -242,7 +242,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	 * @return whether it existed
 	 */
 	public boolean delete(String key) {
-		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(utf8(key)).build();
+		DeleteRangeRequest request = Requests.delete(utf8(key));
 		return await(this.scopes.current().store().deleteRange(request)).getDeleted() > 0;
 	}
 
@@ -316,7 +316,7 @@ public final class TestKv implements AssertProvider<KvAssert> {
 	/** Returns whether the lease existed. */
 	private static boolean revoke(KvStore store, long id) {
 		try {
-			await(store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build()));
+			await(store.leaseRevoke(Requests.leaseRevoke(id)));
 			return true;
 		}
 		catch (EtcdException ex) {

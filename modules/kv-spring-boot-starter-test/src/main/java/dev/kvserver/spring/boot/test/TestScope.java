@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.NamespacedKvStore;
 
 /**
  * The namespace, faults, watches and leases of one test method, or of all methods if they
@@ -31,7 +31,7 @@ final class TestScope {
 	 */
 	TestScope(String namespace, KvStore store) {
 		this.namespace = namespace;
-		this.store = namespace.isEmpty() ? store : KvClient.builder(store).namespace(namespace).build().store();
+		this.store = NamespacedKvStore.of(store, namespace);
 	}
 
 	String namespace() {

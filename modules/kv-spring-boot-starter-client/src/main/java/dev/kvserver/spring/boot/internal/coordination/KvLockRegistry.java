@@ -2,9 +2,10 @@ package dev.kvserver.spring.boot.internal.coordination;
 
 import java.util.concurrent.locks.Lock;
 
-import dev.kvserver.client.KvLocks;
-
 import org.springframework.integration.support.locks.LockRegistry;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvLocks;
 
 /**
  * Spring Integration's {@link LockRegistry}, based on {@link KvLocks}.
@@ -19,7 +20,7 @@ public final class KvLockRegistry implements LockRegistry<Lock> {
 
 	@Override
 	public Lock obtain(Object lockKey) {
-		return this.locks.lock(LockNames.escape(lockKey.toString()));
+		return this.locks.lock(Keys.escape(lockKey.toString()));
 	}
 
 }

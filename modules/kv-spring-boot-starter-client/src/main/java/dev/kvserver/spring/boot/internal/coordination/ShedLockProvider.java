@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
-import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvTracer;
-import dev.kvserver.proto.etcdserverpb.Compare;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
-import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -88,17 +88,15 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	/** Does not write anything if the lock is taken. */
 	private Optional<SimpleLock> acquire(LockConfiguration configuration) {
-		ByteString name = ByteString.copyFromUtf8(this.prefix + LockNames.escape(configuration.getName()));
+		ByteString name = ByteString.copyFromUtf8(this.prefix + Keys.escape(configuration.getName()));
 		ByteString queue = LockKeys.prefix(name);
 		if (isTaken(queue)) {
 			return Optional.empty();
 		}
 		long lease = await(grant(configuration.getLockAtMostUntil()), "No lease was granted");
 		ByteString key = LockKeys.key(queue, lease);
-		TxnRequest take = TxnRequest.newBuilder()
-			.addCompare(LockKeys.none(queue))
-			.addSuccess(LockKeys.put(key, end(configuration.getLockAtMostUntil()), lease))
-			.build();
+		TxnRequest take = Requests.txnIf(LockKeys.none(queue),
+				Requests.putOp(key, end(configuration.getLockAtMostUntil()), lease));
 		Optional<SimpleLock> taken = Optional.empty();
 		try {
 			TxnResponse response = write(take);
@@ -146,13 +144,9 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	/** Deletes a key unless the lock was extended meanwhile. */
 	private boolean delete(KeyValue key) {
-		return write(TxnRequest.newBuilder()
-			.addCompare(Compare.newBuilder()
-				.setKey(key.getKey())
-				.setTarget(Compare.CompareTarget.MOD)
-				.setModRevision(key.getModRevision()))
-			.addSuccess(LockKeys.delete(key.getKey()))
-			.build()).getSucceeded();
+		return write(Requests.txnIf(Requests.modifiedAt(key.getKey(), key.getModRevision()),
+				Requests.deleteOp(key.getKey())))
+			.getSucceeded();
 	}
 
 	private <T> CompletableFuture<T> limited(CompletableFuture<T> response) {
@@ -177,9 +171,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	private CompletableFuture<Long> grant(Instant until) {
 		Duration timeToLive = Duration.between(ClockProvider.now(), until);
-		LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
-			.setTTL(Math.max(1, timeToLive.plusSeconds(1).minusNanos(1).toSeconds()))
-			.build();
+		LeaseGrantRequest request = Requests
+			.leaseGrant((timeToLive.toSeconds() < 1) ? Duration.ofSeconds(1) : timeToLive);
 		return limited(this.client.store().leaseGrant(request)).thenApply(LeaseGrantResponse::getID);
 	}
 
@@ -194,14 +187,14 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	}
 
 	private CompletableFuture<LeaseRevokeResponse> revoke(long lease) {
-		return limited(this.client.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+		return limited(this.client.store().leaseRevoke(Requests.leaseRevoke(lease)));
 	}
 
 	/** Repeats a release until it succeeds, or the lock ends by itself. */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
 	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until) {
 		attempt.whenComplete((response, failure) -> {
-			if (failure != null && !isLeaseGone(cause(failure))) {
+			if (failure != null && !Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
 				later(RETRY_DELAY, () -> {
 					if (!this.closed && ClockProvider.now().isBefore(until)) {
 						repeatAfterFailure(next.get(), next, until);
@@ -209,10 +202,6 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 				});
 			}
 		});
-	}
-
-	private static boolean isLeaseGone(Throwable failure) {
-		return failure instanceof EtcdException etcd && etcd.error() == EtcdError.LEASE_NOT_FOUND;
 	}
 
 	private static void later(Duration delay, Runnable task) {
@@ -286,7 +275,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 			if (!ClockProvider.now().isBefore(until)) {
 				// The key may have another lease if the result of an extension was
 				// unknown.
-				return writeIfHeld(LockKeys.delete(this.key)).thenApply((held) -> {
+				return writeIfHeld(Requests.deleteOp(this.key)).thenApply((held) -> {
 					revokeLater(this.lease);
 					return held;
 				});
@@ -317,17 +306,14 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		 */
 		private CompletableFuture<Long> move(Instant until) {
 			return grant(until)
-				.thenCompose((next) -> writeIfHeld(LockKeys.put(this.key, end(until), next)).thenApply((held) -> {
+				.thenCompose((next) -> writeIfHeld(Requests.putOp(this.key, end(until), next)).thenApply((held) -> {
 					revokeLater(held ? this.lease : next);
 					return held ? next : 0L;
 				}));
 		}
 
 		private CompletableFuture<Boolean> writeIfHeld(RequestOp write) {
-			TxnRequest request = TxnRequest.newBuilder()
-				.addCompare(LockKeys.createdAt(this.key, this.token))
-				.addSuccess(write)
-				.build();
+			TxnRequest request = Requests.txnIf(Requests.createdAt(this.key, this.token), write);
 			return limited(ShedLockProvider.this.client.store().txn(request)).thenApply(TxnResponse::getSucceeded);
 		}
 

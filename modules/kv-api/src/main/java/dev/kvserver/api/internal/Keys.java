@@ -1,24 +1,25 @@
-package dev.kvserver.client;
+package dev.kvserver.api.internal;
 
 import com.google.protobuf.ByteString;
 
 /** Keys and ends of ranges, by etcd's rules. */
-final class Keys {
+public final class Keys {
 
 	/** The end of a range without a limit. */
-	static final ByteString OPEN_END = ByteString.copyFrom(new byte[] { 0 });
+	public static final ByteString OPEN_END = ByteString.copyFrom(new byte[] { 0 });
 
 	private static final int BYTE_MAX = 0xff;
 
 	private Keys() {
 	}
 
-	static ByteString of(String key) {
+	/** Encodes a key as UTF-8. */
+	public static ByteString of(String key) {
 		return ByteString.copyFromUtf8(key);
 	}
 
 	/** Returns the name of a lock, a counter or a queue, which must not be empty. */
-	static String checkName(String name) {
+	public static String checkName(String name) {
 		if (name.isEmpty()) {
 			throw new IllegalArgumentException("name: '' (expected: not empty)");
 		}
@@ -26,12 +27,12 @@ final class Keys {
 	}
 
 	/** The start of the range of all keys with a prefix. */
-	static ByteString prefixStart(ByteString prefix) {
+	public static ByteString prefixStart(ByteString prefix) {
 		return prefix.isEmpty() ? OPEN_END : prefix;
 	}
 
 	/** The exclusive end of the range of all keys with a prefix. */
-	static ByteString prefixEnd(ByteString prefix) {
+	public static ByteString prefixEnd(ByteString prefix) {
 		int last = prefix.size() - 1;
 		while (last >= 0 && (prefix.byteAt(last) & BYTE_MAX) == BYTE_MAX) {
 			last--;
@@ -45,8 +46,13 @@ final class Keys {
 	}
 
 	/** The next possible key. */
-	static ByteString after(ByteString key) {
+	public static ByteString after(ByteString key) {
 		return key.concat(OPEN_END);
+	}
+
+	/** Escapes slashes, so that the keys of 'a/b' are not among those of 'a'. */
+	public static String escape(String name) {
+		return name.replace("%", "%25").replace("/", "%2F");
 	}
 
 }

@@ -1,15 +1,21 @@
-package dev.kvserver.server.internal.engine.embedded;
+package dev.kvserver.api.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.proto.etcdserverpb.CompactionRequest;
 import dev.kvserver.proto.etcdserverpb.CompactionResponse;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
@@ -23,47 +29,49 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 /** A store that passes all unary calls to another one in the same way. */
 public abstract class ForwardingKvStore implements KvStore {
 
-	/** Applies the method of a call to the other store, now or later. */
-	protected abstract <T> CompletableFuture<T> call(Function<KvStore, CompletableFuture<T>> method);
+	/** Handles a call by applying {@code send} to the other store, now or later. */
+	protected abstract <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
+			Function<KvStore, CompletableFuture<T>> send);
 
 	@Override
 	public CompletableFuture<RangeResponse> range(RangeRequest request) {
-		return call((store) -> store.range(request));
+		return call(KVGrpc.getRangeMethod(), request, (store) -> store.range(request));
 	}
 
 	@Override
 	public CompletableFuture<PutResponse> put(PutRequest request) {
-		return call((store) -> store.put(request));
+		return call(KVGrpc.getPutMethod(), request, (store) -> store.put(request));
 	}
 
 	@Override
 	public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-		return call((store) -> store.deleteRange(request));
+		return call(KVGrpc.getDeleteRangeMethod(), request, (store) -> store.deleteRange(request));
 	}
 
 	@Override
 	public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-		return call((store) -> store.txn(request));
+		return call(KVGrpc.getTxnMethod(), request, (store) -> store.txn(request));
 	}
 
 	@Override
 	public CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-		return call((store) -> store.compact(request));
+		return call(KVGrpc.getCompactMethod(), request, (store) -> store.compact(request));
 	}
 
 	@Override
 	public CompletableFuture<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
-		return call((store) -> store.leaseGrant(request));
+		return call(LeaseGrpc.getLeaseGrantMethod(), request, (store) -> store.leaseGrant(request));
 	}
 
 	@Override
 	public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-		return call((store) -> store.leaseRevoke(request));
+		return call(LeaseGrpc.getLeaseRevokeMethod(), request, (store) -> store.leaseRevoke(request));
 	}
 
 	@Override
 	public CompletableFuture<LeaseKeepAliveResponse> leaseKeepAlive(long id) {
-		return call((store) -> store.leaseKeepAlive(id));
+		return call(LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveRequest.newBuilder().setID(id).build(),
+				(store) -> store.leaseKeepAlive(id));
 	}
 
 }

@@ -1,0 +1,73 @@
+package dev.kvserver.api.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+
+/** Waits for the futures of calls, and examines their failures. */
+public final class Futures {
+
+	private Futures() {
+	}
+
+	/** Blocks until a future with a timeout is done. */
+	public static <T> T await(CompletableFuture<T> future) {
+		try {
+			return future.get();
+		}
+		catch (InterruptedException ex) {
+			future.cancel(true);
+			throw KvException.interrupted(ex);
+		}
+		catch (ExecutionException ex) {
+			throw unwrap(ex);
+		}
+	}
+
+	/** Passes the outcome of a future to a receiver, which must not fail. */
+	@SuppressWarnings("FutureReturnValueIgnored") // the receiver handles both outcomes
+	public static <T> void onDone(CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> receiver) {
+		future.whenComplete(receiver);
+	}
+
+	/**
+	 * Sends a request outside of the caller's gRPC context. The caller may be a gRPC
+	 * service whose own call was cancelled, which would cancel this request as well.
+	 */
+	public static <T> T detached(Supplier<T> request) {
+		Context previous = Context.ROOT.attach();
+		try {
+			return request.get();
+		}
+		finally {
+			Context.ROOT.detach(previous);
+		}
+	}
+
+	/** Removes the wrappers that futures add. */
+	public static RuntimeException unwrap(Throwable failure) {
+		Throwable cause = failure;
+		while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+				&& cause.getCause() != null) {
+			cause = cause.getCause();
+		}
+		return (cause instanceof RuntimeException unchecked) ? unchecked
+				: new KvException(Status.Code.UNKNOWN, cause.toString(), cause);
+	}
+
+	/** Whether a call or its future has failed with an error of etcd. */
+	public static boolean failedWith(Throwable failure, EtcdError error) {
+		return unwrap(failure) instanceof EtcdException etcd && etcd.error() == error;
+	}
+
+}
