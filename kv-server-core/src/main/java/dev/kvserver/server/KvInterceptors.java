@@ -9,11 +9,11 @@ import dev.kvserver.server.extension.KvGuard;
 import dev.kvserver.server.extension.KvLoginLimit;
 import dev.kvserver.server.extension.KvServerExtensions;
 import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
 import dev.kvserver.server.internal.service.guard.CallAudit;
 import dev.kvserver.server.internal.service.guard.GuardInterceptor;
-import dev.kvserver.server.internal.service.rpc.CallerIdentity;
-import dev.kvserver.server.internal.service.rpc.FailedLogins;
-import dev.kvserver.server.internal.service.rpc.RateLimit;
+import dev.kvserver.server.internal.service.interceptor.FailedLogins;
+import dev.kvserver.server.internal.service.interceptor.RateLimit;
 
 /**
  * The built-in interceptors, for {@link KvServerExtensions#interceptors()}. They are

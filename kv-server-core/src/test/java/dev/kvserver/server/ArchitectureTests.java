@@ -15,7 +15,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import dev.kvserver.server.internal.service.rpc.KvRequests;
+import dev.kvserver.server.internal.service.kv.KvRequests;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -36,11 +36,12 @@ class ArchitectureTests {
 	private static final List<String> LAYERS = List.of("", "engine.supervision", "engine.serving", "engine.autopilot",
 			"engine", "engine.embedded", "engine.startup", "engine.membership", "transport.gateway", "transport.peer",
 			"transport.port", "transport.http2", "transport.http", "service.guard", "service.inspect",
-			"service.coordination", "service.rpc", "service.watch", "replication.compact", "replication.journal",
-			"replication.consensus", "replication.apply", "replication.log", "store.snapshot", "store.auth",
-			"store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "extension", "options", "backup",
-			"tls", "support.loop", "support.memory", "support.metrics", "support.pem", "support.url", "report",
-			"failure", "flags");
+			"service.coordination", "service.interceptor", "service.cluster", "service.maintenance", "service.lease",
+			"service.kv", "service.watch.grpc", "service.auth", "service.rpc", "service.watch", "replication.compact",
+			"replication.journal", "replication.consensus", "replication.apply", "replication.log", "store.snapshot",
+			"store.auth", "store.mvcc", "store.lease", "store.storage", "store.bolt", "store.key", "extension",
+			"options", "backup", "tls", "support.loop", "support.memory", "support.metrics", "support.pem",
+			"support.url", "report", "failure", "flags");
 
 	/**
 	 * Packages with replicated state, which must be the same on all members and after a
@@ -73,7 +74,7 @@ class ArchitectureTests {
 	@Test
 	void stateAndLogDoNotUseGrpc() {
 		noClasses().that()
-			.resideInAnyPackage("..internal.store..", "..internal.support..", "..service.watch..",
+			.resideInAnyPackage("..internal.store..", "..internal.support..", "..service.watch",
 					"..replication.apply..", "..replication.log..")
 			.should()
 			.dependOnClassesThat()

@@ -12,7 +12,7 @@ import dev.kvserver.server.internal.replication.apply.ClusterVersion;
 import dev.kvserver.server.internal.replication.apply.MinorVersion;
 import dev.kvserver.server.internal.replication.consensus.Leadership;
 import dev.kvserver.server.internal.replication.consensus.NewerSnapshotException;
-import dev.kvserver.server.internal.service.rpc.SlowCallLogger;
+import dev.kvserver.server.internal.service.interceptor.SlowCallLogger;
 import dev.kvserver.server.internal.support.metrics.ApplyMetrics;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.support.metrics.HealthMetrics;

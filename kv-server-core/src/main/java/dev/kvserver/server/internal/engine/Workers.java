@@ -3,8 +3,8 @@ package dev.kvserver.server.internal.engine;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
-import dev.kvserver.server.internal.service.rpc.SnapshotStreams;
+import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
+import dev.kvserver.server.internal.service.maintenance.SnapshotStreams;
 import dev.kvserver.server.internal.support.loop.WorkerPool;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.transport.gateway.GatewayJobs;

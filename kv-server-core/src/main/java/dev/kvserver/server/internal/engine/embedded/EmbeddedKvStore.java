@@ -20,7 +20,7 @@ import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.server.internal.replication.log.FutureCompletion;
-import dev.kvserver.server.internal.service.rpc.KvRequests;
+import dev.kvserver.server.internal.service.kv.KvRequests;
 
 /** The store for applications in the same JVM. */
 public final class EmbeddedKvStore implements KvStore {

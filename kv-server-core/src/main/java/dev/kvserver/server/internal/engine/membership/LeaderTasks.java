@@ -6,7 +6,7 @@ import dev.kvserver.server.internal.replication.apply.ReplicatedState;
 import dev.kvserver.server.internal.replication.consensus.Consensus;
 import dev.kvserver.server.internal.replication.log.ProposingLeaseCheckpointer;
 import dev.kvserver.server.internal.replication.log.ProposingLeaseRevoker;
-import dev.kvserver.server.internal.service.rpc.LeaderInterceptor;
+import dev.kvserver.server.internal.service.interceptor.LeaderInterceptor;
 import dev.kvserver.server.internal.store.lease.LeaseCheckpoints;
 import dev.kvserver.server.internal.store.lease.LeaseExpiry;
 import dev.kvserver.server.internal.support.loop.Agent;

@@ -24,7 +24,7 @@ import dev.kvserver.server.extension.KvWebUi;
 import dev.kvserver.server.flags.EtcdUrl;
 import dev.kvserver.server.internal.engine.Engine;
 import dev.kvserver.server.internal.engine.autopilot.Autopilot;
-import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.support.memory.ClientMemoryLimiter;
 import dev.kvserver.server.internal.support.metrics.CallMetrics;
 import dev.kvserver.server.internal.transport.gateway.ApiRoutes;

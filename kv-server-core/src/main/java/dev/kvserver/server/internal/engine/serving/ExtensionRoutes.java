@@ -17,7 +17,7 @@ import dev.kvserver.server.extension.KvHttpHandler;
 import dev.kvserver.server.extension.KvHttpRequest;
 import dev.kvserver.server.extension.KvHttpResponse;
 import dev.kvserver.server.internal.engine.Workers;
-import dev.kvserver.server.internal.service.rpc.ExtensionThreads;
+import dev.kvserver.server.internal.service.interceptor.ExtensionThreads;
 import dev.kvserver.server.internal.support.memory.MemoryAccount;
 import dev.kvserver.server.internal.support.memory.MemoryBudget;
 import dev.kvserver.server.internal.support.memory.RequestMemory;

@@ -21,7 +21,7 @@ import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
 import dev.kvserver.server.internal.replication.consensus.StateMachine;
 import dev.kvserver.server.internal.replication.log.Completion;
 import dev.kvserver.server.internal.replication.log.LogEntry;
-import dev.kvserver.server.internal.service.rpc.ProposalChecks;
+import dev.kvserver.server.internal.service.cluster.ProposalChecks;
 import dev.kvserver.server.internal.store.storage.Storage;
 import dev.kvserver.server.internal.support.loop.Agent;
 

@@ -34,7 +34,7 @@ import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.extension.KvServerInterceptor;
-import dev.kvserver.server.internal.service.rpc.RequestText;
+import dev.kvserver.server.internal.service.interceptor.RequestText;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 
 /**

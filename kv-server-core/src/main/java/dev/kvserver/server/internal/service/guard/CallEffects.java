@@ -16,8 +16,8 @@ import dev.kvserver.server.extension.KvEffect;
 import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.replication.apply.Effect;
-import dev.kvserver.server.internal.service.rpc.CallerIdentity;
-import dev.kvserver.server.internal.service.rpc.RevocationCondition;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
+import dev.kvserver.server.internal.service.lease.RevocationCondition;
 
 import static java.util.Objects.requireNonNull;
 

@@ -24,7 +24,7 @@ import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
 import dev.kvserver.proto.replicapb.LeaseKeys;
 import dev.kvserver.proto.replicapb.LeaseKeysRequest;
 import dev.kvserver.server.internal.replication.log.ReadBarrier;
-import dev.kvserver.server.internal.service.rpc.RevocationCondition;
+import dev.kvserver.server.internal.service.lease.RevocationCondition;
 import dev.kvserver.server.internal.service.rpc.Statuses;
 import dev.kvserver.server.internal.store.lease.Lease;
 import dev.kvserver.server.internal.store.lease.Lessor;

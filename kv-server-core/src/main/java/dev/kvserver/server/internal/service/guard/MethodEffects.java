@@ -30,7 +30,7 @@ import dev.kvserver.server.extension.KvEffect.Operation;
 import dev.kvserver.server.extension.KvKeyRange;
 import dev.kvserver.server.internal.replication.apply.Effect;
 import dev.kvserver.server.internal.replication.apply.TxnReader;
-import dev.kvserver.server.internal.service.rpc.RequestChecks;
+import dev.kvserver.server.internal.service.kv.RequestChecks;
 import dev.kvserver.server.internal.service.watch.WatchRequests;
 
 /**

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.proto.inspectpb.LeaseState;
 import dev.kvserver.proto.inspectpb.LeasesRequest;
 import dev.kvserver.proto.inspectpb.LeasesResponse;
-import dev.kvserver.server.internal.service.rpc.CallerRanges;
+import dev.kvserver.server.internal.service.auth.CallerRanges;
 import dev.kvserver.server.internal.store.key.Bytes;
 import dev.kvserver.server.internal.store.key.KeyPage;
 import dev.kvserver.server.internal.store.key.KeyRanges;

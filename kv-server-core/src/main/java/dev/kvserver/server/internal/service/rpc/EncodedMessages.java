@@ -25,7 +25,8 @@ public final class EncodedMessages extends InputStream {
 
 	private final int count;
 
-	EncodedMessages(byte[] bytes, int count) {
+	/** Wraps a number of encoded messages, without copying them. */
+	public EncodedMessages(byte[] bytes, int count) {
 		this.bytes = bytes;
 		this.count = count;
 	}

@@ -14,7 +14,7 @@ import dev.kvserver.server.internal.support.memory.ResponseMemory;
  * Delays requests until there is enough memory for their responses. Any thread; no method
  * blocks.
  */
-final class LargeResponses {
+public final class LargeResponses {
 
 	/** The allowance for heap regions that a single large value leaves partly unused. */
 	private static final long UNUSED_BYTES_MAX = 2 << 20;
@@ -23,7 +23,8 @@ final class LargeResponses {
 
 	private final Executor readers;
 
-	LargeResponses(MemoryBudget budget, Executor readers) {
+	/** Delayed requests continue on the threads of the readers. */
+	public LargeResponses(MemoryBudget budget, Executor readers) {
 		this.budget = budget;
 		this.readers = readers;
 	}
@@ -35,7 +36,7 @@ final class LargeResponses {
 	 * @param step receives the completion to use, which also counts the memory
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
-	void whenFree(long bytes, Completion completion, Consumer<Completion> step) {
+	public void whenFree(long bytes, Completion completion, Consumer<Completion> step) {
 		requireFit(bytes);
 		if (bytes <= ResponseMemory.FREE_BYTES) {
 			step.accept(new CountedCompletion(completion, ResponseMemory.of(this.budget, 0)));
@@ -57,14 +58,14 @@ final class LargeResponses {
 	}
 
 	/** Throws {@code RESPONSE_TOO_LARGE} for a size that exceeds the whole budget. */
-	void requireFit(long bytes) {
+	public void requireFit(long bytes) {
 		if (bytes > this.budget.bytesMax()) {
 			throw ResponseMemory.tooLarge(bytes, this.budget.bytesMax());
 		}
 	}
 
 	/** Whether even responses of medium size have to wait for memory. */
-	boolean isShort() {
+	public boolean isShort() {
 		return this.budget.isUsedUp();
 	}
 
@@ -76,7 +77,7 @@ final class LargeResponses {
 	 * @param read reads and completes the request; may run more than once
 	 * @throws dev.kvserver.api.EtcdException {@code RESPONSE_TOO_LARGE}
 	 */
-	void read(long bytes, Completion completion, Consumer<Completion> read) {
+	public void read(long bytes, Completion completion, Consumer<Completion> read) {
 		whenFree(bytes, completion, (counted) -> RequestStep.on(this.readers, counted, () -> {
 			if (completion.isAbandoned()) {
 				throw EtcdError.TIMEOUT.exception();

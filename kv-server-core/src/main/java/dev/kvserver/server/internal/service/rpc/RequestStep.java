@@ -18,13 +18,13 @@ import dev.kvserver.server.internal.store.auth.AuthInfo;
  * Runs a step of a request. Whatever it throws is sent to the client, including an
  * {@code OutOfMemoryError}, and does not end the thread.
  */
-final class RequestStep {
+public final class RequestStep {
 
 	private RequestStep() {
 	}
 
 	/** Runs the step on this thread. */
-	static void now(Completion completion, Runnable step) {
+	public static void now(Completion completion, Runnable step) {
 		try {
 			step.run();
 		}
@@ -37,7 +37,7 @@ final class RequestStep {
 	 * Runs the step on another thread. Fails with {@code TOO_MANY_REQUESTS} if the
 	 * executor rejects it.
 	 */
-	static void on(Executor executor, Completion completion, Runnable step) {
+	public static void on(Executor executor, Completion completion, Runnable step) {
 		try {
 			executor.execute(new FutureTask<@Nullable Void>(() -> now(completion, step), null) {
 				@Override
@@ -58,7 +58,7 @@ final class RequestStep {
 	 * nothing to the log. This member may lag behind the latest auth change, so a failed
 	 * check is repeated after the read barrier before the caller is rejected.
 	 */
-	static void ifPermitted(ReadBarrier barrier, Completion completion, Supplier<AuthInfo> check,
+	public static void ifPermitted(ReadBarrier barrier, Completion completion, Supplier<AuthInfo> check,
 			Consumer<AuthInfo> step) {
 		AuthInfo caller;
 		try {
@@ -75,7 +75,7 @@ final class RequestStep {
 	}
 
 	/** Runs the step after the read barrier. */
-	static ReadBarrier.Reader afterBarrier(Completion completion, Runnable step) {
+	public static ReadBarrier.Reader afterBarrier(Completion completion, Runnable step) {
 		return new ReadBarrier.Reader() {
 
 			@Override
@@ -95,7 +95,7 @@ final class RequestStep {
 	 * Like {@link #afterBarrier}, for reads that etcd sends through its log. They fail
 	 * like writes if there is no leader.
 	 */
-	static ReadBarrier.Reader afterLoggedRead(Completion completion, Runnable step) {
+	public static ReadBarrier.Reader afterLoggedRead(Completion completion, Runnable step) {
 		return afterBarrier(Completion.of(completion::done, (failure) -> completion
 			.failed((failure == EtcdError.TIMEOUT.exception()) ? EtcdError.DEADLINE_EXCEEDED.exception() : failure)),
 				step);

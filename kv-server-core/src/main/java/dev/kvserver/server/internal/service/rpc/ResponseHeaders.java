@@ -66,7 +66,7 @@ public final class ResponseHeaders {
 	 * @param header the header to complete
 	 * @return the same builder
 	 */
-	ResponseHeader.Builder complete(ResponseHeader.Builder header) {
+	public ResponseHeader.Builder complete(ResponseHeader.Builder header) {
 		return header.setClusterId(this.clusterId).setMemberId(this.memberId).setRaftTerm(this.raftTerm.getAsLong());
 	}
 

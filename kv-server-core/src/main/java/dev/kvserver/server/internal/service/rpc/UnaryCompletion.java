@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the response
  */
-final class UnaryCompletion<T extends Message> implements Completion {
+public final class UnaryCompletion<T extends Message> implements Completion {
 
 	private final StreamObserver<T> caller;
 
@@ -22,7 +22,8 @@ final class UnaryCompletion<T extends Message> implements Completion {
 
 	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get(this.context);
 
-	UnaryCompletion(StreamObserver<T> caller) {
+	/** Must be called in the gRPC context of the call. */
+	public UnaryCompletion(StreamObserver<T> caller) {
 		this.caller = caller;
 	}
 
@@ -31,7 +32,7 @@ final class UnaryCompletion<T extends Message> implements Completion {
 	 * @param response creates the response to send
 	 * @param completion receives that response, or the failure
 	 */
-	static Completion replacing(Supplier<Message> response, Completion completion) {
+	public static Completion replacing(Supplier<Message> response, Completion completion) {
 		return Completion.of((applied) -> completion.done(response.get()), completion::failed);
 	}
 

@@ -1,6 +1,5 @@
 /**
- * The gRPC services. They validate requests, call the components below, and create
- * response headers. They have no state of their own, except that of open calls.
+ * What all gRPC services share: statuses, response headers and the memory of calls.
  * <p>
  * Internal: may change in every release.
  */

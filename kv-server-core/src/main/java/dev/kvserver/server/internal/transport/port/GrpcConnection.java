@@ -10,7 +10,7 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 import dev.kvserver.server.internal.service.rpc.EncodedMessages;
-import dev.kvserver.server.internal.service.rpc.ResponseParts;
+import dev.kvserver.server.internal.service.watch.grpc.ResponseParts;
 import dev.kvserver.server.internal.transport.http.HttpOptions;
 import dev.kvserver.server.internal.transport.http.HttpRoutes;
 import dev.kvserver.server.internal.transport.http2.Http2Connection;

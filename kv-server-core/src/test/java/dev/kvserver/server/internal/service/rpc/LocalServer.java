@@ -14,7 +14,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 
 /** A server with a single service. */
-final class LocalServer implements AutoCloseable {
+public final class LocalServer implements AutoCloseable {
 
 	/** Small, so that tests of slow clients do not have to send much. */
 	private static final int FLOW_CONTROL_WINDOW_BYTES = 65_535;
@@ -23,7 +23,7 @@ final class LocalServer implements AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	LocalServer(BindableService service) throws IOException {
+	public LocalServer(BindableService service) throws IOException {
 		InetAddress loopback = InetAddress.getLoopbackAddress();
 		this.server = Fixtures.port(
 				PortOptions.builder().addresses(List.of(new InetSocketAddress(loopback, 0))).build(),
@@ -35,7 +35,7 @@ final class LocalServer implements AutoCloseable {
 			.build();
 	}
 
-	ManagedChannel channel() {
+	public ManagedChannel channel() {
 		return this.channel;
 	}
 

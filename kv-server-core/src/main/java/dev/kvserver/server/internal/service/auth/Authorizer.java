@@ -1,0 +1,222 @@
+package dev.kvserver.server.internal.service.auth;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.AuthState;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.KeyRange;
+import dev.kvserver.server.internal.store.lease.Lease;
+
+/**
+ * Checks the permissions of callers. While auth is disabled, a check only takes one
+ * volatile read. Otherwise it throws the error for the client.
+ * <p>
+ * Any thread; no method blocks.
+ */
+public final class Authorizer {
+
+	private final AuthStore auth;
+
+	/**
+	 * Creates the checks.
+	 * @param auth users, roles and tokens
+	 */
+	public Authorizer(AuthStore auth) {
+		this.auth = auth;
+	}
+
+	/**
+	 * The credentials of the current gRPC call. Must be called within the call of the
+	 * service method.
+	 * @return the credentials, none while auth is disabled
+	 */
+	public Credentials ofCall() {
+		return this.auth.state().enabled() ? AuthInterceptor.credentials() : Credentials.NONE;
+	}
+
+	/**
+	 * Identifies a caller, and finds the keys that it may access.
+	 * @param credentials the caller's credentials, see {@link #ofCall()}
+	 * @return its ranges
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN},
+	 * {@code USER_EMPTY}, {@code AUTH_OLD_REVISION} or {@code PERMISSION_DENIED}
+	 */
+	public CallerRanges ranges(Credentials credentials) {
+		AuthState state = this.auth.state();
+		AuthInfo info = state.enabled() ? this.auth.identify(credentials, state) : AuthInfo.ANONYMOUS;
+		return new CallerRanges(info, state.isAdmin(info), state.readable(info), state.writable(info));
+	}
+
+	/** Checks a range before it is read. The result is for {@link #checkUnchanged}. */
+	public AuthInfo checkRead(Credentials credentials, RangeRequest request) {
+		return this.auth.state().enabled() ? check(credentials, new Effect().add(request)) : AuthInfo.ANONYMOUS;
+	}
+
+	/** Checks the keys that a request names, and returns the caller. */
+	public AuthInfo check(Credentials credentials, Effect effect) {
+		AuthState state = this.auth.state();
+		if (!state.enabled()) {
+			return AuthInfo.ANONYMOUS;
+		}
+		AuthInfo info = this.auth.identify(credentials, state);
+		effect.check(state, info, (lease) -> List.of());
+		return info;
+	}
+
+	/**
+	 * Checks a write before it is logged, and returns the caller for its entry. It is
+	 * checked again when it is applied, then also with the keys of its leases.
+	 */
+	public AuthInfo checkWrite(Credentials credentials, Effect effect) {
+		if (effect.keys().isEmpty()) {
+			checkUser(credentials);
+		}
+		return credentials.isEmbedded() ? AuthInfo.EMBEDDER : check(credentials, effect);
+	}
+
+	/** Checks that users and roles have not changed since a read was allowed. */
+	public void checkUnchanged(AuthInfo info) {
+		if (!info.isAnonymous()) {
+			this.auth.checkUnchanged(info);
+		}
+	}
+
+	/** Checks the permission to watch a range, and returns the caller. */
+	public AuthInfo checkWatch(Credentials credentials, KeyRange range) {
+		AuthState state = this.auth.state();
+		AuthInfo info = this.auth.identify(credentials, state);
+		if (state.enabled()) {
+			state.checkRead(info, range);
+		}
+		return info;
+	}
+
+	/**
+	 * Checks that the caller is authenticated.
+	 * @param credentials the caller's credentials
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN} or
+	 * {@code USER_EMPTY}
+	 */
+	public void checkUser(Credentials credentials) {
+		AuthState state = this.auth.state();
+		if (state.enabled()) {
+			state.checkUser(this.auth.identify(credentials, state));
+		}
+	}
+
+	/**
+	 * Checks that the caller has the role {@code root}.
+	 * @param credentials the caller's credentials
+	 * @return the caller
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN},
+	 * {@code USER_EMPTY}, {@code USER_NOT_FOUND} or {@code PERMISSION_DENIED}
+	 */
+	public AuthInfo checkAdmin(Credentials credentials) {
+		AuthState state = this.auth.state();
+		AuthInfo info = this.auth.identify(credentials, state);
+		state.checkAdmin(info);
+		return info;
+	}
+
+	/**
+	 * Checks the permission to renew a lease, which requires write permission for all its
+	 * keys.
+	 * @param credentials the caller's credentials
+	 * @param lease the lease, {@code null} if it does not exist
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN},
+	 * {@code USER_EMPTY} or {@code PERMISSION_DENIED}
+	 */
+	public void checkRenew(Credentials credentials, @Nullable Lease lease) {
+		AuthState state = this.auth.state();
+		AuthInfo info = limited(credentials, state);
+		if (info == null) {
+			return;
+		}
+		List<byte[]> keys = (lease != null) ? lease.keys() : List.of();
+		for (byte[] key : keys) {
+			state.checkWrite(info, KeyRange.single(key));
+		}
+		this.auth.checkUnchanged(state.revision());
+	}
+
+	/**
+	 * Checks the permission to list leases, which requires read permission for all their
+	 * keys.
+	 */
+	public void checkLeases(Credentials credentials, Iterable<Lease> leases) {
+		AuthState state = this.auth.state();
+		AuthInfo info = limited(credentials, state);
+		if (info == null) {
+			return;
+		}
+		for (Lease lease : leases) {
+			checkRead(state, info, lease.keys());
+		}
+		this.auth.checkUnchanged(state.revision());
+	}
+
+	/** Checks the permission to read keys. */
+	public void checkKeys(Credentials credentials, List<byte[]> keys) {
+		AuthState state = this.auth.state();
+		AuthInfo info = limited(credentials, state);
+		if (info != null) {
+			checkRead(state, info, keys);
+			this.auth.checkUnchanged(state.revision());
+		}
+	}
+
+	private static void checkRead(AuthState state, AuthInfo info, List<byte[]> keys) {
+		for (byte[] key : keys) {
+			state.checkRead(info, KeyRange.single(key));
+		}
+	}
+
+	/** Identifies the caller; returns {@code null} if it may access all keys. */
+	private @Nullable AuthInfo limited(Credentials credentials, AuthState state) {
+		if (!state.enabled()) {
+			return null;
+		}
+		AuthInfo info = this.auth.identify(credentials, state);
+		state.checkUser(info);
+		return state.isAdmin(info) ? null : info;
+	}
+
+	/** Identifies the caller; the result has no user while auth is disabled. */
+	public AuthInfo identify(Credentials credentials) {
+		return this.auth.identify(credentials, this.auth.state());
+	}
+
+	/** Users and roles. */
+	public AuthState state() {
+		return this.auth.state();
+	}
+
+	/**
+	 * Proposes a request on behalf of the caller. Its permissions are checked when the
+	 * request is applied, but an invalid token is rejected at once.
+	 * @param proposer adds requests to the log
+	 * @param credentials the caller's credentials
+	 * @param request the request, validated by the service
+	 * @param completion receives the outcome
+	 * @throws dev.kvserver.api.EtcdException {@code INVALID_AUTH_TOKEN}
+	 */
+	public void propose(Proposer proposer, Credentials credentials, InternalRaftRequest.Builder request,
+			Completion completion) {
+		// Always identify the application: auth may be enabled before this is applied.
+		AuthInfo info = credentials.isEmbedded() ? AuthInfo.EMBEDDER : identify(credentials);
+		if (!info.isAnonymous()) {
+			request.mergeHeader(info.header());
+		}
+		proposer.propose(request.build(), completion);
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.kvserver.server.internal.service.auth;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells interceptors the user of a call, although they run before the
+ * {@link AuthInterceptor}. One for each call of etcd's services. Thread-safe.
+ */
+public final class CallerIdentity {
+
+	/** The caller of the current call; none for services of the application. */
+	public static final Context.Key<@Nullable CallerIdentity> CURRENT = Context.key("kv-caller");
+
+	private final Users users;
+
+	/** The credentials whose permissions are checked, once the call has come so far. */
+	private volatile @Nullable Credentials checked;
+
+	private volatile String principal = "";
+
+	CallerIdentity(Users users) {
+		this.users = users;
+	}
+
+	/** The name under which the application has authenticated the caller, or nothing. */
+	public String principal() {
+		return this.principal;
+	}
+
+	/** Sets the {@link #principal()}. */
+	public void setPrincipal(String principal) {
+		this.principal = principal;
+	}
+
+	void setChecked(Credentials credentials) {
+		this.checked = credentials;
+	}
+
+	/**
+	 * Returns the user. An early result is not kept, since later interceptors can
+	 * authenticate the caller or change the metadata. Blocks if the authenticator does,
+	 * and on a replica that asks a member ({@link RemoteAuth}).
+	 * @return the name, empty without a user and while auth is disabled
+	 * @throws EtcdException if the token is invalid
+	 */
+	public String user(ServerCall<?, ?> call, Metadata headers) {
+		return this.users.user(call, headers, this.checked);
+	}
+
+	/** Finds the user of a call, by its credentials if they were read already. */
+	@FunctionalInterface
+	interface Users {
+
+		String user(ServerCall<?, ?> call, Metadata headers, @Nullable Credentials known);
+
+	}
+
+}

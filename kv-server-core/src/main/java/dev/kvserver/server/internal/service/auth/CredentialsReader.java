@@ -1,0 +1,74 @@
+package dev.kvserver.server.internal.service.auth;
+
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+import com.google.common.collect.Iterables;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.support.metrics.FailureLog;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the credentials of a call, without verifying them.
+ *
+ * @param commonName returns the common name of the verified client certificate of a call,
+ * or {@code null}
+ * @param user returns the user of a call, or {@code null} to use the token or certificate
+ */
+public record CredentialsReader(Function<ServerCall<?, ?>, @Nullable String> commonName,
+		BiFunction<ServerCall<?, ?>, Metadata, @Nullable String> user) {
+
+	static final Metadata.Key<String> TOKEN = key("token");
+
+	private static final FailureLog FAILURES = new FailureLog(LoggerFactory.getLogger(AuthInterceptor.class));
+
+	private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+
+	/**
+	 * Set by the JSON gateway. The certificate is then that of the gateway, not of the
+	 * caller.
+	 */
+	private static final Metadata.Key<String> GATEWAY = key("grpcgateway-accept");
+
+	private static final String BEARER = "Bearer ";
+
+	private static Metadata.Key<String> key(String name) {
+		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+	}
+
+	/** Blocks if the function for the user does. */
+	Credentials read(ServerCall<?, ?> call, Metadata headers) {
+		try {
+			String known = this.user.apply(call, headers);
+			return (known != null) ? Credentials.of(null, known) : shown(call, headers);
+		}
+		catch (RuntimeException ex) {
+			FAILURES.report("The caller of " + call.getMethodDescriptor().getFullMethodName()
+					+ " could not be identified; the call is rejected", ex);
+			return Credentials.of("", null);
+		}
+	}
+
+	/** Only reads the token and the certificate. Does not block. */
+	Credentials shown(ServerCall<?, ?> call, Metadata headers) {
+		return Credentials.of(token(headers), headers.containsKey(GATEWAY) ? null : this.commonName.apply(call));
+	}
+
+	/** The token in the metadata of a call, without prefix. */
+	public static @Nullable String token(Metadata headers) {
+		String token = first(headers, TOKEN);
+		if (token == null) {
+			token = first(headers, AUTHORIZATION);
+		}
+		return (token != null && token.startsWith(BEARER)) ? token.substring(BEARER.length()) : token;
+	}
+
+	private static @Nullable String first(Metadata headers, Metadata.Key<String> key) {
+		Iterable<String> values = headers.getAll(key);
+		return (values != null) ? Iterables.getFirst(values, null) : null;
+	}
+
+}

@@ -1,0 +1,126 @@
+package dev.kvserver.server.internal.service.auth;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.authpb.User;
+import dev.kvserver.proto.etcdserverpb.AuthenticateRequest;
+import dev.kvserver.proto.etcdserverpb.AuthenticateResponse;
+import dev.kvserver.proto.etcdserverpb.InternalAuthenticateRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.store.auth.AuthState;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.Passwords;
+
+/**
+ * Authenticates users. The password is checked before the login is logged, since the log
+ * never contains passwords. If users have changed meanwhile, it is checked again.
+ * <p>
+ * A small pool with a bounded queue hashes passwords, so that many logins do not delay
+ * other requests. Passwords that were checked recently do not need the pool.
+ */
+public final class Logins {
+
+	private final AuthStore auth;
+
+	private final Passwords passwords;
+
+	private final Supplier<String> random;
+
+	private final Proposer proposer;
+
+	private final ReadBarrier barrier;
+
+	private final Executor pool;
+
+	/**
+	 * Creates an instance.
+	 * @param auth users and tokens
+	 * @param passwords hashes and checks passwords
+	 * @param random creates the random part of a token
+	 * @param proposer adds requests to the log
+	 * @param barrier ensures that logins see the latest users
+	 * @param pool hashes passwords and signs tokens; may reject tasks with a
+	 * {@code RejectedExecutionException}
+	 */
+	public Logins(AuthStore auth, Passwords passwords, Supplier<String> random, Proposer proposer, ReadBarrier barrier,
+			Executor pool) {
+		this.auth = auth;
+		this.passwords = passwords;
+		this.random = random;
+		this.proposer = proposer;
+		this.barrier = barrier;
+		this.pool = pool;
+	}
+
+	/** Authenticates a user; the completion receives an {@code AuthenticateResponse}. */
+	void authenticate(AuthenticateRequest request, Completion completion) {
+		this.barrier.await(RequestStep.afterBarrier(completion, () -> check(request, completion)));
+	}
+
+	/** Hashes a password on the pool and passes the hash on. */
+	void hash(String password, Completion completion, Consumer<String> next) {
+		RequestStep.on(this.pool, completion, () -> next.accept(this.passwords.hash(password)));
+	}
+
+	private void check(AuthenticateRequest request, Completion completion) {
+		AuthState state = this.auth.state();
+		if (!state.enabled()) {
+			throw EtcdError.AUTH_NOT_ENABLED.exception();
+		}
+		User user = state.user(request.getName());
+		if (user != null && user.getOptions().getNoPassword()) {
+			throw EtcdError.NO_PASSWORD_USER.exception();
+		}
+		ByteString hash = (user != null) ? user.getPassword() : this.passwords.dummyHash();
+		Boolean known = this.passwords.findChecked(hash, request.getPassword());
+		if (known != null) {
+			proceed(known, state, request, completion);
+		}
+		else {
+			RequestStep.on(this.pool, completion,
+					() -> proceed(this.passwords.check(hash, request.getPassword()), state, request, completion));
+		}
+	}
+
+	private void proceed(boolean right, AuthState state, AuthenticateRequest request, Completion completion) {
+		if (!right) {
+			throw EtcdError.AUTH_FAILED.exception();
+		}
+		InternalAuthenticateRequest login = InternalAuthenticateRequest.newBuilder()
+			.setName(request.getName())
+			.setSimpleToken(this.random.get())
+			.build();
+		this.proposer.propose(InternalRaftRequest.newBuilder().setAuthenticate(login).build(),
+				Completion.of(
+						(response) -> logged(request, state.revision(), (AuthenticateResponse) response, completion),
+						completion::failed));
+	}
+
+	private void logged(AuthenticateRequest request, long revision, AuthenticateResponse logged,
+			Completion completion) {
+		if (this.auth.state().revision() != revision) {
+			RequestStep.on(this.pool, completion, () -> check(request, completion));
+		}
+		else if (!logged.getToken().isEmpty()) {
+			completion.done(logged);
+		}
+		else {
+			RequestStep.on(this.pool, completion, () -> issue(request, logged, revision, completion));
+		}
+	}
+
+	private void issue(AuthenticateRequest request, AuthenticateResponse logged, long revision, Completion completion) {
+		String token = this.auth.tokens().issue(request.getName(), revision, logged.getToken());
+		completion.done(logged.toBuilder().setToken(token).build());
+	}
+
+}

@@ -1,0 +1,123 @@
+package dev.kvserver.server.internal.service.cluster;
+
+import java.time.Instant;
+
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.EmptyResponse;
+import dev.kvserver.proto.etcdserverpb.HashKVResponse;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.proto.etcdserverpb.Member;
+import dev.kvserver.server.internal.replication.apply.Membership;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.consensus.LeaderCallHandler;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.lease.LeaseTimes;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the calls of other members for which only the leader has the necessary state:
+ * how long leases last, and which members are connected.
+ */
+public final class LeaderCalls implements LeaderCallHandler {
+
+	private final Consensus consensus;
+
+	private final Lessor lessor;
+
+	private final Membership membership;
+
+	private final MemberChecks members;
+
+	private final HashComparison hashes;
+
+	private final Clock clock;
+
+	/**
+	 * Creates the handler.
+	 * @param consensus knows the leader and the state of other members
+	 * @param lessor the leases
+	 * @param membership the members
+	 * @param strictReconfigCheck whether to reject changes of members that could cost the
+	 * majority
+	 * @param learnersMax the maximum number of learners
+	 * @param hashes compares the data of members
+	 * @param clock measures the time of leases
+	 */
+	public LeaderCalls(Consensus consensus, Lessor lessor, Membership membership, boolean strictReconfigCheck,
+			int learnersMax, HashComparison hashes, Clock clock) {
+		this.consensus = consensus;
+		this.lessor = lessor;
+		this.membership = membership;
+		this.members = new MemberChecks(membership, consensus, strictReconfigCheck, learnersMax);
+		this.hashes = hashes;
+		this.clock = clock;
+	}
+
+	/**
+	 * Confirms the leadership first, since this member may have been replaced without
+	 * knowing it.
+	 */
+	@Override
+	public void handle(LeaderCall call, Message request, Completion completion) {
+		this.consensus.readIndex(RequestStep.afterBarrier(completion, () -> {
+			if (!this.consensus.leadership().isLeading()) {
+				throw EtcdError.LEADER_CHANGED.exception();
+			}
+			switch (call) {
+				case RENEW -> renewLocally(((LeaseKeepAliveRequest) request).getID(), completion);
+				case TIME_TO_LIVE -> completion.done(timeToLive((LeaseTimeToLiveRequest) request));
+				case COMPARE_HASH -> this.hashes.compare((HashKVResponse) request, completion);
+				case MAY_CHANGE_MEMBERS -> {
+					this.members.check((InternalRaftRequest) request);
+					completion.done(EmptyResponse.getDefaultInstance());
+				}
+				case AWAIT_VOTERS -> this.consensus.awaitVoters(completion);
+				case MAY_START -> {
+					if (this.membership.hasRun(((Member) request).getID())) {
+						throw EtcdError.MEMBER_EXIST.exception();
+					}
+					completion.done(BoolValue.getDefaultInstance());
+				}
+				case IS_HEALTHY -> throw new IllegalArgumentException("the consensus responds to " + call);
+				case TIME -> {
+					Instant now = this.clock.now();
+					completion
+						.done(Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build());
+				}
+			}
+		}));
+	}
+
+	private void renewLocally(long id, Completion completion) {
+		long ttl = this.lessor.renew(id, this.clock.nanoTime(),
+				(lateTtl, failure) -> renewed(id, lateTtl, failure, completion));
+		if (ttl != Lessor.LATER) {
+			renewed(id, ttl, null, completion);
+		}
+	}
+
+	private static void renewed(long id, long ttl, @Nullable Throwable failure, Completion completion) {
+		if (failure != null) {
+			completion.failed(failure);
+		}
+		else {
+			completion.done(LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(ttl).build());
+		}
+	}
+
+	private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
+		return LeaseTimes.timeToLive(request.getID(), this.lessor.find(request.getID()), this.clock.nanoTime()).build();
+	}
+
+}

@@ -1,0 +1,205 @@
+package dev.kvserver.server.internal.service.interceptor;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.MaintenanceGrpc;
+import dev.kvserver.proto.inspectpb.InspectGrpc;
+import dev.kvserver.server.internal.replication.consensus.StartGate;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.replication.log.ReadBarrier.Reader;
+import dev.kvserver.server.internal.service.auth.CredentialsReader;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.store.auth.AuthStore;
+import dev.kvserver.server.internal.store.auth.SimpleTokens;
+
+/**
+ * Delays calls until a member of a cluster has the state that they need: after its start,
+ * and if another member has just issued their token. The latter corresponds to etcd's
+ * {@code isValidSimpleToken}. While declared auth is not enabled, no call passes.
+ */
+public final class CatchUpInterceptor implements ServerInterceptor {
+
+	/** Methods that may bypass the gate, to diagnose a member that does not catch up. */
+	private static final Set<String> STATUS = Set.of(MaintenanceGrpc.getStatusMethod().getFullMethodName(),
+			InspectGrpc.SERVICE_NAME + "/Overview");
+
+	/**
+	 * Status calls wait briefly for the member to catch up, since clients also use the
+	 * revision in the response.
+	 */
+	private static final Executor AFTER_STATUS_DELAY = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS,
+			Runnable::run);
+
+	private final StartGate gate;
+
+	private final AuthStore auth;
+
+	private final ReadBarrier barrier;
+
+	private final LongSupplier appliedIndex;
+
+	/**
+	 * Creates the interceptor, which must be called before the one that identifies
+	 * callers.
+	 * @param gate opens when the member has caught up after its start
+	 * @param auth whether auth is enabled
+	 * @param barrier runs a call when all committed entries have been applied
+	 * @param appliedIndex the index of the last applied entry; called on any thread
+	 */
+	public CatchUpInterceptor(StartGate gate, AuthStore auth, ReadBarrier barrier, LongSupplier appliedIndex) {
+		this.gate = gate;
+		this.auth = auth;
+		this.barrier = barrier;
+		this.appliedIndex = appliedIndex;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String method = call.getMethodDescriptor().getFullMethodName();
+		// Health checks and reflection are services of gRPC itself.
+		if (method.startsWith("grpc.")) {
+			return next.startCall(call, headers);
+		}
+		if (this.gate.isOpen()) {
+			return withToken(call, headers, next);
+		}
+		Delayed<Q> delayed = new Delayed<>(call, () -> withToken(call, headers, next));
+		Reader waiting = Reader.of(delayed::start, delayed::fail);
+		if (STATUS.contains(method) && !this.auth.isMissing()) {
+			this.gate.awaitWithoutTimeout(waiting);
+			AFTER_STATUS_DELAY.execute(() -> {
+				if (this.gate.remove(waiting)) {
+					delayed.start();
+				}
+			});
+		}
+		else {
+			this.gate.await(waiting);
+		}
+		return delayed;
+	}
+
+	private <Q, A> ServerCall.Listener<Q> withToken(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		if (this.auth.isMissing()) {
+			// Another member has disabled auth, and this member is about to re-enable it.
+			return Statuses.refuse(call, EtcdError.NO_LEADER.status());
+		}
+		String token = this.auth.state().enabled() ? CredentialsReader.token(headers) : null;
+		if (token == null || SimpleTokens.index(token) <= this.appliedIndex.getAsLong()) {
+			return next.startCall(call, headers);
+		}
+		Delayed<Q> delayed = new Delayed<>(call, () -> next.startCall(call, headers));
+		// After a failure, the next interceptor decides about the token.
+		this.barrier.await(Reader.of(delayed::start, (failure) -> delayed.start()));
+		return delayed;
+	}
+
+	/** What is needed to start a call. */
+	private record Start<Q>(ServerCall<Q, ?> call, Context context, Supplier<ServerCall.Listener<Q>> listener) {
+
+		void fail(Throwable failure) {
+			this.call.close(Statuses.of(failure).getStatus(), new Metadata());
+		}
+
+	}
+
+	/** Keeps the events of a call until it starts. */
+	private static final class Delayed<Q> extends ServerCall.Listener<Q> {
+
+		private final Queue<Consumer<ServerCall.Listener<Q>>> events = new ArrayDeque<>();
+
+		private ServerCall.@Nullable Listener<Q> listener;
+
+		/** Dropped when the call ends, since its memory is then no longer counted. */
+		private volatile @Nullable Start<Q> start;
+
+		Delayed(ServerCall<Q, ?> call, Supplier<ServerCall.Listener<Q>> listener) {
+			this.start = new Start<>(call, Context.current(), listener);
+		}
+
+		void start() {
+			Start<Q> open = this.start;
+			if (open != null) {
+				open.context().run(() -> {
+					try {
+						begin(open.listener().get());
+					}
+					catch (Throwable ex) {
+						open.fail(ex);
+					}
+				});
+			}
+		}
+
+		void fail(Throwable failure) {
+			Start<Q> open = this.start;
+			if (open != null) {
+				open.fail(failure);
+			}
+		}
+
+		private synchronized void begin(ServerCall.Listener<Q> begun) {
+			// In a call of the gateway, an event can cause the next one on this thread.
+			while (!this.events.isEmpty()) {
+				this.events.remove().accept(begun);
+			}
+			this.listener = begun;
+		}
+
+		private synchronized void deliver(Consumer<ServerCall.Listener<Q>> event) {
+			if (this.listener != null) {
+				event.accept(this.listener);
+			}
+			else {
+				this.events.add(event);
+			}
+		}
+
+		@Override
+		public void onMessage(Q message) {
+			deliver((begun) -> begun.onMessage(message));
+		}
+
+		@Override
+		public void onHalfClose() {
+			deliver(ServerCall.Listener::onHalfClose);
+		}
+
+		@Override
+		public void onCancel() {
+			this.start = null;
+			deliver(ServerCall.Listener::onCancel);
+		}
+
+		@Override
+		public void onComplete() {
+			this.start = null;
+			deliver(ServerCall.Listener::onComplete);
+		}
+
+		@Override
+		public void onReady() {
+			deliver(ServerCall.Listener::onReady);
+		}
+
+	}
+
+}

@@ -1,0 +1,82 @@
+package dev.kvserver.server.internal.service.interceptor;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.server.extension.KvLoginLimit;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+
+/** Counts the calls whose credentials have not been accepted. Thread-safe. */
+public final class FailedLogins implements KvLoginLimit {
+
+	/** The address for which the current call was counted. */
+	private final Context.Key<@Nullable Object> counted = Context.key("kv-login-address");
+
+	private final RateLimit attempts;
+
+	/** Counts with a limit that is used for nothing else. */
+	public FailedLogins(RateLimit attempts) {
+		this.attempts = attempts;
+	}
+
+	@Override
+	public KvServerInterceptor before() {
+		return new NonBlocking(this::count);
+	}
+
+	@Override
+	public KvServerInterceptor after() {
+		return new NonBlocking(this::accept);
+	}
+
+	@Override
+	public KvServerInterceptor afterAuthenticator() {
+		return new NonBlocking(this::acceptUser);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> count(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+		Object address = RateLimit.address(call);
+		return this.attempts.admit(address)
+				? Contexts.interceptCall(Context.current().withValue(this.counted, address), call, headers, next)
+				: Statuses.refuse(call, RateLimit.REFUSED);
+	}
+
+	private <Q, A> ServerCall.Listener<Q> accept(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		Object address = this.counted.get();
+		if (address != null) {
+			this.attempts.refund(address);
+		}
+		return next.startCall(call, headers);
+	}
+
+	/** Services of the application have no caller, and do not use the authenticator. */
+	private <Q, A> ServerCall.Listener<Q> acceptUser(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		boolean failed = CallerIdentity.CURRENT.get() != null && RateLimit.user(call, headers).isEmpty();
+		return failed ? next.startCall(call, headers) : accept(call, headers, next);
+	}
+
+	private record NonBlocking(ServerInterceptor step) implements KvServerInterceptor {
+
+		@Override
+		public boolean isNonBlocking() {
+			return true;
+		}
+
+		@Override
+		public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+				ServerCallHandler<Q, A> next) {
+			return this.step.interceptCall(call, headers, next);
+		}
+
+	}
+
+}

@@ -1,0 +1,123 @@
+package dev.kvserver.server.internal.service.interceptor;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.server.extension.KvServerInterceptor;
+import dev.kvserver.server.internal.service.auth.CallerIdentity;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+
+/**
+ * Limits how often each caller can start a call. The only state of a caller is the time
+ * at which its whole burst is available again. Thread-safe.
+ */
+public final class RateLimit implements KvServerInterceptor {
+
+	/** Above this number, the least recently seen callers are evicted. */
+	private static final int CALLERS_MAX = 20_000;
+
+	private static final String RENEWAL = LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName();
+
+	static final Status REFUSED = Status.RESOURCE_EXHAUSTED
+		.withDescription(EtcdError.TOO_MANY_REQUESTS.status().getDescription());
+
+	private static final String HEALTH = "grpc.health.v1.Health/";
+
+	private final long intervalNanos;
+
+	private final long burstNanos;
+
+	private final boolean perUser;
+
+	private final Clock clock;
+
+	/** In the order of access. Guarded by itself. */
+	private final Map<Object, Long> refilledAt = new LinkedHashMap<>(16, 0.75f, true);
+
+	/** The arguments are those of {@code KvInterceptors.rateLimit}. */
+	public RateLimit(double callsPerSecond, int burst, boolean perUser, Clock clock) {
+		this.intervalNanos = Math.max(1, Math.round(1e9 / callsPerSecond));
+		this.burstNanos = (long) Math.min(Long.MAX_VALUE / 4.0, (double) this.intervalNanos * burst);
+		this.perUser = perUser;
+		this.clock = clock;
+	}
+
+	@Override
+	public boolean isNonBlocking() {
+		return true;
+	}
+
+	@Override
+	public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+			ServerCallHandler<Q, A> next) {
+		String method = call.getMethodDescriptor().getFullMethodName();
+		if (method.equals(RENEWAL) || method.startsWith(HEALTH) || admit(caller(call, headers))) {
+			return next.startCall(call, headers);
+		}
+		return Statuses.refuse(call, REFUSED);
+	}
+
+	/** Only the keys of users are strings, so a name is never taken for an address. */
+	private Object caller(ServerCall<?, ?> call, Metadata headers) {
+		String user = this.perUser ? user(call, headers) : "";
+		return user.isEmpty() ? address(call) : user;
+	}
+
+	static Object address(ServerCall<?, ?> call) {
+		SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+		return (address instanceof InetSocketAddress remote && !remote.isUnresolved()) ? remote.getAddress()
+				: Local.CALLERS;
+	}
+
+	static String user(ServerCall<?, ?> call, Metadata headers) {
+		CallerIdentity caller = CallerIdentity.CURRENT.get();
+		try {
+			return (caller != null) ? caller.user(call, headers) : "";
+		}
+		catch (EtcdException ex) {
+			// An invalid token, which is rejected with the request.
+			return "";
+		}
+	}
+
+	boolean admit(Object caller) {
+		synchronized (this.refilledAt) {
+			long now = this.clock.nanoTime();
+			long usedNanos = Math.max(0, this.refilledAt.getOrDefault(caller, now) - now) + this.intervalNanos;
+			if (usedNanos > this.burstNanos) {
+				return false;
+			}
+			this.refilledAt.put(caller, now + usedNanos);
+			if (this.refilledAt.size() > CALLERS_MAX) {
+				this.refilledAt.remove(this.refilledAt.keySet().iterator().next());
+			}
+			return true;
+		}
+	}
+
+	/** Takes back a call that was admitted. */
+	void refund(Object caller) {
+		synchronized (this.refilledAt) {
+			this.refilledAt.computeIfPresent(caller, (key, nanos) -> nanos - this.intervalNanos);
+		}
+	}
+
+	/** Callers in the same process or on a unix socket share one limit. */
+	private enum Local {
+
+		CALLERS
+
+	}
+
+}

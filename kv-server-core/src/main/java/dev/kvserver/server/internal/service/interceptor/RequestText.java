@@ -1,0 +1,116 @@
+package dev.kvserver.server.internal.service.interceptor;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+
+import dev.kvserver.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.kvserver.server.internal.store.key.Bytes;
+
+/**
+ * Formats requests for the audit log and {@link SlowCallLogger}, without values and
+ * passwords. Only the fields listed here are included, so that new ones are omitted by
+ * default.
+ */
+public final class RequestText {
+
+	private static final int LENGTH_MAX = 4_096;
+
+	private static final int QUOTED_BYTES_MAX = 256;
+
+	private static final int HASH_DIGITS = 16;
+
+	private static final Set<String> KEYS = Set.of("key", "range_end", "leader", "success", "failure");
+
+	private static final Set<String> FIELDS = Set.of("key", "range_end", "lease", "ID", "TTL", "revision", "physical",
+			"name", "user", "role", "perm", "permType", "peerURLs", "isLearner", "targetID", "action", "memberID",
+			"alarm", "version", "leader", "success", "failure", "request_range", "request_put", "request_delete_range",
+			"request_txn", "limit", "sort_order", "sort_target", "serializable", "keys_only", "count_only");
+
+	private final StringBuilder text = new StringBuilder();
+
+	private RequestText() {
+	}
+
+	/** The fields of a request, each one after a space. The end of a long text is cut. */
+	static String of(Message request) {
+		return of(request, Set.of());
+	}
+
+	/** Formats a request without the keys that it reads and writes. */
+	public static String withoutKeys(Message request) {
+		return of(request, (request instanceof AuthRoleRevokePermissionRequest) ? Set.of() : KEYS);
+	}
+
+	private static String of(Message request, Set<String> omitted) {
+		RequestText text = new RequestText();
+		text.fields(request, omitted);
+		return text.isFull() ? text.text + "..." : text.text.toString();
+	}
+
+	/**
+	 * Quotes and escapes bytes from outside, so that they stay on one line. Of more than
+	 * 256, it shows the first ones, their number, and the start of their SHA-256 hash.
+	 */
+	public static String quote(ByteString bytes) {
+		StringBuilder quoted = new StringBuilder().append('"');
+		for (int i = 0; i < Math.min(bytes.size(), QUOTED_BYTES_MAX); i++) {
+			int octet = bytes.byteAt(i) & 0xff;
+			if (octet < ' ' || octet > '~' || octet == '"' || octet == '\\') {
+				quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) octet));
+			}
+			else {
+				quoted.append((char) octet);
+			}
+		}
+		quoted.append('"');
+		if (bytes.size() > QUOTED_BYTES_MAX) {
+			String hash = Hashing.sha256().hashBytes(Bytes.of(bytes)).toString();
+			quoted.append("(bytes=").append(bytes.size()).append(",sha256=").append(hash, 0, HASH_DIGITS).append(')');
+		}
+		return quoted.toString();
+	}
+
+	private void fields(Message message, Set<String> omitted) {
+		for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
+			String name = field.getKey().getName();
+			if (FIELDS.contains(name) && !omitted.contains(name) && !isFull()) {
+				this.text.append(' ').append(name).append('=');
+				value(field.getValue());
+			}
+		}
+	}
+
+	private boolean isFull() {
+		return this.text.length() > LENGTH_MAX;
+	}
+
+	private void value(Object value) {
+		if (value instanceof Message message) {
+			this.text.append('{');
+			fields(message, Set.of());
+			this.text.append(" }");
+		}
+		else if (value instanceof List<?> list) {
+			for (int i = 0; i < list.size() && !isFull(); i++) {
+				value(list.get(i));
+			}
+		}
+		else if (value instanceof ByteString bytes) {
+			this.text.append(quote(bytes));
+		}
+		else if (value instanceof String string) {
+			value(ByteString.copyFromUtf8(string));
+		}
+		else {
+			this.text.append(value);
+		}
+	}
+
+}

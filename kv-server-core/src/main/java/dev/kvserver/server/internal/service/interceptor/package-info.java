@@ -1,0 +1,9 @@
+/**
+ * Interceptors that delay, limit and log calls, or pass them to other threads.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.service.interceptor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,106 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.Message;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.ForwardingCompletion;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+
+/**
+ * Limits how long transactions over many keys delay other writes. Only one of them is in
+ * the log at a time, so another write waits for at most one from each member. One that
+ * would take too long by itself is refused. Any thread; no method blocks.
+ */
+final class ExpensiveTxns {
+
+	/** The steps that take about as long as a write, and may run on an event loop. */
+	static final long CHEAP_STEPS_MAX = 10_000;
+
+	/** The limit grows with the number of operations that a transaction may have. */
+	private static final long STEPS_PER_OP = 80_000;
+
+	private static final int OPS_MIN = 128;
+
+	/** The same as etcd's limit for committed entries that are not applied yet. */
+	private static final int WAITING_MAX = 5_000;
+
+	private final Executor readers;
+
+	private final long stepsMax;
+
+	/** The first one is being executed. Guarded by itself. */
+	private final Queue<Waiting> queue = new ArrayDeque<>();
+
+	/** Prevents deep recursion if all queued transactions fail at once. */
+	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
+
+	ExpensiveTxns(Executor readers, int maxTxnOps) {
+		this.readers = readers;
+		this.stepsMax = STEPS_PER_OP * Math.max(OPS_MIN, maxTxnOps);
+	}
+
+	/** The steps above which a transaction is refused. */
+	long stepsMax() {
+		return this.stepsMax;
+	}
+
+	/**
+	 * Proposes a transaction when the previous ones have ended.
+	 * @param propose runs on a reader, and receives the completion to use
+	 * @throws dev.kvserver.api.EtcdException {@code TOO_MANY_REQUESTS}
+	 */
+	void add(Completion completion, Consumer<Completion> propose) {
+		Waiting waiting = new Waiting(completion, propose);
+		synchronized (this.queue) {
+			if (this.queue.size() >= WAITING_MAX) {
+				throw EtcdError.TOO_MANY_REQUESTS.exception();
+			}
+			this.queue.add(waiting);
+			if (this.queue.size() > 1) {
+				return;
+			}
+		}
+		waiting.begin();
+	}
+
+	private final class Waiting extends ForwardingCompletion {
+
+		private final Consumer<Completion> propose;
+
+		Waiting(Completion completion, Consumer<Completion> propose) {
+			super(completion);
+			this.propose = propose;
+		}
+
+		void begin() {
+			RequestStep.on(ExpensiveTxns.this.readers, this, () -> {
+				if (isAbandoned()) {
+					throw EtcdError.TIMEOUT.exception();
+				}
+				this.propose.accept(this);
+			});
+		}
+
+		@Override
+		protected void onEnd(@Nullable Message response) {
+			Queue<Waiting> all = ExpensiveTxns.this.queue;
+			Waiting next;
+			synchronized (all) {
+				next = all.remove(this) ? all.peek() : null;
+			}
+			if (next != null) {
+				ExpensiveTxns.this.starts.execute(next::begin);
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,356 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.CompactionRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.apply.TxnReader;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.RangeSize;
+import dev.kvserver.server.internal.store.mvcc.TxnRead;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.MemoryShortageException;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import dev.kvserver.server.internal.support.metrics.StoreMetrics;
+import dev.kvserver.server.options.KvServerOptions;
+
+/**
+ * Executes the KV requests of the gRPC service and of the embedded store: validates a
+ * request, then reads it from the latest view or passes it to {@link KvWrites}.
+ * <p>
+ * Any thread. Small reads from memory are executed on the calling thread, large reads and
+ * those from the disk by the reader pool. If that has too many tasks, the calling thread
+ * reads and blocks; otherwise no method does.
+ */
+public final class KvRequests {
+
+	/** Reads with more keys or larger responses are not executed on an event loop. */
+	private static final long KEYS_INLINE_MAX = 5_000;
+
+	private static final long BYTES_INLINE_MAX = 1 << 20;
+
+	private final MvccStore store;
+
+	private final Proposer proposer;
+
+	private final ReadBarrier barrier;
+
+	private final ResponseHeaders headers;
+
+	private final RequestChecks checks;
+
+	private final Executor readers;
+
+	private final LargeResponses large;
+
+	private final KvWrites writes;
+
+	private final Authorizer authorizer;
+
+	private final TrafficSampler traffic;
+
+	private final Credentials credentials;
+
+	/**
+	 * Creates an instance for callers without credentials; see {@link #as}.
+	 * @param store the store to read
+	 * @param proposer adds requests to the log
+	 * @param barrier makes reads linearizable
+	 * @param headers creates response headers
+	 * @param options the limits for requests
+	 * @param quota the limit for the size of the store
+	 * @param readers executes large reads and those from the disk
+	 * @param memory the limit for the size of responses
+	 * @param authorizer checks permissions
+	 */
+	public KvRequests(MvccStore store, Proposer proposer, ReadBarrier barrier, ResponseHeaders headers,
+			KvServerOptions options, SpaceQuota quota, Executor readers, MemoryBudget memory, Authorizer authorizer) {
+		this.store = store;
+		this.proposer = proposer;
+		this.barrier = barrier;
+		this.headers = headers;
+		this.checks = new RequestChecks(options.maxTxnOps());
+		this.readers = readers;
+		this.large = new LargeResponses(memory, readers);
+		this.writes = new KvWrites(store, proposer, barrier, options, quota, readers, memory, authorizer);
+		this.authorizer = authorizer;
+		this.traffic = new TrafficSampler(options.clock());
+		this.credentials = Credentials.NONE;
+	}
+
+	private KvRequests(KvRequests other, Credentials credentials) {
+		this.store = other.store;
+		this.proposer = other.proposer;
+		this.barrier = other.barrier;
+		this.headers = other.headers;
+		this.checks = other.checks;
+		this.readers = other.readers;
+		this.large = other.large;
+		this.writes = other.writes;
+		this.authorizer = other.authorizer;
+		this.traffic = other.traffic;
+		this.credentials = credentials;
+	}
+
+	/**
+	 * Returns an instance for another caller.
+	 * @param caller the caller's credentials
+	 * @return an instance that uses these credentials
+	 */
+	public KvRequests as(Credentials caller) {
+		return (caller == this.credentials) ? this : new KvRequests(this, caller);
+	}
+
+	/**
+	 * Returns an instance for the caller of the current gRPC call.
+	 * @return an instance that uses its credentials
+	 */
+	public KvRequests ofCall() {
+		return as(this.authorizer.ofCall());
+	}
+
+	/**
+	 * The samples of the requests of all callers.
+	 * @return the same object for each caller
+	 */
+	public TrafficSampler traffic() {
+		return this.traffic;
+	}
+
+	/**
+	 * Reads a range.
+	 * @param request the request
+	 * @param caller receives a {@link RangeResponse}
+	 */
+	public void range(RangeRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
+		RequestStep.now(completion, () -> {
+			RequestChecks.check(request);
+			long begin = Histogram.begin();
+			if (request.getSerializable()) {
+				read(request, begin, completion);
+			}
+			else {
+				this.barrier.await(RequestStep.afterBarrier(completion, () -> read(request, begin, completion)));
+			}
+		});
+	}
+
+	private void read(RangeRequest request, long begin, Completion completion) {
+		RangeResponse.Builder found;
+		AuthInfo info;
+		RangeSize size;
+		try {
+			this.barrier.requireOpen();
+			info = this.authorizer.checkRead(this.credentials, request);
+			size = request.getRangeEnd().isEmpty() ? RangeSize.NONE : this.store.view().size(request);
+			found = isSmall(size.keys(), size.bytes()) ? readInMemory(request) : null;
+		}
+		catch (RuntimeException ex) {
+			this.store.metrics().read(StoreMetrics.RANGE, false, begin);
+			throw ex;
+		}
+		if (found != null) {
+			completeRange(found, info, begin, completion);
+		}
+		else {
+			// A single value can also be large. Such reads wait for memory, so that they
+			// do not fill the reader queue ahead of small reads.
+			long bytes = (request.getRangeEnd().isEmpty() ? this.store.view().size(request) : size).bytes();
+			this.large.read(bytes, completion, (counted) -> readFromDisk(request, info, begin, counted));
+		}
+	}
+
+	private static boolean isSmall(long keys, long bytes) {
+		return keys <= KEYS_INLINE_MAX && bytes <= BYTES_INLINE_MAX;
+	}
+
+	private RangeResponse.@Nullable Builder readInMemory(RangeRequest request) {
+		long begin = Histogram.begin();
+		try {
+			RangeResponse.Builder found = inMemory((txn) -> txn.range(request, inline()));
+			if (found != null) {
+				this.store.metrics().ranges().of(0, true).end(begin);
+			}
+			return found;
+		}
+		catch (EtcdException ex) {
+			this.store.metrics().ranges().of(0, false).end(begin);
+			throw ex;
+		}
+	}
+
+	/**
+	 * Reads from memory; returns {@code null} if the response is too large or a value is
+	 * not in memory.
+	 */
+	private <T> @Nullable T inMemory(Function<TxnRead, T> reader) {
+		try {
+			return this.store.readInMemory(reader);
+		}
+		catch (MemoryShortageException ex) {
+			return null;
+		}
+	}
+
+	private ResponseMemory inline() {
+		return ResponseMemory.uncounted(this.large.isShort() ? ResponseMemory.FREE_BYTES : BYTES_INLINE_MAX);
+	}
+
+	private void readFromDisk(RangeRequest request, AuthInfo info, long begin, Completion completion) {
+		long readBegin = Histogram.begin();
+		RangeResponse.Builder found;
+		try {
+			found = this.store.read((txn) -> {
+				completion.memory().restart();
+				return txn.range(request, completion.memory());
+			});
+			this.store.metrics().ranges().of(0, true).end(readBegin);
+		}
+		catch (EtcdException | StorageException ex) {
+			this.store.metrics().ranges().of(0, false).end(readBegin);
+			this.store.metrics().read(StoreMetrics.RANGE, false, begin);
+			throw ex;
+		}
+		completeRange(found, info, begin, completion);
+	}
+
+	private void completeRange(RangeResponse.Builder response, AuthInfo info, long begin, Completion completion) {
+		this.authorizer.checkUnchanged(info);
+		this.store.metrics().read(StoreMetrics.RANGE, true, begin);
+		this.headers.complete(response.getHeaderBuilder());
+		completion.done(response.build());
+	}
+
+	/**
+	 * Puts a key.
+	 * @param request the request
+	 * @param caller receives a {@code PutResponse}
+	 */
+	public void put(PutRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
+		RequestStep.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setPut(request),
+				this.credentials, completion));
+	}
+
+	/**
+	 * Deletes a range.
+	 * @param request the request
+	 * @param caller receives a {@code DeleteRangeResponse}
+	 */
+	public void deleteRange(DeleteRangeRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
+		RequestStep.now(completion, () -> this.writes.admit(InternalRaftRequest.newBuilder().setDeleteRange(request),
+				this.credentials, completion));
+	}
+
+	/**
+	 * Executes a txn. A read-only one is not logged.
+	 * @param request the request
+	 * @param caller receives a {@link TxnResponse}
+	 */
+	public void txn(TxnRequest request, Completion caller) {
+		Completion completion = this.traffic.sample(request, caller);
+		RequestStep.now(completion, () -> {
+			RequestChecks.checkNesting(request);
+			InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setTxn(request);
+			if (!TxnReader.isReadOnly(request)) {
+				this.writes.admit(entry, this.credentials, completion);
+				return;
+			}
+			this.checks.check(entry);
+			if (TxnReader.isSerializable(request)) {
+				read(request, Histogram.begin(), completion);
+			}
+			else {
+				this.barrier
+					.await(RequestStep.afterBarrier(completion, () -> read(request, Histogram.begin(), completion)));
+			}
+		});
+	}
+
+	/**
+	 * As in etcd, the metrics do not count an error that occurs before the store is read.
+	 */
+	private void read(TxnRequest request, long begin, Completion completion) {
+		this.barrier.requireOpen();
+		Effect effect = KvWrites.effect(this.store, InternalRaftRequest.newBuilder().setTxn(request),
+				ExpensiveTxns.CHEAP_STEPS_MAX);
+		AuthInfo info = this.authorizer.check(this.credentials, effect);
+		RequestCost cost = effect.cost();
+		boolean small = isSmall(cost.responseKeys(), cost.responseBytes());
+		TxnResponse.Builder found = (small && cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX)
+				? timed(begin, () -> inMemory((txn) -> TxnReader.read(txn, request, inline()))) : null;
+		if (found != null) {
+			completeTxn(found, info, begin, completion);
+			return;
+		}
+		Consumer<Completion> read = (counted) -> completeTxn(
+				timed(begin, () -> this.store.read((txn) -> TxnReader.read(txn, request, counted.memory()))), info,
+				begin, counted);
+		if (small) {
+			this.large.read(cost.responseBytes(), completion, read);
+		}
+		else {
+			RequestStep.on(this.readers, completion,
+					() -> this.large.read(KvWrites.responseBytes(this.store, request), completion, read));
+		}
+	}
+
+	private <T extends @Nullable Object> T timed(long begin, Supplier<T> read) {
+		try {
+			return read.get();
+		}
+		catch (EtcdException | StorageException ex) {
+			this.store.metrics().read(StoreMetrics.READONLY_TXN, false, begin);
+			throw ex;
+		}
+	}
+
+	private void completeTxn(TxnResponse.Builder response, AuthInfo info, long begin, Completion completion) {
+		this.authorizer.checkUnchanged(info);
+		this.store.metrics().read(StoreMetrics.READONLY_TXN, true, begin);
+		this.headers.complete(response.getHeaderBuilder());
+		completion.done(response.build());
+	}
+
+	/**
+	 * Compacts the history.
+	 * @param request the request
+	 * @param completion receives a {@code CompactionResponse}
+	 */
+	public void compact(CompactionRequest request, Completion completion) {
+		RequestStep.now(completion, () -> {
+			this.authorizer.checkAdmin(this.credentials);
+			this.authorizer.propose(this.proposer, this.credentials,
+					InternalRaftRequest.newBuilder().setCompaction(request), completion);
+		});
+	}
+
+}

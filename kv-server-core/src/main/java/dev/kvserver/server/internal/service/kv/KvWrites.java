@@ -1,0 +1,165 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.replication.apply.Effect;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.apply.TxnReader;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.options.KvServerOptions;
+import dev.kvserver.server.options.MemoryPlan;
+import dev.kvserver.server.options.MemoryShare;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Admits puts, deletions and transactions to the log by their {@link Effect}. Every write
+ * of a key takes these steps, also one of a lock, an election or the embedded store:
+ * <ol>
+ * <li>the quota, the validation and the permissions, in the order of etcd's errors;</li>
+ * <li>a turn among the {@link ExpensiveTxns}, if it visits many keys;</li>
+ * <li>memory for its response ({@link LargeResponses});</li>
+ * <li>room in the {@link WriteWindow}, and the quota with the values that it copies.</li>
+ * </ol>
+ * Any thread; no method blocks.
+ */
+final class KvWrites {
+
+	/** A copy exists as a value, in its stored form, and in the buffers of its batch. */
+	private static final int MEMORY_PER_COPIED_BYTE = 5;
+
+	private final MvccStore store;
+
+	private final Proposer proposer;
+
+	private final ReadBarrier barrier;
+
+	private final Authorizer authorizer;
+
+	private final SpaceQuota quota;
+
+	private final Executor readers;
+
+	private final RequestChecks checks;
+
+	private final LargeResponses large;
+
+	private final ExpensiveTxns expensive;
+
+	private final WriteWindow window;
+
+	private final long valueBytesMax;
+
+	private final long copiedBytesMax;
+
+	KvWrites(MvccStore store, Proposer proposer, ReadBarrier barrier, KvServerOptions options, SpaceQuota quota,
+			Executor readers, MemoryBudget memory, Authorizer authorizer) {
+		this.store = store;
+		this.proposer = proposer;
+		this.barrier = barrier;
+		this.authorizer = authorizer;
+		this.quota = quota;
+		this.readers = readers;
+		this.checks = new RequestChecks(options.maxTxnOps());
+		this.large = new LargeResponses(memory, readers);
+		this.expensive = new ExpensiveTxns(readers, options.maxTxnOps());
+		this.window = new WriteWindow(quota, MemoryPlan.of(options).bytes(MemoryShare.PROPOSALS));
+		this.valueBytesMax = options.port().limits().maxRequestBytes();
+		this.copiedBytesMax = memory.bytesMax() / MEMORY_PER_COPIED_BYTE;
+	}
+
+	/**
+	 * Admits a write, or throws the error for its caller.
+	 * @param request a put, a deletion, or a transaction whose nesting was checked
+	 */
+	void admit(InternalRaftRequest.Builder request, Credentials caller, Completion completion) {
+		Effect effect = Effect.of(request);
+		this.quota.require(effect.cost().storedBytes());
+		this.checks.check(request);
+		// Authorize first: reading the index takes time and reveals data sizes.
+		RequestStep.ifPermitted(this.barrier, completion, () -> this.authorizer.checkWrite(caller, effect), (user) -> {
+			RequestCost cost = effect.cost();
+			if (request.hasTxn() || cost.copies() > 0 || cost.responseKeys() > 0) {
+				cost = effect(this.store, request, ExpensiveTxns.CHEAP_STEPS_MAX).cost();
+			}
+			cost.checkCopies(this.copiedBytesMax);
+			if (!user.isAnonymous()) {
+				request.setHeader(user.header());
+			}
+			if (cost.copies() > 1) {
+				request.getHeaderBuilder().setCopiedBytesMax(this.copiedBytesMax);
+			}
+			awaitTurn(request.build(), cost, completion);
+		});
+	}
+
+	private void awaitTurn(InternalRaftRequest request, RequestCost cost, Completion completion) {
+		if (cost.steps() <= ExpensiveTxns.CHEAP_STEPS_MAX) {
+			awaitMemory(request, cost, completion);
+			return;
+		}
+		this.expensive.add(completion, (inTurn) -> {
+			RequestCost whole = effect(this.store, request, this.expensive.stepsMax()).cost();
+			if (whole.steps() > this.expensive.stepsMax()) {
+				// If the response is also too large, report that more helpful error.
+				this.large.requireFit(whole.responseBytes());
+				throw EtcdError.TOO_MANY_OPS.exception();
+			}
+			awaitMemory(request, whole, inTurn);
+		});
+	}
+
+	private void awaitMemory(InternalRaftRequest request, RequestCost cost, Completion completion) {
+		if (cost.responseKeys() == 0) {
+			awaitRoom(request, cost, completion);
+			return;
+		}
+		Consumer<Completion> next = (counted) -> awaitRoom(request, cost, counted);
+		if (cost.responseBytes() <= ResponseMemory.FREE_BYTES || !request.hasTxn()) {
+			this.large.whenFree(cost.responseBytes(), completion, next);
+		}
+		else {
+			RequestStep.on(this.readers, completion,
+					() -> this.large.whenFree(responseBytes(this.store, request.getTxn()), completion, next));
+		}
+	}
+
+	/** Reserves for the worst case, since a value can grow before it is copied. */
+	private void awaitRoom(InternalRaftRequest request, RequestCost cost, Completion completion) {
+		long copiedAtMost = Math.min(cost.copies() * this.valueBytesMax,
+				Math.max(this.copiedBytesMax, this.valueBytesMax));
+		this.window.add(request, cost.storedBytes() + Math.max(cost.copiedBytes(), copiedAtMost), completion,
+				(pending) -> {
+					long copied = (cost.copies() > 0) ? effect(this.store, request, 0).cost().copiedBytes() : 0;
+					this.quota.require(cost.storedBytes() + copied);
+					this.proposer.propose(request, pending);
+				});
+	}
+
+	/** Returns the effect of a request on the latest view. */
+	static Effect effect(MvccStore store, InternalRaftRequestOrBuilder request, long stepsMax) {
+		return requireNonNull(store.readInMemory((state) -> Effect.of(request, state, stepsMax)));
+	}
+
+	/** The size of the response of the branches that would be taken now. Can block. */
+	static long responseBytes(MvccStore store, TxnRequest request) {
+		TxnRequest taken = store.read((state) -> TxnReader.takenBranches(state, request));
+		return effect(store, InternalRaftRequest.newBuilder().setTxn(taken), 0).cost().responseBytes();
+	}
+
+}

@@ -1,0 +1,295 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RangeStreamResponse;
+import dev.kvserver.proto.etcdserverpb.ResponseHeader;
+import dev.kvserver.server.internal.replication.log.ReadBarrier;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.service.rpc.Statuses;
+import dev.kvserver.server.internal.store.auth.AuthInfo;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.mvcc.MvccStore;
+import dev.kvserver.server.internal.store.mvcc.RangeChunk;
+import dev.kvserver.server.internal.store.mvcc.StoreView;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+import dev.kvserver.server.internal.support.metrics.Histogram;
+import io.grpc.stub.ServerCallStreamObserver;
+import org.jspecify.annotations.Nullable;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * One RangeStream call. It reads one chunk after the other from the same view, and only
+ * while the client is ready, so that slow clients do not take memory. As in etcd, the
+ * number of keys in a chunk depends on their size: it starts at 10, doubles while chunks
+ * are small, and halves if they are large. In addition, the size of a chunk is limited.
+ * As in etcd, a negative limit means no limit, and the response is then a single chunk if
+ * possible.
+ */
+final class RangeStream implements ReadBarrier.Reader {
+
+	private static final long CHUNK_KEYS_MAX = 1 << 30;
+
+	private static final int FIRST_CHUNK_KEYS = 10;
+
+	private static final ByteString ZERO = ByteString.copyFrom(new byte[] { 0 });
+
+	private final MvccStore store;
+
+	private final ResponseHeaders headers;
+
+	private final Executor readers;
+
+	private final int chunkBytes;
+
+	private final MemoryBudget memory;
+
+	/** The memory that is reserved for a chunk before it is read. */
+	private final long turnBytes;
+
+	/** The memory for chunks that the client has not received yet. */
+	private final AtomicLong taken = new AtomicLong();
+
+	private final ServerCallStreamObserver<RangeStreamResponse> observer;
+
+	private final RangeRequest request;
+
+	private final Authorizer authorizer;
+
+	private final Credentials credentials;
+
+	private AuthInfo caller = AuthInfo.ANONYMOUS;
+
+	/**
+	 * Held by the thread that sends, since onReady may be called while a chunk is being
+	 * read.
+	 */
+	private final AtomicBoolean sending = new AtomicBoolean(true);
+
+	private volatile boolean ended;
+
+	/**
+	 * Whether the call has ended for the client, which has received everything or has
+	 * left.
+	 */
+	private volatile boolean closed;
+
+	private volatile MemoryBudget.@Nullable Waiter waiter;
+
+	private @Nullable StoreView pinned;
+
+	private ByteString position;
+
+	private long sent;
+
+	private long chunkKeys = FIRST_CHUNK_KEYS;
+
+	RangeStream(MvccStore store, ResponseHeaders headers, Executor readers, int chunkBytes, MemoryBudget memory,
+			RangeRequest request, ServerCallStreamObserver<RangeStreamResponse> observer, Authorizer authorizer) {
+		this.store = store;
+		this.headers = headers;
+		this.readers = readers;
+		this.chunkBytes = chunkBytes;
+		this.memory = memory;
+		this.turnBytes = Math.min(2L * chunkBytes, memory.bytesMax());
+		this.request = request;
+		this.authorizer = authorizer;
+		this.credentials = authorizer.ofCall();
+		this.observer = observer;
+		this.position = request.getKey();
+	}
+
+	/** Chooses the view; everything is read by the reader pool. */
+	@Override
+	public void ready() {
+		try {
+			this.caller = this.authorizer.checkRead(this.credentials, this.request);
+		}
+		catch (EtcdException ex) {
+			failed(ex);
+			return;
+		}
+		this.pinned = this.store.view();
+		readLater(this::sendFirst);
+	}
+
+	/**
+	 * Runs a part of the stream on the pool as soon as there is enough memory for a
+	 * chunk.
+	 */
+	private void readLater(Runnable turn) {
+		release();
+		this.waiter = this.memory.whenFree(this.turnBytes, () -> {
+			count(this.turnBytes);
+			try {
+				this.readers.execute(turn);
+			}
+			catch (RejectedExecutionException ex) {
+				failed(EtcdError.STOPPED.exception());
+				release();
+			}
+		});
+	}
+
+	/** Counts memory that was taken. Releases it at once if the call has ended. */
+	private void count(long bytes) {
+		this.taken.addAndGet(bytes);
+		if (this.closed) {
+			release();
+		}
+	}
+
+	private void release() {
+		this.memory.release(this.taken.getAndSet(0));
+	}
+
+	private void sendFirst() {
+		try {
+			if (this.request.getCountOnly()) {
+				RangeResponse counted = timed(
+						() -> this.store.read((txn) -> txn.range(this.request, ResponseMemory.uncounted(0))))
+					.build();
+				send(RangeResponse.newBuilder()
+					.setHeader(this.headers.complete(counted.getHeader().toBuilder()))
+					.setCount(counted.getCount()));
+				end();
+				return;
+			}
+			sendChunk(requireNonNull(this.pinned));
+		}
+		catch (Throwable ex) {
+			failed(ex);
+			return;
+		}
+		this.sending.set(false);
+		onReady();
+	}
+
+	void onCancel() {
+		this.ended = true;
+		MemoryBudget.Waiter last = this.waiter;
+		if (last != null) {
+			last.cancel();
+		}
+		onClose();
+	}
+
+	void onClose() {
+		this.closed = true;
+		release();
+	}
+
+	void onReady() {
+		if (!this.ended && this.observer.isReady() && this.sending.compareAndSet(false, true)) {
+			readLater(this::sendWhileReady);
+		}
+	}
+
+	private void sendWhileReady() {
+		StoreView view = this.pinned;
+		try {
+			while (view != null && !this.ended && this.observer.isReady()) {
+				sendChunk(view);
+			}
+		}
+		catch (Throwable ex) {
+			failed(ex);
+			return;
+		}
+		this.sending.set(false);
+		onReady();
+	}
+
+	private void sendChunk(StoreView view) {
+		long limit = this.request.getLimit();
+		long left = (limit > 0) ? limit - this.sent : Long.MAX_VALUE;
+		RangeRequest next = this.request.toBuilder()
+			.setKey(this.position)
+			.setLimit((limit < 0) ? limit : Math.min(this.chunkKeys, left))
+			.build();
+		RangeChunk chunk = timed(() -> this.store.chunk(view, next, 2L * this.chunkBytes));
+		RangeResponse.Builder response = chunk.response();
+		this.sent += response.getKvsCount();
+		boolean last = !response.getMore() || this.sent == limit;
+		if (last) {
+			response.setHeader(this.headers.complete(ResponseHeader.newBuilder().setRevision(view.revision())));
+			response.setCount(this.sent + countRemaining(chunk));
+		}
+		else {
+			response.clearMore();
+			this.position = response.getKvs(response.getKvsCount() - 1).getKey().concat(ZERO);
+		}
+		int size = send(response);
+		if (last) {
+			end();
+		}
+		else if (size < this.chunkBytes / 2) {
+			// The size of a chunk is also limited by values that are not sent.
+			this.chunkKeys = Math.min(2 * this.chunkKeys, CHUNK_KEYS_MAX);
+		}
+		else if (size > 2 * this.chunkBytes) {
+			this.chunkKeys = Math.max(1, this.chunkKeys / 2);
+		}
+	}
+
+	/** etcd counts this as another range. */
+	private long countRemaining(RangeChunk chunk) {
+		if (!chunk.response().getMore()) {
+			return 0;
+		}
+		this.store.metrics().operations().ranges().increment();
+		return timed(chunk::countRemaining);
+	}
+
+	private <T> T timed(Supplier<T> read) {
+		long begin = Histogram.begin();
+		try {
+			T made = read.get();
+			this.store.metrics().ranges().of(0, true).end(begin);
+			return made;
+		}
+		catch (RuntimeException ex) {
+			this.store.metrics().ranges().of(0, false).end(begin);
+			throw ex;
+		}
+	}
+
+	private int send(RangeResponse.Builder response) {
+		long objectBytes = (long) response.getKvsCount() * RangeChunk.KEY_BYTES;
+		this.memory.take(objectBytes);
+		count(objectBytes);
+		RangeStreamResponse message = RangeStreamResponse.newBuilder().setRangeResponse(response).build();
+		this.observer.onNext(message);
+		return message.getSerializedSize();
+	}
+
+	/**
+	 * As in etcd, the call fails at its end if permissions have changed since it started.
+	 */
+	private void end() {
+		this.authorizer.checkUnchanged(this.caller);
+		this.ended = true;
+		this.observer.onCompleted();
+	}
+
+	@Override
+	public void failed(Throwable failure) {
+		if (!this.ended) {
+			this.ended = true;
+			this.observer.onError(Statuses.of(failure));
+		}
+	}
+
+}

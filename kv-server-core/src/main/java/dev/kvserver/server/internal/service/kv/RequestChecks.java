@@ -1,0 +1,103 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.List;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequestOrBuilder;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.server.internal.replication.log.NestingLimit;
+
+/**
+ * Validates requests without any state (etcd-contract sections 2.3 to 2.7). Each check
+ * throws the error of etcd.
+ */
+public final class RequestChecks {
+
+	private final int maxTxnOps;
+
+	/** Creates the checks with a limit for the operations of a transaction. */
+	public RequestChecks(int maxTxnOps) {
+		this.maxTxnOps = maxTxnOps;
+	}
+
+	static void check(RangeRequest request) {
+		if (request.getKey().isEmpty()) {
+			throw EtcdError.EMPTY_KEY.exception();
+		}
+		if (request.getSortOrder() == RangeRequest.SortOrder.UNRECOGNIZED
+				|| request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {
+			throw EtcdError.INVALID_SORT_OPTION.exception();
+		}
+	}
+
+	private static void check(PutRequest request) {
+		if (request.getKey().isEmpty()) {
+			throw EtcdError.EMPTY_KEY.exception();
+		}
+		if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
+			throw EtcdError.VALUE_PROVIDED.exception();
+		}
+		if (request.getIgnoreLease() && request.getLease() != 0) {
+			throw EtcdError.LEASE_PROVIDED.exception();
+		}
+	}
+
+	private static void check(DeleteRangeRequest request) {
+		if (request.getKey().isEmpty()) {
+			throw EtcdError.EMPTY_KEY.exception();
+		}
+	}
+
+	/** Must be the first check of a txn, since the others are recursive. */
+	public static void checkNesting(TxnRequest request) {
+		if (!NestingLimit.fits(request)) {
+			throw EtcdError.NESTED_TOO_DEEP.exception();
+		}
+	}
+
+	/** Checks the put, the deletion or the txn of an entry. */
+	public void check(InternalRaftRequestOrBuilder request) {
+		if (request.hasPut()) {
+			check(request.getPut());
+		}
+		if (request.hasDeleteRange()) {
+			check(request.getDeleteRange());
+		}
+		if (request.hasTxn()) {
+			check(request.getTxn(), this.maxTxnOps);
+			TxnKeys.check(request.getTxn());
+		}
+	}
+
+	private static void check(TxnRequest request, int opsMax) {
+		int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
+		if (ops > opsMax) {
+			throw EtcdError.TOO_MANY_OPS.exception();
+		}
+		for (Compare compare : request.getCompareList()) {
+			if (compare.getKey().isEmpty()) {
+				throw EtcdError.EMPTY_KEY.exception();
+			}
+		}
+		check(request.getSuccessList(), opsMax - ops);
+		check(request.getFailureList(), opsMax - ops);
+	}
+
+	private static void check(List<RequestOp> ops, int opsMax) {
+		for (RequestOp op : ops) {
+			switch (op.getRequestCase()) {
+				case REQUEST_RANGE -> check(op.getRequestRange());
+				case REQUEST_PUT -> check(op.getRequestPut());
+				case REQUEST_DELETE_RANGE -> check(op.getRequestDeleteRange());
+				case REQUEST_TXN -> check(op.getRequestTxn(), opsMax);
+				case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
+			}
+		}
+	}
+
+}

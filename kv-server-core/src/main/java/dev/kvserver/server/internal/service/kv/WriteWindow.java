@@ -1,0 +1,180 @@
+package dev.kvserver.server.internal.service.kv;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.Message;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.support.memory.ResponseMemory;
+
+/**
+ * Counts the writes that are proposed and not yet applied against the free space.
+ * <p>
+ * The quota only knows what is stored, so any number of concurrent writes would pass it.
+ * Refusing them because of the pending ones would be wrong, too: a compare can fail, and
+ * the size of a copied value is only known when it is applied. So each write counts with
+ * its upper bound, and waits while the pending ones could take more than an eighth of the
+ * free space. The rest is left for the writes of other members. As the store fills, the
+ * window shrinks to one write, which the quota judges exactly.
+ * <p>
+ * Any thread; no method blocks.
+ */
+final class WriteWindow {
+
+	private static final int SHARES = 8;
+
+	/** The approximate memory of a request and its call, without keys and values. */
+	private static final long OBJECT_BYTES = 1_024;
+
+	/** Extra queue capacity that is reserved for deletions, since they free space. */
+	private static final long DELETIONS_BYTES = 256 << 10;
+
+	private final SpaceQuota quota;
+
+	private final long waitingBytesMax;
+
+	/** The upper bound of what the pending writes store. */
+	private final AtomicLong pendingBytes = new AtomicLong();
+
+	private final Queue<Write> waiting = new ConcurrentLinkedQueue<>();
+
+	/** The memory of the waiting requests. */
+	private final AtomicLong waitingBytes = new AtomicLong();
+
+	/**
+	 * Counts proposals that have timed out. The writes that wait behind one fail, too.
+	 */
+	private final AtomicInteger timeouts = new AtomicInteger();
+
+	/** Keeps the order, and prevents a deep recursion if all fail at once. */
+	private final Executor starts = MoreExecutors.newSequentialExecutor(Runnable::run);
+
+	WriteWindow(SpaceQuota quota, long waitingBytesMax) {
+		this.quota = quota;
+		this.waitingBytesMax = waitingBytesMax;
+	}
+
+	/**
+	 * Proposes a write when the window has room for it, or fails it with
+	 * {@code TOO_MANY_REQUESTS} if too many are waiting.
+	 * @param request the request
+	 * @param storedBytesMax the most that it can store; 0 for a deletion
+	 * @param propose checks the quota and proposes; receives the completion to use
+	 */
+	void add(Message request, long storedBytesMax, Completion completion, Consumer<Completion> propose) {
+		Write write = new Write(request, storedBytesMax, completion, propose);
+		if (this.waiting.isEmpty() && reserve(storedBytesMax)) {
+			write.start();
+		}
+		else if (this.waitingBytes.get() >= this.waitingBytesMax + ((storedBytesMax == 0) ? DELETIONS_BYTES : 0)) {
+			completion.failed(EtcdError.TOO_MANY_REQUESTS.exception());
+		}
+		else {
+			this.waitingBytes.addAndGet(write.memoryBytes());
+			this.waiting.add(write);
+			this.starts.execute(this::startWaiting);
+		}
+	}
+
+	private boolean reserve(long bytes) {
+		long pending;
+		do {
+			pending = this.pendingBytes.get();
+			if (pending > 0 && bytes > 0 && !this.quota.hasRoom(SHARES * (pending + bytes))) {
+				return false;
+			}
+		}
+		while (!this.pendingBytes.compareAndSet(pending, pending + bytes));
+		return true;
+	}
+
+	/** A write leaves the queue after its start, so that no later one overtakes it. */
+	private void startWaiting() {
+		for (Write next = this.waiting.peek(); next != null && reserve(next.bytes); next = this.waiting.peek()) {
+			if (next.completion.isAbandoned() || next.timeoutsBefore != this.timeouts.get()) {
+				next.end().failed(EtcdError.TIMEOUT.exception());
+			}
+			else {
+				next.start();
+			}
+			this.waitingBytes.addAndGet(-this.waiting.remove().memoryBytes());
+		}
+	}
+
+	private void release(long bytes) {
+		this.quota.add(bytes);
+		this.pendingBytes.addAndGet(-bytes);
+		if (!this.waiting.isEmpty()) {
+			this.starts.execute(this::startWaiting);
+		}
+	}
+
+	private final class Write implements Completion {
+
+		private final Message request;
+
+		private final long bytes;
+
+		private final Completion completion;
+
+		private final Consumer<Completion> propose;
+
+		private final int timeoutsBefore = WriteWindow.this.timeouts.get();
+
+		/** Guards against a second completion if sending the response fails. */
+		private boolean ended;
+
+		Write(Message request, long bytes, Completion completion, Consumer<Completion> propose) {
+			this.request = request;
+			this.bytes = bytes;
+			this.completion = completion;
+			this.propose = propose;
+		}
+
+		long memoryBytes() {
+			return OBJECT_BYTES + this.request.getSerializedSize();
+		}
+
+		void start() {
+			RequestStep.now(this, () -> this.propose.accept(this));
+		}
+
+		@Override
+		public void done(Message response) {
+			end().done(response);
+		}
+
+		@Override
+		public void failed(Throwable failure) {
+			if (failure instanceof KvTimeoutException) {
+				WriteWindow.this.timeouts.incrementAndGet();
+			}
+			end().failed(failure);
+		}
+
+		private Completion end() {
+			if (!this.ended) {
+				this.ended = true;
+				release(this.bytes);
+			}
+			return this.completion;
+		}
+
+		@Override
+		public ResponseMemory memory() {
+			return this.completion.memory();
+		}
+
+	}
+
+}

@@ -1,0 +1,281 @@
+package dev.kvserver.server.internal.service.lease;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+import dev.kvserver.proto.etcdserverpb.InternalRaftRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseGrpc;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseLeasesRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseLeasesResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseRevokeResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseStatus;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.server.internal.replication.apply.RequestCost;
+import dev.kvserver.server.internal.replication.apply.SpaceQuota;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.replication.log.Proposer;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.rpc.LargeResponses;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.service.rpc.ResponseHeaders;
+import dev.kvserver.server.internal.service.rpc.UnaryCompletion;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.Bytes;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.support.memory.MemoryBudget;
+
+/**
+ * {@code etcdserverpb.Lease}. Changes go through the log; reads and renewals use the
+ * {@link Lessor}.
+ */
+public final class LeaseService extends LeaseGrpc.LeaseImplBase {
+
+	/** Responses with more leases or keys are not built on the event loop. */
+	static final int SMALL_RESPONSE_MAX = 1000;
+
+	/** The memory for a key or a lease in a response, without the bytes of the key. */
+	private static final long ELEMENT_BYTES = 64;
+
+	/** Larger responses wait for memory. */
+	private static final long SMALL_RESPONSE_BYTES_MAX = 128 << 10;
+
+	private final Lessor lessor;
+
+	private final Proposer proposer;
+
+	private final ResponseHeaders headers;
+
+	private final LeaseTimes times;
+
+	private final SpaceQuota quota;
+
+	private final Executor readers;
+
+	private final LargeResponses large;
+
+	private final Authorizer authorizer;
+
+	/** The open keep-alive streams. */
+	private final Set<KeepAliveStream> streams = ConcurrentHashMap.newKeySet();
+
+	private volatile boolean draining;
+
+	/**
+	 * Creates the service.
+	 * @param lessor the leases
+	 * @param proposer adds requests to the log
+	 * @param headers creates response headers
+	 * @param times the remaining time of leases
+	 * @param quota the limit for the size of the store
+	 * @param readers builds large responses; bounded, may reject tasks
+	 * @param memory the limit for the size of responses
+	 * @param authorizer checks permissions
+	 */
+	public LeaseService(Lessor lessor, Proposer proposer, ResponseHeaders headers, LeaseTimes times, SpaceQuota quota,
+			Executor readers, MemoryBudget memory, Authorizer authorizer) {
+		this.lessor = lessor;
+		this.proposer = proposer;
+		this.headers = headers;
+		this.times = times;
+		this.quota = quota;
+		this.readers = readers;
+		this.large = new LargeResponses(memory, readers);
+		this.authorizer = authorizer;
+	}
+
+	/**
+	 * Ends all current and future keep-alive streams with {@code STOPPED}, so that
+	 * clients renew their leases elsewhere. Any thread.
+	 */
+	public void drain() {
+		this.draining = true;
+		for (KeepAliveStream stream : this.streams) {
+			stream.drain();
+		}
+	}
+
+	/** The number of open keep-alive streams. */
+	int openStreams() {
+		return this.streams.size();
+	}
+
+	@Override
+	public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
+		UnaryCompletion<LeaseGrantResponse> completion = new UnaryCompletion<>(observer);
+		Credentials caller = this.authorizer.ofCall();
+		grant(request, this.lessor, this.quota,
+				(grant) -> this.authorizer.propose(this.proposer, caller, grant, completion), completion);
+	}
+
+	/**
+	 * Grants a lease. A missing ID and the minimum TTL are set before the request is
+	 * logged, since all members must use the same. Any thread.
+	 * @param request the request
+	 * @param lessor determines the TTL
+	 * @param quota the limit for the size of the store
+	 * @param proposer proposes the request on behalf of the caller, or rejects it
+	 * @param completion receives the error if the request is rejected
+	 */
+	public static void grant(LeaseGrantRequest request, Lessor lessor, SpaceQuota quota,
+			Consumer<InternalRaftRequest.Builder> proposer, Completion completion) {
+		RequestStep.now(completion, () -> {
+			quota.require(RequestCost.LEASE.storedBytes());
+			quota.add(RequestCost.LEASE.storedBytes());
+			LeaseGrantRequest.Builder complete = request.toBuilder().setTTL(lessor.ttlToGrant(request.getTTL()));
+			if (request.getID() == 0) {
+				complete.setID(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+			}
+			proposer.accept(InternalRaftRequest.newBuilder().setLeaseGrant(complete));
+		});
+	}
+
+	@Override
+	public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
+		UnaryCompletion<LeaseRevokeResponse> completion = new UnaryCompletion<>(observer);
+		InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder().setLeaseRevoke(request);
+		RevocationCondition.current().addTo(entry);
+		RequestStep.now(completion,
+				() -> this.authorizer.propose(this.proposer, this.authorizer.ofCall(), entry, completion));
+	}
+
+	@Override
+	public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> observer) {
+		KeepAliveStream stream = new KeepAliveStream(this.lessor, this.headers, this.times,
+				(ServerCallStreamObserver<LeaseKeepAliveResponse>) observer, this.streams::remove, this.authorizer,
+				this.readers);
+		this.streams.add(stream);
+		stream.open();
+		if (this.draining) {
+			stream.drain();
+		}
+		return stream;
+	}
+
+	@Override
+	public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
+		Credentials credentials = this.authorizer.ofCall();
+		Completion completion = new UnaryCompletion<>(observer);
+		if (this.times.requestTimeToLive(request,
+				Completion.of(
+						(response) -> respond(request, (LeaseTimeToLiveResponse) response, credentials, completion),
+						completion::failed))) {
+			return;
+		}
+		Lease lease = this.lessor.find(request.getID());
+		LeaseTimeToLiveResponse time = LeaseTimes.timeToLive(request.getID(), lease, this.times.nanoTime())
+			.setHeader(this.headers.current())
+			.build();
+		if (lease != null && request.getKeys()) {
+			run(lease.keyCount(), completion, () -> respondWithKeys(time, lease::keys, credentials, completion));
+		}
+		else {
+			RequestStep.now(completion, () -> completion.done(time));
+		}
+	}
+
+	@Override
+	public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
+		Credentials credentials = this.authorizer.ofCall();
+		// With auth, all keys of the leases are checked.
+		int size = this.authorizer.state().enabled() ? Integer.MAX_VALUE : this.lessor.count();
+		Completion completion = new UnaryCompletion<>(observer);
+		run(size, completion, () -> {
+			this.authorizer.checkLeases(credentials, this.lessor.leases());
+			long bytes = this.lessor.count() * ELEMENT_BYTES;
+			if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+				completion.done(leases());
+			}
+			else {
+				this.large.read(bytes, completion, (counted) -> {
+					this.authorizer.checkLeases(credentials, this.lessor.leases());
+					counted.memory().add(this.lessor.count() * ELEMENT_BYTES);
+					counted.done(leases());
+				});
+			}
+		});
+	}
+
+	/** A response that waits for memory keeps no keys, and reads them again. */
+	private void respondWithKeys(LeaseTimeToLiveResponse time, Supplier<List<byte[]>> source, Credentials credentials,
+			Completion completion) {
+		List<byte[]> keys = source.get();
+		this.authorizer.checkKeys(credentials, keys);
+		long bytes = memoryBytes(keys);
+		if (bytes <= SMALL_RESPONSE_BYTES_MAX) {
+			completion.done(withKeys(time, keys));
+			return;
+		}
+		this.large.read(bytes, completion, (counted) -> {
+			List<byte[]> current = source.get();
+			this.authorizer.checkKeys(credentials, current);
+			counted.memory().add(memoryBytes(current));
+			counted.done(withKeys(time, current));
+		});
+	}
+
+	/** Counts the keys twice, since the response is not encoded in parts. */
+	private static long memoryBytes(List<byte[]> keys) {
+		long bytes = 0;
+		for (byte[] key : keys) {
+			bytes += ELEMENT_BYTES + 2L * key.length;
+		}
+		return bytes;
+	}
+
+	private LeaseTimeToLiveResponse withKeys(LeaseTimeToLiveResponse time, List<byte[]> keys) {
+		LeaseTimeToLiveResponse.Builder response = time.toBuilder().setHeader(this.headers.current());
+		for (byte[] key : keys) {
+			response.addKeys(Bytes.wrap(key));
+		}
+		return response.build();
+	}
+
+	private LeaseLeasesResponse leases() {
+		LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(this.headers.current());
+		for (long id : this.lessor.idsByRemaining(this.times.nanoTime())) {
+			response.addLeases(LeaseStatus.newBuilder().setID(id));
+		}
+		return response.build();
+	}
+
+	private void run(int size, Completion completion, Runnable step) {
+		if (size <= SMALL_RESPONSE_MAX) {
+			RequestStep.now(completion, step);
+		}
+		else {
+			RequestStep.on(this.readers, completion, step);
+		}
+	}
+
+	/**
+	 * Completes a request with the response of the leader, if the caller has permission.
+	 */
+	private void respond(LeaseTimeToLiveRequest request, LeaseTimeToLiveResponse ofLeader, Credentials credentials,
+			Completion completion) {
+		LeaseTimeToLiveResponse.Builder response = ofLeader.toBuilder();
+		if (!request.getKeys() || response.getTTL() < 0) {
+			completion.done(response.setHeader(this.headers.current()).build());
+			return;
+		}
+		this.times.whenFresh(completion, () -> RequestStep.on(this.readers, completion, () -> {
+			Lease lease = this.lessor.find(response.getID());
+			respondWithKeys(ofLeader, (lease != null) ? lease::keys : List::of, credentials, completion);
+		}));
+	}
+
+}

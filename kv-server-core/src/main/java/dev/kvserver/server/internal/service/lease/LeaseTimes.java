@@ -1,0 +1,106 @@
+package dev.kvserver.server.internal.service.lease;
+
+import java.util.concurrent.TimeUnit;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvserver.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvserver.server.internal.replication.consensus.Consensus;
+import dev.kvserver.server.internal.replication.consensus.LeaderCall;
+import dev.kvserver.server.internal.replication.log.Completion;
+import dev.kvserver.server.internal.service.rpc.RequestStep;
+import dev.kvserver.server.internal.store.lease.Lease;
+import dev.kvserver.server.internal.store.lease.Lessor;
+import dev.kvserver.server.internal.store.lease.RenewalCallback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The remaining time of leases. A standalone server knows it; in a cluster, it is
+ * requested from the leader, which may be this member. Any thread; no method blocks.
+ */
+public final class LeaseTimes {
+
+	private final Lessor lessor;
+
+	private final Clock clock;
+
+	private final @Nullable Consensus cluster;
+
+	/**
+	 * Creates an instance.
+	 * @param lessor the leases
+	 * @param clock measures the time of leases
+	 * @param consensus calls the leader, {@code null} for a standalone server
+	 */
+	public LeaseTimes(Lessor lessor, Clock clock, @Nullable Consensus consensus) {
+		this.lessor = lessor;
+		this.clock = clock;
+		this.cluster = (consensus != null && !consensus.leadership().isStandalone()) ? consensus : null;
+	}
+
+	/**
+	 * Renews a lease.
+	 * @param id the lease ID
+	 * @param late receives the result if this method returns {@link Lessor#LATER}
+	 * @return as {@link Lessor#renew}
+	 */
+	public long renew(long id, RenewalCallback late) {
+		if (this.cluster == null) {
+			return this.lessor.renew(id, this.clock.nanoTime(), late);
+		}
+		LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+		this.cluster.callLeader(LeaderCall.RENEW, request,
+				Completion.of((response) -> late.renewed(((LeaseKeepAliveResponse) response).getTTL(), null),
+						(failure) -> late.renewed(0, failure)));
+		return Lessor.LATER;
+	}
+
+	/**
+	 * Requests the remaining time of a lease from the leader.
+	 * @param request the request
+	 * @param completion receives a response without header and keys; its TTL is -1 if
+	 * there is no such lease
+	 * @return {@code false} on a standalone server, which has no leader to call
+	 */
+	boolean requestTimeToLive(LeaseTimeToLiveRequest request, Completion completion) {
+		if (this.cluster == null) {
+			return false;
+		}
+		this.cluster.callLeader(LeaderCall.TIME_TO_LIVE, request, completion);
+		return true;
+	}
+
+	/**
+	 * The remaining and the granted time of a lease, without a header.
+	 * @param lease the lease with the id, or {@code null} if there is none
+	 */
+	public static LeaseTimeToLiveResponse.Builder timeToLive(long id, @Nullable Lease lease, long nowNanos) {
+		LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder().setID(id);
+		if (lease == null) {
+			return response.setTTL(-1);
+		}
+		return response.setTTL(TimeUnit.NANOSECONDS.toSeconds(lease.remainingNanos(nowNanos)))
+			.setGrantedTTL(lease.ttlSeconds());
+	}
+
+	/**
+	 * Runs a step when this member knows all leases that were granted anywhere before
+	 * this call.
+	 */
+	void whenFresh(Completion completion, Runnable next) {
+		if (this.cluster == null) {
+			next.run();
+		}
+		else {
+			this.cluster.readIndex(RequestStep.afterBarrier(completion, next));
+		}
+	}
+
+	/** The current time of the clock. */
+	long nanoTime() {
+		return this.clock.nanoTime();
+	}
+
+}

@@ -1,0 +1,69 @@
+package dev.kvserver.server.internal.service.watch.grpc;
+
+import java.util.function.Supplier;
+
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.server.internal.service.auth.AuthInterceptor;
+import dev.kvserver.server.internal.service.auth.Authorizer;
+import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
+import dev.kvserver.server.internal.store.auth.Credentials;
+import dev.kvserver.server.internal.store.key.KeyRange;
+
+/** Checks the permissions for watchers by the credentials of their call. */
+public final class CallWatchAuthorizer implements WatchAuthorizer {
+
+	private final Authorizer authorizer;
+
+	private final Credentials credentials;
+
+	/** Kept, since a watcher outlives its token. Watch thread. */
+	private String user = "";
+
+	private CallWatchAuthorizer(Authorizer authorizer, Credentials credentials) {
+		this.authorizer = authorizer;
+		this.credentials = credentials;
+	}
+
+	/**
+	 * Returns a factory that uses the credentials of the current gRPC call.
+	 * @param authorizer checks permissions
+	 * @return creates an authorizer for each call
+	 */
+	public static Supplier<WatchAuthorizer> of(Authorizer authorizer) {
+		return () -> new CallWatchAuthorizer(authorizer, AuthInterceptor.credentials());
+	}
+
+	@Override
+	public @Nullable String refusal(KeyRange range) {
+		try {
+			this.user = this.authorizer.checkWatch(this.credentials, range).user();
+			return null;
+		}
+		catch (EtcdException ex) {
+			return text(ex.error());
+		}
+	}
+
+	@Override
+	public String user() {
+		return this.user;
+	}
+
+	/** The error in the format of the Go client. */
+	private static String text(EtcdError error) {
+		return "rpc error: code = " + goName(error.status().getCode()) + " desc = " + error.text();
+	}
+
+	private static String goName(Status.Code code) {
+		return switch (code) {
+			case INVALID_ARGUMENT -> "InvalidArgument";
+			case UNAUTHENTICATED -> "Unauthenticated";
+			default -> "PermissionDenied";
+		};
+	}
+
+}

@@ -1,0 +1,182 @@
+package dev.kvserver.server.internal.service.watch.grpc;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Arrays;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
+import io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.proto.etcdserverpb.WatchRequest;
+import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
+import dev.kvserver.server.internal.service.rpc.CallMemoryTracker;
+import dev.kvserver.server.internal.service.rpc.EncodedMessages;
+import dev.kvserver.server.internal.service.rpc.UnknownFields;
+import dev.kvserver.server.internal.service.watch.PartSink;
+import dev.kvserver.server.internal.service.watch.ResponseBatch;
+import dev.kvserver.server.internal.service.watch.ResponsePart;
+import dev.kvserver.server.internal.service.watch.WatchAuthorizer;
+import dev.kvserver.server.internal.service.watch.WatchLoop;
+import dev.kvserver.server.internal.service.watch.WatchSink;
+import dev.kvserver.server.internal.service.watch.WatchStream;
+
+/**
+ * One Watch call. The callbacks of gRPC only signal the watch loop. Its thread sends
+ * everything, including headers and the final status, so the call needs no lock.
+ * <p>
+ * A client that half-closes keeps receiving events, on which the JSON gateway depends.
+ * The stream only ends when the call is cancelled.
+ */
+final class WatchCall extends ServerCall.Listener<WatchRequest> implements WatchSink, PartSink {
+
+	/** The maximum number of requests that wait to be handled. */
+	private static final int REQUESTS_WAITING_MAX = 8;
+
+	/**
+	 * The call is not ready while more bytes are queued. Enough for one event for a
+	 * thousand watchers.
+	 */
+	private static final int READY_BYTES = 1 << 20;
+
+	private final ServerCall<WatchRequest, InputStream> call;
+
+	private final WatchService service;
+
+	private final WatchStream stream;
+
+	private final @Nullable CallMemoryTracker tracker = CallMemoryTracker.CURRENT.get();
+
+	/** Whether the transport supports {@link EncodedMessages}. */
+	private final boolean takesMany;
+
+	private final boolean takesParts;
+
+	private final boolean wrapsParts;
+
+	private volatile @Nullable Status endStatus;
+
+	/* Only used by the thread of the watch loop. */
+
+	private boolean headersSent;
+
+	WatchCall(ServerCall<WatchRequest, InputStream> call, Metadata headers, WatchService service, WatchLoop loop,
+			WatchAuthorizer authorizer) {
+		this.call = call;
+		this.service = service;
+		call.setOnReadyThreshold(READY_BYTES);
+		this.takesMany = Boolean.TRUE.equals(call.getAttributes().get(EncodedMessages.TAKEN));
+		this.wrapsParts = headers.containsKey(ResponseParts.WRAPPED) && headers.containsKey(ReplicaLink.OF_REPLICA);
+		// Another replica must not get a message that its heap cannot hold.
+		this.takesParts = headers.containsKey(ReplicaLink.OF_REPLICA) ? this.wrapsParts
+				: ResponseParts.areTakenBy(call);
+		this.stream = loop.open(this, authorizer);
+		call.request(REQUESTS_WAITING_MAX);
+	}
+
+	/** Ends the call with a status. Any thread. */
+	void end(Status status) {
+		this.endStatus = status;
+		this.stream.close();
+	}
+
+	@Override
+	public void onMessage(WatchRequest request) {
+		this.stream.request(UnknownFields.without(request));
+	}
+
+	@Override
+	public void keep(long bytes) {
+		if (this.tracker != null) {
+			this.tracker.account().keep(bytes);
+		}
+	}
+
+	@Override
+	public void onReady() {
+		this.stream.ready();
+	}
+
+	@Override
+	public void onCancel() {
+		this.stream.close();
+	}
+
+	@Override
+	public boolean isReady() {
+		return this.call.isReady();
+	}
+
+	@Override
+	public boolean isDrained() {
+		return this.tracker != null && this.tracker.isDrained();
+	}
+
+	@Override
+	public String client() {
+		SocketAddress address = this.call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+		if (address instanceof InetSocketAddress remote) {
+			return NetUtil.toSocketAddressString(remote);
+		}
+		return (address instanceof InProcessSocketAddress) ? "" : "Unix socket";
+	}
+
+	@Override
+	public void handled(int requests) {
+		this.call.request(requests);
+	}
+
+	@Override
+	public void send(ResponseBatch batch) {
+		if (!this.headersSent) {
+			this.headersSent = true;
+			this.call.sendHeaders(new Metadata());
+		}
+		if (this.takesMany) {
+			this.call.sendMessage(new EncodedMessages(Arrays.copyOf(batch.array(), batch.sizeBytes()), batch.count()));
+			return;
+		}
+		for (int i = 0; i < batch.count(); i++) {
+			// Copied, since the transport may keep it.
+			byte[] message = Arrays.copyOfRange(batch.array(), batch.start(i), batch.end(i));
+			this.call.sendMessage(new ByteArrayInputStream(message));
+		}
+	}
+
+	@Override
+	public void send(ResponsePart part) {
+		this.call.sendMessage(this.wrapsParts ? ResponseParts.wrap(part) : part);
+	}
+
+	@Override
+	public @Nullable PartSink parts() {
+		return this.takesParts ? this : null;
+	}
+
+	/**
+	 * Not UNAVAILABLE: jetcd would resume at the revision of its {@code created}
+	 * response.
+	 */
+	@Override
+	public void abort() {
+		end(EtcdError.COMPACTED.status());
+	}
+
+	@Override
+	public void ended() {
+		this.service.ended(this);
+		Status status = this.endStatus;
+		if (status == null) {
+			status = (this.call.isCancelled() ? EtcdError.WATCH_CANCELED : EtcdError.STOPPED).status();
+		}
+		this.call.close(status, new Metadata());
+	}
+
+}

@@ -1,0 +1,9 @@
+/**
+ * The Watch service, which connects gRPC calls to the watch loop.
+ * <p>
+ * Internal: may change in every release.
+ */
+@NullMarked
+package dev.kvserver.server.internal.service.watch.grpc;
+
+import org.jspecify.annotations.NullMarked;
