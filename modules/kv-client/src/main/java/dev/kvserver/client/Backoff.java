@@ -8,7 +8,11 @@ import java.util.SplittableRandom;
  * is reduced at random by up to a half, so that clients that were disconnected together
  * do not reconnect together. Not thread-safe.
  */
-final class Backoff {
+public final class Backoff {
+
+	public static final Duration DEFAULT_INITIAL = Duration.ofMillis(100);
+
+	public static final Duration DEFAULT_MAX = Duration.ofSeconds(3);
 
 	private static final int DOUBLINGS_MAX = 20;
 
@@ -20,14 +24,14 @@ final class Backoff {
 
 	private int attempts;
 
-	Backoff(Duration initial, Duration max, long seed) {
+	public Backoff(Duration initial, Duration max, long seed) {
 		this.initial = initial.toNanos();
 		this.max = max.toNanos();
 		this.random = new SplittableRandom(seed);
 	}
 
 	/** Returns the delay after a failed attempt. */
-	Duration next() {
+	public Duration next() {
 		int doublings = Math.min(this.attempts++, DOUBLINGS_MAX);
 		double full = Math.min((double) this.max, (double) this.initial * (1L << doublings));
 		return Duration.ofNanos((long) (full * (1 - this.random.nextDouble() / 2)));
@@ -38,7 +42,7 @@ final class Backoff {
 		return this.attempts == 0;
 	}
 
-	void reset() {
+	public void reset() {
 		this.attempts = 0;
 	}
 

@@ -19,15 +19,11 @@ import org.jspecify.annotations.Nullable;
 record ClientTracing(KvTracer tracer, KvStore target, String namespace, boolean startsTraces,
 		KvTracer.@Nullable Context parent) {
 
-	/** The store for requests without a span. */
-	KvStore store() {
-		return NamespacedKvStore.of(this.target, this.namespace);
-	}
-
 	/** The store for a request with a span. Only external servers receive its headers. */
 	KvStore store(Metadata headers) {
-		return (this.target instanceof GrpcKvStore external)
-				? NamespacedKvStore.of(external.traced(headers), this.namespace) : store();
+		return NamespacedKvStore.of(
+				(this.target instanceof GrpcKvStore external) ? external.withTraceHeaders(headers) : this.target,
+				this.namespace);
 	}
 
 	/** Only continues the trace of the calling thread. */

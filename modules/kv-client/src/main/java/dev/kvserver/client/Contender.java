@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Contender {
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final SessionPool sessions;
 
@@ -75,7 +75,7 @@ final class Contender {
 	 * @param onEnd called, possibly more than once, when there is no key and none is
 	 * needed
 	 */
-	Contender(KvClient client, SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
+	Contender(ClientContext client, SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
 		this.outcome = client.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
 		this.client = client.within(this.outcome);
 		this.sessions = sessions;
@@ -83,8 +83,7 @@ final class Contender {
 		this.waits = waits;
 		this.expired = !waits;
 		this.onEnd = onEnd;
-		KvClient.Parts parts = client.parts();
-		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
+		this.backoff = client.newBackoff();
 		Futures.onDone(this.outcome, (ownership, reason) -> {
 			if (ownership == null) {
 				abort();
@@ -422,7 +421,7 @@ final class Contender {
 			step.run();
 		}
 		else {
-			this.client.parts().timer().schedule(step, this.backoff.next());
+			this.client.timer().schedule(step, this.backoff.next());
 		}
 	}
 

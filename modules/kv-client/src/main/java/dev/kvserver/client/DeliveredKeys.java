@@ -54,17 +54,27 @@ final class DeliveredKeys {
 	 * @return deletions of the missing keys, then puts of all current ones
 	 */
 	List<KvEvent> replace(PagedRead.Result read) {
-		List<KvEvent> puts = read.entries().stream().map(KvEvent::initial).toList();
+		List<KvEvent> puts = read.entries().stream().map(DeliveredKeys::initial).toList();
 		puts.forEach((event) -> this.revisions.remove(event.key()));
 		List<KvEvent> events = new ArrayList<>(this.revisions.size() + puts.size());
 		this.revisions.keySet()
 			.stream()
 			.sorted(ByteString.unsignedLexicographicalComparator())
-			.forEach((key) -> events.add(KvEvent.deleted(key, read.revision())));
+			.forEach((key) -> events.add(deleted(key, read.revision())));
 		events.addAll(puts);
 		this.revisions.clear();
 		add(puts);
 		return events;
+	}
+
+	/** An initial value. */
+	static KvEvent initial(KvEntry entry) {
+		return new KvEvent(KvEvent.Type.PUT, entry, null);
+	}
+
+	/** A key that was deleted, at the latest at a revision. */
+	static KvEvent deleted(ByteString key, long revision) {
+		return new KvEvent(KvEvent.Type.DELETE, new KvEntry(key, ByteString.EMPTY, 0, revision, 0, 0), null);
 	}
 
 	/**

@@ -37,16 +37,16 @@ final class ExpiringLeases {
 
 	private final KvStore store;
 
-	private final RequestTimeout responses;
+	private final RequestTimeout timeouts;
 
 	private final Clock clock;
 
 	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
 	private final Map<Instant, Shared> open = new LinkedHashMap<>();
 
-	ExpiringLeases(KvStore store, RequestTimeout responses, Clock clock) {
+	ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock) {
 		this.store = store;
-		this.responses = responses;
+		this.timeouts = timeouts;
 		this.clock = clock;
 	}
 
@@ -134,7 +134,7 @@ final class ExpiringLeases {
 				.toBuilder()
 				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
 				.build();
-			Futures.onDone(this.responses.withTimeout(Futures.detached(() -> this.store.leaseGrant(request))),
+			Futures.onDone(this.timeouts.withTimeout(Futures.detached(() -> this.store.leaseGrant(request))),
 					(response, failure) -> {
 						if (failure == null) {
 							result.complete(request.getID());

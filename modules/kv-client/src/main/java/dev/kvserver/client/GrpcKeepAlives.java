@@ -39,7 +39,7 @@ final class GrpcKeepAlives {
 
 	private final Channel channel;
 
-	private final RequestTimeout responses;
+	private final RequestTimeout timeouts;
 
 	private final Duration responseTimeout;
 
@@ -58,7 +58,7 @@ final class GrpcKeepAlives {
 	 */
 	GrpcKeepAlives(Channel channel, Duration timeout, Duration responseTimeout, @Nullable AuthTokens tokens) {
 		this.channel = channel;
-		this.responses = new RequestTimeout(timeout, false);
+		this.timeouts = new RequestTimeout(timeout, false);
 		this.responseTimeout = responseTimeout;
 		this.tokens = tokens;
 	}
@@ -145,7 +145,7 @@ final class GrpcKeepAlives {
 				this.pending.computeIfAbsent(id, (any) -> new ArrayDeque<>()).add(renewal);
 				this.call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
 			}
-			return GrpcKeepAlives.this.responses.withTimeout(renewal).whenComplete((response, failure) -> {
+			return GrpcKeepAlives.this.timeouts.withTimeout(renewal).whenComplete((response, failure) -> {
 				if (failure != null) {
 					cancel(Futures.unwrap(failure));
 				}

@@ -53,9 +53,6 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 
 	private final ManagedChannel channel;
 
-	/** None if the channel was given. */
-	private final @Nullable Reconnector reconnector;
-
 	private final GrpcCalls calls;
 
 	private final Duration timeout;
@@ -64,26 +61,27 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 		this.channel = builder.channel();
 		this.timeout = builder.requestTimeout();
 		this.calls = new GrpcCalls(this.channel, this.timeout, builder.user(), builder.password());
-		this.reconnector = new Reconnector(this.channel, builder.initialBackoff(), builder.maxBackoff());
-		this.reconnector.start();
+		new Reconnector(this.channel, builder.initialBackoff(), builder.maxBackoff()).start();
 	}
 
 	private GrpcKvStore(ManagedChannel channel, Duration timeout) {
 		this.channel = channel;
 		this.timeout = timeout;
 		this.calls = new GrpcCalls(channel, timeout, null, "");
-		this.reconnector = null;
 	}
 
 	private GrpcKvStore(GrpcKvStore store, GrpcCalls calls) {
 		this.channel = store.channel;
 		this.timeout = store.timeout;
 		this.calls = calls;
-		this.reconnector = store.reconnector;
 	}
 
-	/** A view of this store that sends the headers of a trace with its calls. */
-	KvStore traced(Metadata headers) {
+	/**
+	 * Creates a view of this store whose calls continue a trace, and are {@link #TRACED}.
+	 * @param headers the headers of the trace
+	 * @return a view that shares the connections
+	 */
+	public KvStore withTraceHeaders(Metadata headers) {
 		return new GrpcKvStore(this, this.calls.traced(headers));
 	}
 
@@ -194,9 +192,6 @@ public final class GrpcKvStore implements KvStore, AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		if (this.reconnector != null) {
-			this.reconnector.close();
-		}
 		this.channel.shutdownNow();
 	}
 

@@ -29,7 +29,7 @@ public final class GrpcKvStoreBuilder {
 
 	private Duration connectTimeout = Duration.ofSeconds(5);
 
-	private Duration requestTimeout = Duration.ofSeconds(5);
+	private Duration requestTimeout = RequestTimeout.DEFAULT;
 
 	private Duration keepaliveTime = Duration.ofSeconds(30);
 
@@ -39,9 +39,9 @@ public final class GrpcKvStoreBuilder {
 
 	private int maxAttempts = 3;
 
-	private Duration initialBackoff = Duration.ofMillis(100);
+	private Duration initialBackoff = Backoff.DEFAULT_INITIAL;
 
-	private Duration maxBackoff = Duration.ofSeconds(3);
+	private Duration maxBackoff = Backoff.DEFAULT_MAX;
 
 	private String loadBalancing = "round_robin";
 

@@ -51,7 +51,7 @@ final class GrpcWatch implements KvStore.Watch {
 	 * Creates a watch, which is not open yet.
 	 * @param channel the channel
 	 * @param request the request
-	 * @param listener receives the responses
+	 * @param listener receives the timeouts
 	 * @param timeout the timeout of the first response
 	 * @param tokens the source of tokens, {@code null} without a user
 	 */

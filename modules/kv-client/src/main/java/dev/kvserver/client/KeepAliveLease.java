@@ -38,7 +38,7 @@ final class KeepAliveLease implements KvLease {
 
 	private final Executor listeners;
 
-	private final KvLeaseListener listener;
+	private final Consumer<KvLease> listener;
 
 	private final Consumer<KeepAliveLease> onEnd;
 
@@ -69,7 +69,7 @@ final class KeepAliveLease implements KvLease {
 	 * @param sent when the request was sent
 	 * @param onEnd called when the lease was revoked or is lost
 	 */
-	KeepAliveLease(KvClient.Parts client, KvLeaseListener listener, LeaseGrantResponse granted, long sent,
+	KeepAliveLease(ClientContext client, Consumer<KvLease> listener, LeaseGrantResponse granted, long sent,
 			Consumer<KeepAliveLease> onEnd) {
 		this.store = client.store();
 		this.timer = client.timer();
@@ -216,7 +216,7 @@ final class KeepAliveLease implements KvLease {
 
 	private void notifyListener() {
 		try {
-			this.listener.onLost(this);
+			this.listener.accept(this);
 		}
 		catch (Throwable ex) {
 			logger.error("A lease listener has failed", ex);

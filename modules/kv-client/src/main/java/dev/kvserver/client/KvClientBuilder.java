@@ -7,10 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */
@@ -20,17 +19,19 @@ public final class KvClientBuilder {
 
 	private String namespace = "";
 
-	private Duration requestTimeout = Duration.ofSeconds(5);
+	private Duration requestTimeout = RequestTimeout.DEFAULT;
 
-	private Duration initialBackoff = Duration.ofMillis(100);
+	private Duration initialBackoff = Backoff.DEFAULT_INITIAL;
 
-	private Duration maxBackoff = Duration.ofSeconds(3);
+	private Duration maxBackoff = Backoff.DEFAULT_MAX;
 
 	private @Nullable Executor executor;
 
 	private @Nullable KvTimer timer;
 
 	private @Nullable KvTracer tracer;
+
+	private boolean startsTraces = true;
 
 	private CompletionStage<?> start = CompletableFuture.completedFuture(true);
 
@@ -130,6 +131,17 @@ public final class KvClientBuilder {
 	}
 
 	/**
+	 * Whether work outside of a trace starts a new one. Turn it off for a client that
+	 * polls: it then only continues traces, and its listeners have no spans.
+	 * @param value {@code true} by default
+	 * @return this builder
+	 */
+	public KvClientBuilder startTraces(boolean value) {
+		this.startsTraces = value;
+		return this;
+	}
+
+	/**
 	 * Adds an action to run when the client has been closed, such as closing the store.
 	 * The actions run in the order in which they were added.
 	 * @param action the action
@@ -154,7 +166,7 @@ public final class KvClientBuilder {
 		}
 		Executor threads = this.executor;
 		if (threads == null) {
-			ExecutorService own = listenerThreads();
+			ExecutorService own = DaemonThreads.cachedPool("kv-client-listener");
 			actions.add(own::shutdown);
 			threads = own;
 		}
@@ -163,23 +175,11 @@ public final class KvClientBuilder {
 		actions.addAll(this.onClose);
 		CompletableFuture<Boolean> started = this.start.toCompletableFuture().handle((result, failure) -> true);
 		KvStore target = started.isDone() ? this.store : new DelayedKvStore(this.store, started);
-		RequestTimeout responses = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
+		RequestTimeout timeouts = new RequestTimeout(this.requestTimeout, this.store instanceof GrpcKvStore, started);
 		ClientTracing tracing = (this.tracer != null)
-				? new ClientTracing(this.tracer, target, this.namespace, true, null) : null;
-		KvStore background = (tracing != null) ? new TracedKvStore(tracing.background())
-				: NamespacedKvStore.of(target, this.namespace);
-		return new KvClient(
-				new KvClient.Parts(background, responses, time, listeners, this.initialBackoff, this.maxBackoff),
-				tracing, actions);
-	}
-
-	private static ExecutorService listenerThreads() {
-		AtomicLong count = new AtomicLong();
-		return Executors.newCachedThreadPool((task) -> {
-			Thread thread = new Thread(task, "kv-client-listener-" + count.incrementAndGet());
-			thread.setDaemon(true);
-			return thread;
-		});
+				? new ClientTracing(this.tracer, target, this.namespace, this.startsTraces, null) : null;
+		return new KvClient(new ClientContext(new ClientContext.Settings(NamespacedKvStore.of(target, this.namespace),
+				timeouts, time, listeners, this.initialBackoff, this.maxBackoff), tracing, actions));
 	}
 
 	private static Duration positive(String name, Duration value) {

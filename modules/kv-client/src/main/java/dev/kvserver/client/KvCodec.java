@@ -29,6 +29,26 @@ public interface KvCodec<T> {
 	T decode(ByteString bytes);
 
 	/**
+	 * Decodes the value of a key.
+	 * @param entry the key as it is stored
+	 * @return the value
+	 * @throws KvDecodeException if the bytes are invalid
+	 */
+	default T decodeValueOf(KvEntry entry) {
+		T value;
+		try {
+			value = decode(entry.value());
+		}
+		catch (RuntimeException ex) {
+			throw new KvDecodeException(entry, ex);
+		}
+		if (value == null) {
+			throw new KvDecodeException(entry, new IllegalArgumentException("The value is null"));
+		}
+		return value;
+	}
+
+	/**
 	 * Creates a codec from two functions.
 	 * @param <T> the type of the values
 	 * @param encoder implements {@link #encode}

@@ -11,7 +11,11 @@ public final class KvConflictException extends KvException {
 
 	private static final long serialVersionUID = 1L;
 
-	KvConflictException(String message) {
+	/**
+	 * Creates the exception.
+	 * @param message describes the conflict
+	 */
+	public KvConflictException(String message) {
 		super(Status.Code.ABORTED, message, null);
 	}
 

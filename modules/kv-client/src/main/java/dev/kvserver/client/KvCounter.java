@@ -46,7 +46,7 @@ public final class KvCounter {
 
 	private static final Duration RESERVATION_TIME_TO_LIVE = Duration.ofSeconds(2);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final KvTimer timer;
 
@@ -76,7 +76,7 @@ public final class KvCounter {
 	/** Whether the reservation has that lease. Only used by the current write. */
 	private boolean reserved;
 
-	KvCounter(KvClient client, String key) {
+	KvCounter(ClientContext client, String key) {
 		this.client = client;
 		this.timer = client.timer();
 		this.key = Keys.of(key);
@@ -91,7 +91,7 @@ public final class KvCounter {
 	 * @throws KvDecodeException if the key has something else than a {@code long}
 	 */
 	public long get() {
-		KvEntry entry = this.client.get(this.key.toStringUtf8());
+		KvEntry entry = Futures.await(this.client.getAsync(this.key.toStringUtf8()));
 		return (entry != null) ? parse(entry) : 0;
 	}
 
@@ -260,17 +260,16 @@ public final class KvCounter {
 	}
 
 	private CompletableFuture<?> awaitReservation(KeyValue holder) {
-		PredecessorWait predecessors = new PredecessorWait(this.client.parts().store(), this.reservationPrefix,
+		PredecessorWait predecessors = new PredecessorWait(this.client.background().store(), this.reservationPrefix,
 				holder.getCreateRevision() + 1);
 		return new RequestTimeout(RESERVATION_TIME_TO_LIVE, false).withTimeout(Futures.detached(predecessors::await))
 			.whenComplete((nothing, failure) -> predecessors.abort(new CancellationException()));
 	}
 
 	private CompletableFuture<?> grantLease() {
-		KvClient.Parts parts = this.client.parts();
-		return parts.responses()
-			.withTimeout(
-					Futures.detached(() -> parts.store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
+		return this.client
+			.withTimeout(Futures.detached(
+					() -> this.client.background().store().leaseGrant(Requests.leaseGrant(RESERVATION_TIME_TO_LIVE))))
 			.thenAccept((granted) -> this.lease = granted.getID());
 	}
 
@@ -314,7 +313,7 @@ public final class KvCounter {
 	private void revoke(long unused) {
 		if (unused != 0) {
 			LeaseRevokeRequest request = Requests.leaseRevoke(unused);
-			Futures.detached(() -> this.client.parts().store().leaseRevoke(request));
+			Futures.detached(() -> this.client.background().store().leaseRevoke(request));
 		}
 	}
 

@@ -14,7 +14,7 @@ public final class KvCounters {
 	/** The cache size. Evicted counters still work; a new one costs one more request. */
 	private static final int CACHED_MAX = 10_000;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final String prefix;
 
@@ -28,7 +28,7 @@ public final class KvCounters {
 	 * may be empty
 	 */
 	public KvCounters(KvClient client, String prefix) {
-		this.client = client;
+		this.client = ClientContext.of(client.store());
 		this.prefix = prefix;
 	}
 

@@ -2,8 +2,11 @@ package dev.kvserver.client;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
@@ -30,7 +33,7 @@ public final class KvElection implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvElection.class);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final LockSpec spec;
 
@@ -42,12 +45,15 @@ public final class KvElection implements AutoCloseable {
 
 	private final SessionPool sessions;
 
-	private final SerialExecutor events;
+	private final Executor events;
 
 	private final Supplier<CompletableFuture<?>> onClientClose = this::end;
 
 	/** Replaced when the server has rejected its watch. */
-	private volatile KvMirror candidates;
+	private volatile Candidates candidates;
+
+	/** The thread that is calling the listener, if any. */
+	private volatile @Nullable Thread listenerThread;
 
 	/** Written with the lock of this. */
 	private volatile @Nullable OwnedKey leadership;
@@ -69,15 +75,15 @@ public final class KvElection implements AutoCloseable {
 
 	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
 			KvElectionListener listener) {
-		this.client = client.background();
+		this.client = ClientContext.of(client.store()).background();
 		this.spec = spec;
 		this.timeToLive = timeToLive;
 		this.handOverTimeout = handOverTimeout;
 		this.listener = listener;
-		this.sessions = new SessionPool(client, timeToLive, 0);
-		this.backoff = new Backoff(client.parts().initialBackoff(), timeToLive, client.parts().timer().nanoTime());
-		this.events = new SerialExecutor(client.parts().listeners());
-		this.candidates = KvMirror.open(this.client, spec.key() + "/", new Observer());
+		this.sessions = new SessionPool(this.client, timeToLive, 0);
+		this.backoff = new Backoff(this.client.settings().initialBackoff(), timeToLive, this.client.timer().nanoTime());
+		this.events = this.client.listeners().sequential();
+		this.candidates = new Candidates(this.spec.key());
 	}
 
 	/**
@@ -110,19 +116,19 @@ public final class KvElection implements AutoCloseable {
 		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, Keys.checkName(name), name,
 				ByteString.copyFromUtf8(identity), 1);
 		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
-		election.start(client);
+		election.start(ClientContext.of(client.store()));
 		return election;
 	}
 
 	/** Only the first campaign is a call of the application, which may start a trace. */
-	private void start(KvClient caller) {
+	private void start(ClientContext caller) {
 		this.client.closeActions().add(this.onClientClose);
 		campaign(caller);
 	}
 
 	private synchronized void observeAgain() {
 		if (!this.closed) {
-			this.candidates = KvMirror.open(this.client, this.spec.key() + "/", new Observer());
+			this.candidates = new Candidates(this.spec.key());
 		}
 	}
 
@@ -130,7 +136,7 @@ public final class KvElection implements AutoCloseable {
 		campaign(this.client);
 	}
 
-	private void campaign(KvClient caller) {
+	private void campaign(ClientContext caller) {
 		Contender next;
 		synchronized (this) {
 			if (this.closed) {
@@ -155,10 +161,22 @@ public final class KvElection implements AutoCloseable {
 			}
 			this.leadership = won;
 			this.contender = null;
-			this.grantedNanos = this.client.parts().timer().nanoTime();
-			this.events.execute(() -> granted(won));
+			this.grantedNanos = this.client.timer().nanoTime();
+			dispatch(() -> granted(won));
 		}
 		won.onLost(() -> lost(won));
+	}
+
+	private void dispatch(Runnable event) {
+		this.events.execute(() -> {
+			this.listenerThread = Thread.currentThread();
+			try {
+				event.run();
+			}
+			finally {
+				this.listenerThread = null;
+			}
+		});
 	}
 
 	private void granted(OwnedKey won) {
@@ -187,7 +205,7 @@ public final class KvElection implements AutoCloseable {
 			}
 		}
 		logger.warn("The server rejects the candidate for '{}'. It is retried", this.spec.name(), failure);
-		this.client.parts().timer().schedule(this::campaign, this.client.parts().maxBackoff());
+		this.client.timer().schedule(this::campaign, this.client.settings().maxBackoff());
 	}
 
 	/**
@@ -195,8 +213,8 @@ public final class KvElection implements AutoCloseable {
 	 */
 	private void lost(OwnedKey ownership) {
 		if (end(ownership)) {
-			this.events.execute(() -> this.listener.onRevoked(ownership));
-			this.events.execute(this::campaign);
+			dispatch(() -> this.listener.onRevoked(ownership));
+			dispatch(this::campaign);
 		}
 	}
 
@@ -215,7 +233,7 @@ public final class KvElection implements AutoCloseable {
 	/** Waits for the end of the leader's work, then releases the leadership. */
 	private CompletableFuture<?> handOver(OwnedKey ownership) {
 		CompletableFuture<Boolean> workEnded = new CompletableFuture<>();
-		this.events.execute(() -> {
+		dispatch(() -> {
 			try {
 				this.listener.onRevoked(ownership);
 			}
@@ -223,7 +241,7 @@ public final class KvElection implements AutoCloseable {
 				workEnded.complete(true);
 			}
 		});
-		Runnable cancel = this.client.parts().timer().schedule(() -> workEnded.complete(false), this.handOverTimeout);
+		Runnable cancel = this.client.timer().schedule(() -> workEnded.complete(false), this.handOverTimeout);
 		return workEnded.thenCompose((inTime) -> {
 			cancel.run();
 			if (!inTime) {
@@ -259,11 +277,7 @@ public final class KvElection implements AutoCloseable {
 	 * lead
 	 */
 	public List<String> candidates() {
-		return this.candidates.getAll()
-			.stream()
-			.sorted(Comparator.comparingLong(KvEntry::createRevision))
-			.map(KvEntry::text)
-			.toList();
+		return this.candidates.identities;
 	}
 
 	/**
@@ -290,7 +304,7 @@ public final class KvElection implements AutoCloseable {
 	 * @param failed the leadership; nothing happens if it has already ended
 	 */
 	public void stepDownAfterFailure(KvOwnership failed) {
-		KvTimer timer = this.client.parts().timer();
+		KvTimer timer = this.client.timer();
 		CompletableFuture<?> given;
 		Duration delay;
 		synchronized (this) {
@@ -332,7 +346,7 @@ public final class KvElection implements AutoCloseable {
 	 */
 	private CompletableFuture<Void> end() {
 		CompletableFuture<Void> over = closeAsync();
-		return this.events.isRunningHere() ? CompletableFuture.completedFuture(null) : over;
+		return Thread.currentThread().equals(this.listenerThread) ? CompletableFuture.completedFuture(null) : over;
 	}
 
 	/**
@@ -348,25 +362,40 @@ public final class KvElection implements AutoCloseable {
 			if (this.contender != null) {
 				this.contender.leave();
 			}
-			this.candidates.close();
+			this.candidates.watch.close();
 		}
 		return given.thenAccept((released) -> this.client.closeActions().remove(this.onClientClose));
 	}
 
-	/** Opens the cache of the candidates again when the server has rejected it. */
-	private final class Observer implements KvWatchListener {
+	/** Watches the keys of all candidates. */
+	private final class Candidates implements KvWatchListener {
+
+		private final Map<ByteString, KvEntry> keys = new HashMap<>();
+
+		private final KvWatch watch;
+
+		private volatile List<String> identities = List.of();
+
+		Candidates(String election) {
+			this.watch = KvElection.this.client.watch(KvWatchRequest.prefix(election + "/").initialValues(), this);
+		}
 
 		@Override
 		public void onEvents(List<KvEvent> changes) {
-			// The cache has already applied the changes.
+			changes.forEach((change) -> this.keys.compute(change.key(),
+					(key, old) -> change.isDelete() ? null : change.entry()));
+			this.identities = this.keys.values()
+				.stream()
+				.sorted(Comparator.comparingLong(KvEntry::createRevision))
+				.map(KvEntry::text)
+				.toList();
 		}
 
 		/** Retries even permanent errors, as for the candidate. */
 		@Override
 		public void onFailed(RuntimeException cause) {
-			KvElection.this.client.parts()
-				.timer()
-				.schedule(KvElection.this::observeAgain, KvElection.this.client.parts().maxBackoff());
+			KvElection.this.client.timer()
+				.schedule(KvElection.this::observeAgain, KvElection.this.client.settings().maxBackoff());
 		}
 
 	}

@@ -1,7 +1,6 @@
 package dev.kvserver.client;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.proto.mvccpb.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,21 +21,6 @@ public record KvEvent(Type type, KvEntry entry, @Nullable KvEntry previous) {
 		/** The key was deleted, or its lease ended. */
 		DELETE
 
-	}
-
-	static KvEvent of(Event event) {
-		Type type = (event.getType() == Event.EventType.DELETE) ? Type.DELETE : Type.PUT;
-		return new KvEvent(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
-	}
-
-	/** An initial value. */
-	static KvEvent initial(KvEntry entry) {
-		return new KvEvent(Type.PUT, entry, null);
-	}
-
-	/** A key that was deleted, at the latest at a revision. */
-	static KvEvent deleted(ByteString key, long revision) {
-		return new KvEvent(Type.DELETE, new KvEntry(key, ByteString.EMPTY, 0, revision, 0, 0), null);
 	}
 
 	/**

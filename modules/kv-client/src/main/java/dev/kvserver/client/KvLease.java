@@ -4,6 +4,11 @@ import java.time.Duration;
 
 /**
  * A lease that the client renews until it is closed or lost. Thread-safe.
+ * <p>
+ * It is lost when it does not exist any more, or could not be renewed in time. Its
+ * listener is then called once, on a thread of the client's listeners, and may block.
+ * After failed renewals, that happens a tenth of the time to live before the lease can
+ * expire on the server, so that the work it protects can be stopped.
  */
 public interface KvLease extends AutoCloseable {
 
@@ -21,9 +26,9 @@ public interface KvLease extends AutoCloseable {
 
 	/**
 	 * Whether the lease is certainly valid on the server. This is decided by the current
-	 * time, so it is correct even if the {@link KvLeaseListener} is notified late. It
-	 * becomes {@code false} a tenth of the time to live before the lease can expire on
-	 * the server.
+	 * time, so it is correct even if the listener is notified late. It becomes
+	 * {@code false} a tenth of the time to live before the lease can expire on the
+	 * server.
 	 * @return {@code false} once the lease was closed or is lost
 	 */
 	boolean isAlive();

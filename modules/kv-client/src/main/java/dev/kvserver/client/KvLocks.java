@@ -41,7 +41,7 @@ public final class KvLocks implements AutoCloseable {
 
 	private static final int IDLE_LEASES_MAX = 8;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final String prefix;
 
@@ -79,11 +79,11 @@ public final class KvLocks implements AutoCloseable {
 	 */
 	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener) {
 		this.listener = listener;
-		this.client = client;
+		this.client = ClientContext.of(client.store());
 		this.prefix = prefix;
-		this.sessions = new SessionPool(client, timeToLive, IDLE_LEASES_MAX);
-		this.owners = new LockOwners(client.parts().timer());
-		client.closeActions().add(this.closeAction);
+		this.sessions = new SessionPool(this.client, timeToLive, IDLE_LEASES_MAX);
+		this.owners = new LockOwners(this.client.timer());
+		this.client.closeActions().add(this.closeAction);
 	}
 
 	/**
@@ -177,7 +177,7 @@ public final class KvLocks implements AutoCloseable {
 	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
 		boolean waits = !wait.isNegative() && !wait.isZero();
 		Contender contender = join(spec, waits);
-		Runnable cancel = waits ? this.client.parts().timer().schedule(contender::expire, wait) : () -> {
+		Runnable cancel = waits ? this.client.timer().schedule(contender::expire, wait) : () -> {
 		};
 		try {
 			return await(contender);
@@ -289,7 +289,7 @@ public final class KvLocks implements AutoCloseable {
 	}
 
 	private void observe(Contender contender) {
-		KvTimer timer = this.client.parts().timer();
+		KvTimer timer = this.client.timer();
 		long begin = timer.nanoTime();
 		Futures.onDone(contender.outcome(), (ownership, refusal) -> {
 			if (ownership != null) {

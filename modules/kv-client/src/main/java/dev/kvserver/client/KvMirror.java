@@ -37,7 +37,7 @@ public final class KvMirror implements KvWatch {
 
 	private final KvWatch watch;
 
-	private KvMirror(KvClient client, String prefix, KvWatchListener listener) {
+	private KvMirror(ClientContext client, String prefix, KvWatchListener listener) {
 		this.listener = client.traced(listener);
 		this.watch = client.background().watch(KvWatchRequest.prefix(prefix).initialValues(), new Updater());
 	}
@@ -50,7 +50,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix) {
-		return open(client.background(), prefix, (changes) -> {
+		return new KvMirror(ClientContext.of(client.store()).background(), prefix, (changes) -> {
 		});
 	}
 
@@ -66,7 +66,7 @@ public final class KvMirror implements KvWatch {
 	 * @throws IllegalStateException if the client is closed
 	 */
 	public static KvMirror open(KvClient client, String prefix, KvWatchListener listener) {
-		return new KvMirror(client, prefix, listener);
+		return new KvMirror(ClientContext.of(client.store()), prefix, listener);
 	}
 
 	/**

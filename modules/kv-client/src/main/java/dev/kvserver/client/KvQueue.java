@@ -42,6 +42,8 @@ public final class KvQueue<T> {
 
 	private final KvClient client;
 
+	private final ClientContext context;
+
 	private final QueueItems items;
 
 	/** The workers of all queues that wait for an item or hold a claim. */
@@ -56,6 +58,7 @@ public final class KvQueue<T> {
 
 	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, int attemptsMax) {
 		this.client = client;
+		this.context = ClientContext.of(client.store());
 		this.items = items;
 		this.consumers = consumers;
 		this.codec = codec;
@@ -82,7 +85,7 @@ public final class KvQueue<T> {
 	 * see {@link #queued()}
 	 */
 	public KvClaim<T> take() throws InterruptedException {
-		return requireNonNull(claim(new QueueConsumer(this.client)));
+		return requireNonNull(claim(new QueueConsumer(this.context)));
 	}
 
 	/**
@@ -94,7 +97,7 @@ public final class KvQueue<T> {
 	 * @throws KvException if the server cannot be reached in time, or returns an error
 	 */
 	public @Nullable KvClaim<T> poll(Duration wait) throws InterruptedException {
-		QueueConsumer consumer = new QueueConsumer(this.client);
+		QueueConsumer consumer = new QueueConsumer(this.context);
 		Runnable cancel = consumer.expireIn(wait);
 		try {
 			return claim(consumer);
@@ -105,7 +108,7 @@ public final class KvQueue<T> {
 	}
 
 	private @Nullable KvClaim<T> claim(QueueConsumer consumer) throws InterruptedException {
-		// An item that was returned by this client is free for its next request.
+		// An item that was returned by this.context is free for its next request.
 		consumer.awaitEnd(CompletableFuture.allOf(this.consumers.stream()
 			.filter(QueueConsumer::isReleasing)
 			.map(QueueConsumer::ended)
@@ -124,8 +127,7 @@ public final class KvQueue<T> {
 	}
 
 	private @Nullable KvClaim<T> search(QueueConsumer consumer) throws InterruptedException {
-		KvClient.Parts parts = this.client.parts();
-		Backoff backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), System.identityHashCode(consumer));
+		Backoff backoff = this.context.newBackoff();
 		while (true) {
 			consumer.check();
 			try {
@@ -147,7 +149,7 @@ public final class KvQueue<T> {
 				if (consumer.isExpired() || !CallFailures.isTransient(ex)) {
 					throw ex;
 				}
-				Runnable cancel = parts.timer().schedule(consumer::wake, backoff.next());
+				Runnable cancel = this.context.timer().schedule(consumer::wake, backoff.next());
 				consumer.awaitSignal();
 				cancel.run();
 			}
@@ -168,7 +170,7 @@ public final class KvQueue<T> {
 			}
 			else if (this.items.countAttempt(consumer, claimed)) {
 				// Decode after counting the attempt, since decoding can crash the worker.
-				T value = new KvTypedEntry<>(id, item, this.codec).value();
+				T value = this.codec.decodeValueOf(item);
 				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), Requests.deleteOp(item.key()));
 			}
 		}
@@ -220,7 +222,7 @@ public final class KvQueue<T> {
 	 * @return the items by their ids
 	 */
 	public KvValues<T> queued() {
-		return this.client.values(this.items.queuedPrefix(), this.codec);
+		return KvValues.of(this.client, this.items.queuedPrefix(), this.codec);
 	}
 
 	/**
@@ -228,7 +230,7 @@ public final class KvQueue<T> {
 	 * @return the items by their ids
 	 */
 	public KvValues<T> failed() {
-		return this.client.values(this.items.failedPrefix(), this.codec);
+		return KvValues.of(this.client, this.items.failedPrefix(), this.codec);
 	}
 
 	/**

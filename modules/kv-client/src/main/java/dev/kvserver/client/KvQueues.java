@@ -20,6 +20,8 @@ public final class KvQueues implements AutoCloseable {
 
 	private final KvClient client;
 
+	private final ClientContext context;
+
 	private final String prefix;
 
 	private final SessionPool sessions;
@@ -39,9 +41,10 @@ public final class KvQueues implements AutoCloseable {
 	 */
 	public KvQueues(KvClient client, String prefix, Duration timeToLive) {
 		this.client = client;
+		this.context = ClientContext.of(client.store());
 		this.prefix = prefix;
-		this.sessions = new SessionPool(client, timeToLive, IDLE_LEASES_MAX);
-		client.closeActions().add(this.closeAction);
+		this.sessions = new SessionPool(this.context, timeToLive, IDLE_LEASES_MAX);
+		this.context.closeActions().add(this.closeAction);
 	}
 
 	/**
@@ -69,7 +72,7 @@ public final class KvQueues implements AutoCloseable {
 			throw new IllegalArgumentException("attemptsMax: " + attemptsMax + " (expected: above 0)");
 		}
 		String escaped = Keys.escape(Keys.checkName(name));
-		QueueItems items = new QueueItems(this.client, this.sessions, name, this.prefix + escaped + "/");
+		QueueItems items = new QueueItems(this.context, this.sessions, name, this.prefix + escaped + "/");
 		return new KvQueue<>(this.client, items, this.consumers, codec, attemptsMax);
 	}
 
@@ -91,7 +94,7 @@ public final class KvQueues implements AutoCloseable {
 	@Override
 	public void close() {
 		releaseAll();
-		this.client.closeActions().remove(this.closeAction);
+		this.context.closeActions().remove(this.closeAction);
 	}
 
 	private CompletableFuture<?> stop() {

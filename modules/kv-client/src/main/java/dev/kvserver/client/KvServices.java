@@ -41,11 +41,11 @@ public final class KvServices {
 	/** How long an unused watch stays open, so that idle channels resume quickly. */
 	private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final Duration timeToLive;
 
-	private final RequestTimeout responses;
+	private final RequestTimeout timeouts;
 
 	/** By the names of the services. Guarded by itself. */
 	private final Map<String, ServiceWatch> watches = new HashMap<>();
@@ -65,9 +65,9 @@ public final class KvServices {
 	 * died; rounded up to seconds, above 0
 	 */
 	public KvServices(KvClient client, Duration timeToLive) {
-		this.client = client.background();
+		this.client = ClientContext.of(client.store()).background();
 		this.timeToLive = timeToLive;
-		this.responses = new RequestTimeout(client.requestTimeout(), false);
+		this.timeouts = new RequestTimeout(client.requestTimeout(), false);
 	}
 
 	/**
@@ -101,7 +101,7 @@ public final class KvServices {
 	 * @return the instances
 	 */
 	public CompletableFuture<List<KvServiceInstance>> instancesAsync(String service) {
-		return this.responses.withTimeout(use(service, ServiceWatch::instances));
+		return this.timeouts.withTimeout(use(service, ServiceWatch::instances));
 	}
 
 	/**
@@ -112,7 +112,7 @@ public final class KvServices {
 	 * @return the watch
 	 */
 	public KvWatch watch(String service, KvServiceListener listener) {
-		return use(service, (watch) -> watch.subscribe(listener, this.client.parts().listeners()));
+		return use(service, (watch) -> watch.subscribe(listener, this.client.listeners()));
 	}
 
 	private <T> T use(String service, Function<ServiceWatch, T> action) {
@@ -140,7 +140,7 @@ public final class KvServices {
 	}
 
 	private void closeLater(String service, ServiceWatch watch) {
-		this.client.parts().timer().schedule(() -> {
+		this.client.timer().schedule(() -> {
 			synchronized (this.watches) {
 				if (watch.isRunning() && !watch.isIdleFor(IDLE_TIMEOUT)) {
 					closeLater(service, watch);

@@ -26,7 +26,7 @@ import dev.kvserver.proto.etcdserverpb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of {@link KvClient#atomically}, like the software transactional memory of
+ * One attempt of {@link KvStm#atomically}, like the software transactional memory of
  * etcd's Go package {@code concurrency}. All reads see the revision of the first one, and
  * the attempt's own writes. Writes are kept until the function returns. They are then
  * applied together, unless a key that was read has changed.
@@ -44,7 +44,7 @@ public final class KvStm {
 
 	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	/** What the server has, {@code null} for a key that does not exist. */
 	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
@@ -64,11 +64,41 @@ public final class KvStm {
 
 	private boolean ended;
 
-	private KvStm(KvClient client) {
+	private KvStm(ClientContext client) {
 		this.client = client;
 	}
 
-	static <R extends @Nullable Object> R run(KvClient client, Duration timeout, Function<KvStm, R> function) {
+	/**
+	 * Runs a function over several keys as one serializable transaction. If another
+	 * client changes a key that it has read, the function is called again, for up to 30
+	 * seconds. So it should have no other effects. If it throws, nothing is written.
+	 * Nothing else is retried: after a timeout, the outcome is
+	 * {@link KvException#isOutcomeUnknown() unknown}.
+	 * @param <R> the type of the result
+	 * @param client the client
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public static <R extends @Nullable Object> R atomically(KvClient client, Function<KvStm, R> function) {
+		return atomically(client, DEFAULT_TIMEOUT, function);
+	}
+
+	/**
+	 * Runs a function like {@link #atomically(KvClient, Function)}, with another limit.
+	 * @param <R> the type of the result
+	 * @param client the client
+	 * @param timeout how long conflicts are retried; 0 for a single attempt
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
+			Function<KvStm, R> function) {
+		return run(ClientContext.of(client.store()), timeout, function);
+	}
+
+	static <R extends @Nullable Object> R run(ClientContext client, Duration timeout, Function<KvStm, R> function) {
 		long begin = System.nanoTime();
 		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
 		for (int attempts = 1;; attempts++) {
@@ -237,7 +267,7 @@ public final class KvStm {
 			RangeResponse response = range(key);
 			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
 			this.stored.put(key, entry);
-			if (entry != null && !this.client.parts().expiring().isExpired(entry)) {
+			if (entry != null && !this.client.expiring().isExpired(entry)) {
 				this.live.put(key, entry);
 			}
 			if (this.revision == 0) {
@@ -262,7 +292,7 @@ public final class KvStm {
 		if (this.writes.isEmpty() && this.ownerships.isEmpty()) {
 			return true;
 		}
-		TxnResponse response = this.client.parts().expiring().write((leases) -> this.client.txn(request(leases)));
+		TxnResponse response = this.client.expiring().write((leases) -> this.client.txn(request(leases)));
 		if (!response.getSucceeded() && !this.ownerships.isEmpty()
 				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
 			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction with conditions and two branches, which the server runs as one step:
  *
  * <pre>{@code
- * KvTxn.Result result = client.txn()
+ * KvTxn.Result result = KvTxn.begin(client)
  *     .ifAbsent(seats, "A1").ifHeld(lock)
  *     .then().put(seats, "A1", booking)
  *     .otherwise().get(seats, "A1")
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvTxn {
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final List<Compare> conditions = new ArrayList<>();
 
@@ -50,8 +50,17 @@ public final class KvTxn {
 
 	private final Branch failure = new Branch();
 
-	KvTxn(KvClient client) {
-		this.client = client;
+	private KvTxn(KvClient client) {
+		this.client = ClientContext.of(client.store());
+	}
+
+	/**
+	 * Begins a transaction with conditions and two branches.
+	 * @param client the client
+	 * @return the transaction
+	 */
+	public static KvTxn begin(KvClient client) {
+		return new KvTxn(client);
 	}
 
 	/**
@@ -135,7 +144,7 @@ public final class KvTxn {
 
 	private Result commit() {
 		deleteExpired();
-		ExpiringLeases expiring = this.client.parts().expiring();
+		ExpiringLeases expiring = this.client.expiring();
 		TxnResponse response = expiring.write((leases) -> {
 			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(this.conditions);
 			this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
@@ -253,7 +262,7 @@ public final class KvTxn {
 	/** The outcome of a transaction. Immutable. */
 	public static final class Result {
 
-		private final KvClient client;
+		private final ClientContext client;
 
 		private final boolean succeeded;
 
@@ -261,7 +270,8 @@ public final class KvTxn {
 
 		private final Map<ByteString, @Nullable KvEntry> read;
 
-		private Result(KvClient client, boolean succeeded, long revision, Map<ByteString, @Nullable KvEntry> read) {
+		private Result(ClientContext client, boolean succeeded, long revision,
+				Map<ByteString, @Nullable KvEntry> read) {
 			this.client = client;
 			this.succeeded = succeeded;
 			this.revision = revision;

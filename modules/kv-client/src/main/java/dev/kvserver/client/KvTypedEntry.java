@@ -45,17 +45,7 @@ public final class KvTypedEntry<T> {
 		if (isDeleted()) {
 			throw new NoSuchElementException("'" + this.entry.keyText() + "' was deleted, and has no value");
 		}
-		T value;
-		try {
-			value = this.codec.decode(this.entry.value());
-		}
-		catch (RuntimeException ex) {
-			throw new KvDecodeException(this.entry, ex);
-		}
-		if (value == null) {
-			throw new KvDecodeException(this.entry, new IllegalArgumentException("The value is null"));
-		}
-		return value;
+		return this.codec.decodeValueOf(this.entry);
 	}
 
 	/**

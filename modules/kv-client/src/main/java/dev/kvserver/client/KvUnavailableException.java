@@ -12,7 +12,12 @@ public final class KvUnavailableException extends KvException {
 
 	private static final long serialVersionUID = 1L;
 
-	KvUnavailableException(@Nullable String message, @Nullable Throwable cause) {
+	/**
+	 * Creates the exception.
+	 * @param message the reason, if it is known
+	 * @param cause the failure of the transport, if any
+	 */
+	public KvUnavailableException(@Nullable String message, @Nullable Throwable cause) {
 		super(Status.Code.UNAVAILABLE, message, cause);
 	}
 

@@ -42,16 +42,28 @@ public final class KvValues<T> {
 
 	private static final Logger logger = LoggerFactory.getLogger(KvValues.class);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final ByteString prefix;
 
 	private final KvCodec<T> codec;
 
-	KvValues(KvClient client, String prefix, KvCodec<T> codec) {
-		this.client = client;
+	private KvValues(KvClient client, String prefix, KvCodec<T> codec) {
+		this.client = ClientContext.of(client.store());
 		this.prefix = Keys.of(prefix);
 		this.codec = Objects.requireNonNull(codec, "codec");
+	}
+
+	/**
+	 * The keys with a prefix, as values of one type. There is no request.
+	 * @param <T> the type of the values
+	 * @param client the client
+	 * @param prefix the prefix, such as {@code orders/}; empty for all keys
+	 * @param codec converts the values
+	 * @return the view
+	 */
+	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
+		return new KvValues<>(client, prefix, codec);
 	}
 
 	/**
@@ -97,9 +109,8 @@ public final class KvValues<T> {
 	}
 
 	private long put(BufferedWrite write) {
-		return this.client.parts()
-			.expiring()
-			.write((leases) -> Futures.await(this.client.put(write.toOp(leases).getRequestPut())));
+		return this.client.expiring()
+			.write((leases) -> Futures.await(this.client.putAsync(write.toOp(leases).getRequestPut())));
 	}
 
 	/**
@@ -125,7 +136,7 @@ public final class KvValues<T> {
 	}
 
 	private boolean ifAbsent(String key, Consumer<KvStm> put) {
-		return this.client.atomically((stm) -> {
+		return KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT, (stm) -> {
 			boolean absent = !stm.exists(this, key);
 			if (absent) {
 				put.accept(stm);
@@ -135,7 +146,7 @@ public final class KvValues<T> {
 	}
 
 	/**
-	 * Changes a value atomically, as {@link KvClient#atomically} does. It expires when it
+	 * Changes a value atomically, as {@link KvStm#atomically} does. It expires when it
 	 * would have before. If its bytes stay the same, nothing is written.
 	 * @param key the key
 	 * @param function gets the value or {@code null}, and returns the new one, or
@@ -162,10 +173,9 @@ public final class KvValues<T> {
 	}
 
 	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
-		return this.client.parts()
-			.updates()
-			.runInOrder(name(key), this.client.requestTimeout(),
-					() -> this.client.atomically((stm) -> stm.update(this, key, timeToLive, function)));
+		return this.client.updates()
+			.runInOrder(name(key), this.client.requestTimeout(), () -> KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT,
+					(stm) -> stm.update(this, key, timeToLive, function)));
 	}
 
 	/**
@@ -175,8 +185,7 @@ public final class KvValues<T> {
 	 */
 	public boolean delete(String key) {
 		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
-		DeleteRangeResponse response = Futures
-			.await(this.client.parts().responses().withTimeout(this.client.store().deleteRange(request)));
+		DeleteRangeResponse response = Futures.await(this.client.withTimeout(this.client.store().deleteRange(request)));
 		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
 	}
 
@@ -269,8 +278,8 @@ public final class KvValues<T> {
 	}
 
 	/** Returns the whole key for a transaction of a client. */
-	ByteString name(KvClient user, String key) {
-		if (!user.parts().equals(this.client.parts())) {
+	ByteString name(ClientContext user, String key) {
+		if (user != this.client) {
 			throw new IllegalArgumentException(this + " belongs to another client");
 		}
 		return name(key);
@@ -293,7 +302,7 @@ public final class KvValues<T> {
 	}
 
 	private boolean isLive(KvEntry entry) {
-		return !this.client.parts().expiring().isExpired(entry);
+		return !this.client.expiring().isExpired(entry);
 	}
 
 	@Override

@@ -10,31 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 import static java.util.Objects.requireNonNull;
 
-/**
- * A watch for reactive code, as Java's own type, which Reactor, RxJava and Kotlin's
- * coroutines can convert to theirs. Each subscriber has its own watch. It ends when the
- * subscription is cancelled, when the server rejects it, or, without a signal, when the
- * client is closed.
- * <p>
- * Subscribers are called on threads of the client's listeners. A subscriber without
- * demand blocks such a thread while there are events for it; further events wait on the
- * server.
- */
-public final class KvWatchPublisher implements Flow.Publisher<KvEvent> {
-
-	private final KvClient client;
-
-	private final KvWatchRequest request;
-
-	/**
-	 * Creates a publisher, which does not watch yet.
-	 * @param client the client
-	 * @param request what to watch
-	 */
-	public KvWatchPublisher(KvClient client, KvWatchRequest request) {
-		this.client = client;
-		this.request = request;
-	}
+/** Opens a watch for each subscriber. */
+record KvWatchPublisher(ClientContext client, KvWatchRequest request) implements Flow.Publisher<KvEvent> {
 
 	@Override
 	public void subscribe(Flow.Subscriber<? super KvEvent> subscriber) {

@@ -5,7 +5,6 @@ import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,28 +147,6 @@ public record KvWatchRequest(ByteString key, ByteString rangeEnd, long startRevi
 	 */
 	public boolean withDeletes() {
 		return this.types.contains(KvEvent.Type.DELETE);
-	}
-
-	/**
-	 * Progress notifications are requested, so that an idle watch knows a recent revision
-	 * from which to resume. With fragments, an embedded store can deliver revisions of
-	 * any size.
-	 */
-	WatchCreateRequest from(long revision) {
-		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
-			.setKey(this.key)
-			.setRangeEnd(this.rangeEnd)
-			.setStartRevision(revision)
-			.setPrevKv(this.withPrevious)
-			.setFragment(true)
-			.setProgressNotify(true);
-		if (!this.types.contains(KvEvent.Type.PUT)) {
-			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
-		}
-		if (!withDeletes()) {
-			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
-		}
-		return create.build();
 	}
 
 }

@@ -1,12 +1,16 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.Futures;
 
 /**
  * Runs the tasks of listeners on an executor that may reject them, for example because
@@ -46,6 +50,20 @@ final class ListenerExecutor implements Executor, AutoCloseable {
 		if (!submit(task)) {
 			submitLater(task, new Backoff(this.initialBackoff, this.maxBackoff, this.timer.nanoTime()));
 		}
+	}
+
+	/** Creates an executor whose tasks run one after the other, also after a failure. */
+	public Executor sequential() {
+		return sequentialAfter(CompletableFuture.completedFuture(null));
+	}
+
+	/**
+	 * Creates an executor like {@link #sequential()} that runs nothing before a start.
+	 */
+	Executor sequentialAfter(CompletableFuture<?> start) {
+		Executor serial = MoreExecutors
+			.newSequentialExecutor((worker) -> Futures.onDone(start, (result, failure) -> execute(worker)));
+		return (task) -> serial.execute(() -> SystemTimer.runLogged(task));
 	}
 
 	private void submitLater(Runnable task, Backoff backoff) {

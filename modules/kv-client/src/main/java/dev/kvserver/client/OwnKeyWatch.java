@@ -25,7 +25,7 @@ final class OwnKeyWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(OwnKeyWatch.class);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final ByteString key;
 
@@ -45,7 +45,7 @@ final class OwnKeyWatch {
 	 * @param listener receives the current entry and each later one, {@code null} if the
 	 * key does not exist; on a thread of the client's listeners
 	 */
-	OwnKeyWatch(KvClient client, ByteString key, Consumer<@Nullable KvEntry> listener) {
+	OwnKeyWatch(ClientContext client, ByteString key, Consumer<@Nullable KvEntry> listener) {
 		this.client = client;
 		this.key = key;
 		this.listener = listener;
@@ -58,7 +58,7 @@ final class OwnKeyWatch {
 
 	private synchronized void openIn(Duration delay) {
 		if (!this.closed) {
-			this.stop = this.client.parts().timer().schedule(this::open, delay);
+			this.stop = this.client.timer().schedule(this::open, delay);
 		}
 	}
 
@@ -78,7 +78,7 @@ final class OwnKeyWatch {
 		}
 		Futures.onDone(watch.started(), (revision, failure) -> {
 			if (revision != null && !changes.received) {
-				this.client.parts().listeners().execute(() -> this.listener.accept(null));
+				this.client.listeners().execute(() -> this.listener.accept(null));
 			}
 		});
 	}
@@ -116,7 +116,7 @@ final class OwnKeyWatch {
 		@Override
 		public void onFailed(RuntimeException cause) {
 			logger.debug("The server rejects the watch of {}", OwnKeyWatch.this.key.toStringUtf8(), cause);
-			openIn(OwnKeyWatch.this.client.parts().maxBackoff());
+			openIn(OwnKeyWatch.this.client.settings().maxBackoff());
 		}
 
 	}

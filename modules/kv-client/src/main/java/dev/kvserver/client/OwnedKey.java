@@ -30,7 +30,7 @@ final class OwnedKey implements KvOwnership {
 
 	}
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final SessionPool sessions;
 
@@ -63,7 +63,7 @@ final class OwnedKey implements KvOwnership {
 	 * @param onEnd called when the ownership is lost, or is closed and the server has
 	 * responded
 	 */
-	OwnedKey(KvClient client, SessionPool sessions, Session session, String name, ByteString key, long token,
+	OwnedKey(ClientContext client, SessionPool sessions, Session session, String name, ByteString key, long token,
 			Runnable onEnd) {
 		this.client = client;
 		this.sessions = sessions;
@@ -98,8 +98,8 @@ final class OwnedKey implements KvOwnership {
 		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
 		Futures.onDone(this.client.txnAsync(delete), (response, failure) -> {
 			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.client.isClosed()) {
-				KvClient.Parts parts = this.client.parts();
-				parts.timer().schedule(() -> deleteOverwritten(createRevision), parts.maxBackoff());
+				this.client.timer()
+					.schedule(() -> deleteOverwritten(createRevision), this.client.settings().maxBackoff());
 			}
 		});
 	}
@@ -157,7 +157,7 @@ final class OwnedKey implements KvOwnership {
 
 	/** Takes the ownership away. Completes when the actions of the holder have run. */
 	CompletableFuture<?> revoke() {
-		return CompletableFuture.runAsync(this::lose, this.client.parts().listeners());
+		return CompletableFuture.runAsync(this::lose, this.client.listeners());
 	}
 
 	/** Called when the lease or the key is lost, or the ownership is revoked. */
@@ -197,9 +197,7 @@ final class OwnedKey implements KvOwnership {
 		}
 		this.watch.close();
 		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
-		return this.client.parts()
-			.responses()
-			.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete)))
+		return this.client.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete)))
 			.handle((deleted, failure) -> {
 				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
 						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));

@@ -30,7 +30,7 @@ final class PagedRead {
 
 	private final KvStore store;
 
-	private final RequestTimeout responses;
+	private final RequestTimeout timeouts;
 
 	private final ByteString start;
 
@@ -48,9 +48,9 @@ final class PagedRead {
 
 	private int restarts;
 
-	private PagedRead(KvStore store, RequestTimeout responses, ByteString start, ByteString end) {
+	private PagedRead(KvStore store, RequestTimeout timeouts, ByteString start, ByteString end) {
 		this.store = store;
-		this.responses = responses;
+		this.timeouts = timeouts;
 		this.start = start;
 		this.next = start;
 		this.end = end;
@@ -60,8 +60,8 @@ final class PagedRead {
 	 * Returns all keys of a range in their order, and the revision as of which they were
 	 * read.
 	 */
-	static CompletableFuture<Result> of(KvStore store, RequestTimeout responses, ByteString start, ByteString end) {
-		PagedRead read = new PagedRead(store, responses, start, end);
+	static CompletableFuture<Result> of(KvStore store, RequestTimeout timeouts, ByteString start, ByteString end) {
+		PagedRead read = new PagedRead(store, timeouts, start, end);
 		read.continueReading();
 		return read.result;
 	}
@@ -82,7 +82,7 @@ final class PagedRead {
 	@SuppressWarnings("FutureReturnValueIgnored") // the result has the outcome
 	private void readPages() {
 		while (!this.result.isDone()) {
-			CompletableFuture<RangeResponse> page = this.responses.withTimeout(this.store.range(request()));
+			CompletableFuture<RangeResponse> page = this.timeouts.withTimeout(this.store.range(request()));
 			if (!page.isDone()) {
 				page.whenComplete((response, failure) -> {
 					take(response, failure);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueConsumer {
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final Semaphore signals = new Semaphore(0);
 
@@ -39,7 +39,7 @@ final class QueueConsumer {
 	/** Done when the ownership has ended, and the server has responded to its release. */
 	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-	QueueConsumer(KvClient client) {
+	QueueConsumer(ClientContext client) {
 		this.client = client;
 	}
 

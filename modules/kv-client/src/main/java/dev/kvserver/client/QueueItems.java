@@ -62,7 +62,7 @@ final class QueueItems {
 
 	private static final int WINDOW_ITEMS = 512;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final SessionPool sessions;
 
@@ -81,7 +81,7 @@ final class QueueItems {
 	/** The number of claims in the last read. */
 	private volatile long claimCount;
 
-	QueueItems(KvClient client, SessionPool sessions, String name, String prefix) {
+	QueueItems(ClientContext client, SessionPool sessions, String name, String prefix) {
 		this.client = client;
 		this.sessions = sessions;
 		this.name = name;
@@ -113,7 +113,7 @@ final class QueueItems {
 	String add(ByteString value) {
 		long revision = this.client.range(Requests.range(this.items)).getHeader().getRevision();
 		String id = "%016x-%016x".formatted(revision, ThreadLocalRandom.current().nextLong());
-		this.client.put(key(Keys.of(id)).toStringUtf8(), value);
+		Futures.await(this.client.putAsync(Requests.put(key(Keys.of(id)), value, 0)));
 		return id;
 	}
 
@@ -288,7 +288,7 @@ final class QueueItems {
 	 */
 	boolean fail(QueueConsumer consumer, Claimed claimed) throws InterruptedException {
 		consumer.await(this.client.background()
-			.put(Requests.put(Keys.of(failedPrefix()).concat(claimed.id()), claimed.item().value(), 0)));
+			.putAsync(Requests.put(Keys.of(failedPrefix()).concat(claimed.id()), claimed.item().value(), 0)));
 		return consumer.await(claimed.ownership().releaseWith(List.of(Requests.deleteOp(claimed.item().key()))));
 	}
 

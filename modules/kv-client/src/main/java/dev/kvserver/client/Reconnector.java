@@ -1,19 +1,19 @@
 package dev.kvserver.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 
 /**
  * Limits the time between the attempts of a channel to reconnect. gRPC itself waits up to
- * two minutes.
+ * two minutes. It ends when the channel is shut down.
  */
-final class Reconnector implements AutoCloseable {
+final class Reconnector {
 
 	private final ManagedChannel channel;
-
-	private final SystemTimer timer = new SystemTimer();
 
 	/** Guarded by this. */
 	private final Backoff backoff;
@@ -40,7 +40,8 @@ final class Reconnector implements AutoCloseable {
 	private synchronized void scheduleRetry() {
 		if (!this.scheduled) {
 			this.scheduled = true;
-			this.timer.schedule(this::reconnect, this.backoff.next());
+			CompletableFuture.delayedExecutor(this.backoff.next().toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+				.execute(this::reconnect);
 		}
 	}
 
@@ -58,11 +59,6 @@ final class Reconnector implements AutoCloseable {
 			this.channel.resetConnectBackoff();
 			scheduleRetry();
 		}
-	}
-
-	@Override
-	public void close() {
-		this.timer.close();
 	}
 
 }

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
 
 import static java.util.Objects.requireNonNull;
 
@@ -21,11 +22,11 @@ import static java.util.Objects.requireNonNull;
  * other all the time. If it is unknown whether the key was set, its lease is revoked, and
  * the key is deleted with it.
  */
-final class Registration implements KvRegistration, KvLeaseListener {
+final class Registration implements KvRegistration {
 
 	private static final Logger logger = LoggerFactory.getLogger(Registration.class);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final Duration timeToLive;
 
@@ -49,13 +50,12 @@ final class Registration implements KvRegistration, KvLeaseListener {
 
 	private volatile boolean closed;
 
-	Registration(KvClient client, Duration timeToLive, String key, ByteString value) {
+	Registration(ClientContext client, Duration timeToLive, String key, ByteString value) {
 		this.client = client;
 		this.timeToLive = timeToLive;
 		this.key = key;
 		this.value = value;
-		KvClient.Parts parts = client.parts();
-		this.backoff = new Backoff(parts.initialBackoff(), parts.maxBackoff(), parts.timer().nanoTime());
+		this.backoff = client.newBackoff();
 	}
 
 	void register() {
@@ -64,7 +64,7 @@ final class Registration implements KvRegistration, KvLeaseListener {
 		}
 		CompletableFuture<KvLease> granted;
 		try {
-			granted = this.client.leaseAsync(this.timeToLive, this);
+			granted = this.client.leaseAsync(this.timeToLive, this::onLost);
 		}
 		catch (IllegalStateException ex) {
 			logger.debug("{} is not registered again, since the client is closed", this.key, ex);
@@ -81,15 +81,16 @@ final class Registration implements KvRegistration, KvLeaseListener {
 	}
 
 	private void put(KvLease next) {
-		Futures.onDone(this.client.putAsync(this.key, this.value, next), (revision, failure) -> {
-			if (failure != null) {
-				next.close();
-				scheduleRetry(failure);
-			}
-			else {
-				done(next);
-			}
-		});
+		Futures.onDone(this.client.putAsync(Requests.put(Keys.of(this.key), this.value, next.id())),
+				(revision, failure) -> {
+					if (failure != null) {
+						next.close();
+						scheduleRetry(failure);
+					}
+					else {
+						done(next);
+					}
+				});
 	}
 
 	private void done(KvLease next) {
@@ -156,11 +157,10 @@ final class Registration implements KvRegistration, KvLeaseListener {
 			}
 			delay = this.backoff.next();
 		}
-		this.client.parts().timer().schedule(this::register, delay);
+		this.client.timer().schedule(this::register, delay);
 	}
 
-	@Override
-	public void onLost(KvLease ended) {
+	private void onLost(KvLease ended) {
 		if (end(ended)) {
 			register();
 		}

@@ -11,6 +11,8 @@ import dev.kvserver.api.internal.Futures;
 /** Applies the request timeout to futures, and waits for them. */
 final class RequestTimeout {
 
+	public static final Duration DEFAULT = Duration.ofSeconds(5);
+
 	private final Duration timeout;
 
 	private final boolean bounded;

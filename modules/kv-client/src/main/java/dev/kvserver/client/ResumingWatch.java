@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -16,7 +17,9 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Futures;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
 
 import static java.util.Objects.requireNonNull;
 
@@ -36,7 +39,7 @@ final class ResumingWatch implements KvWatch {
 
 	private final KvStore store;
 
-	private final RequestTimeout responses;
+	private final RequestTimeout timeouts;
 
 	private final KvTimer timer;
 
@@ -48,7 +51,10 @@ final class ResumingWatch implements KvWatch {
 
 	private final Consumer<ResumingWatch> onEnd;
 
-	private final SerialExecutor serial;
+	private final Executor serial;
+
+	/** No task runs before {@link #open()} has sent the first request. */
+	private final CompletableFuture<Void> requested = new CompletableFuture<>();
 
 	private final CompletableFuture<Long> started = new CompletableFuture<>();
 
@@ -79,13 +85,13 @@ final class ResumingWatch implements KvWatch {
 	 */
 	private final @Nullable DeliveredKeys keys;
 
-	ResumingWatch(KvClient.Parts client, KvWatchRequest request, KvWatchListener listener,
+	ResumingWatch(ClientContext client, KvWatchRequest request, KvWatchListener listener,
 			Consumer<ResumingWatch> onEnd) {
 		this.store = client.store();
-		this.responses = client.responses();
+		this.timeouts = client.settings().timeouts();
 		this.timer = client.timer();
-		this.backoff = new Backoff(client.initialBackoff(), client.maxBackoff(), client.timer().nanoTime());
-		this.serial = new SerialExecutor(client.listeners());
+		this.backoff = client.newBackoff();
+		this.serial = client.listeners().sequentialAfter(this.requested);
 		// Does not keep the known values in memory.
 		this.request = request.fromRevision(request.startRevision());
 		this.listener = listener;
@@ -97,7 +103,7 @@ final class ResumingWatch implements KvWatch {
 		this.followsValues = this.initial || known != null;
 		this.keys = (this.followsValues && request.withDeletes()) ? new DeliveredKeys() : null;
 		if (this.keys != null && known != null) {
-			this.keys.add(known.stream().map(KvEvent::initial).toList());
+			this.keys.add(known.stream().map(DeliveredKeys::initial).toList());
 		}
 	}
 
@@ -106,7 +112,8 @@ final class ResumingWatch implements KvWatch {
 	 * of that thread.
 	 */
 	void open() {
-		this.serial.executeHere(this::begin);
+		SystemTimer.runLogged(this::begin);
+		this.requested.complete(null);
 	}
 
 	private void resume() {
@@ -157,7 +164,7 @@ final class ResumingWatch implements KvWatch {
 		WatchStream opened = new WatchStream();
 		this.stream = opened;
 		try {
-			opened.watch = this.store.watch(this.request.from(this.next), opened);
+			opened.watch = this.store.watch(createRequest(this.next), opened);
 		}
 		catch (RuntimeException ex) {
 			// Handle the failure later, so that the listener is not called on the thread
@@ -172,7 +179,7 @@ final class ResumingWatch implements KvWatch {
 	}
 
 	private void load() {
-		Futures.onDone(PagedRead.of(this.store, this.responses, this.request.key(), this.request.rangeEnd()),
+		Futures.onDone(PagedRead.of(this.store, this.timeouts, this.request.key(), this.request.rangeEnd()),
 				(result, failure) -> this.serial.execute(() -> {
 					if (result != null) {
 						loaded(result);
@@ -194,7 +201,7 @@ final class ResumingWatch implements KvWatch {
 		this.revisionKnown = true;
 		this.next = result.revision() + 1;
 		deliver((this.keys != null) ? this.keys.replace(result)
-				: result.entries().stream().map(KvEvent::initial).toList());
+				: result.entries().stream().map(DeliveredKeys::initial).toList());
 		subscribe();
 	}
 
@@ -215,9 +222,36 @@ final class ResumingWatch implements KvWatch {
 			advance(revision + 1);
 		}
 		else {
-			response.getEventsList().forEach((event) -> collect(KvEvent.of(event), from));
+			response.getEventsList().forEach((event) -> collect(convert(event), from));
 			deliverPending(from.pending, response.getFragment());
 		}
+	}
+
+	/**
+	 * Progress notifications are requested, so that an idle watch knows a recent revision
+	 * from which to resume. With fragments, an embedded store can deliver revisions of
+	 * any size.
+	 */
+	private WatchCreateRequest createRequest(long revision) {
+		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
+			.setKey(this.request.key())
+			.setRangeEnd(this.request.rangeEnd())
+			.setStartRevision(revision)
+			.setPrevKv(this.request.withPrevious())
+			.setFragment(true)
+			.setProgressNotify(true);
+		if (!this.request.types().contains(KvEvent.Type.PUT)) {
+			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
+		}
+		if (!this.request.withDeletes()) {
+			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
+		}
+		return create.build();
+	}
+
+	private static KvEvent convert(Event event) {
+		KvEvent.Type type = (event.getType() == Event.EventType.DELETE) ? KvEvent.Type.DELETE : KvEvent.Type.PUT;
+		return new KvEvent(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
 	}
 
 	private void advance(long revision) {
@@ -264,7 +298,7 @@ final class ResumingWatch implements KvWatch {
 	private void compare(DeliveredKeys.Check check) {
 		WatchStream checked = requireNonNull(this.stream);
 		long revision = this.next - 1;
-		Futures.onDone(this.responses.withTimeout(this.store.txn(check.request())),
+		Futures.onDone(this.timeouts.withTimeout(this.store.txn(check.request())),
 				(response, failure) -> this.serial.execute(() -> {
 					if (this.stream != checked) {
 						return;
@@ -295,7 +329,7 @@ final class ResumingWatch implements KvWatch {
 	private void checkRevision() {
 		WatchStream checked = this.stream;
 		RangeRequest current = RangeRequest.newBuilder().setKey(this.request.key()).setCountOnly(true).build();
-		this.responses.withTimeout(this.store.range(current))
+		this.timeouts.withTimeout(this.store.range(current))
 			.whenComplete((response, failure) -> this.serial.execute(() -> {
 				if (this.stream != checked) {
 					return;

@@ -62,10 +62,10 @@ final class ServiceWatch implements KvWatchListener {
 	 * @param onFailure called when the server rejects the watch
 	 */
 	@SuppressWarnings("FutureReturnValueIgnored") // failures are reported to the listener
-	ServiceWatch(KvClient client, String service, Duration timeToLive, Consumer<ServiceWatch> onFailure) {
+	ServiceWatch(ClientContext client, String service, Duration timeToLive, Consumer<ServiceWatch> onFailure) {
 		this.prefix = service + "/";
 		this.onFailure = onFailure;
-		this.timer = client.parts().timer();
+		this.timer = client.timer();
 		this.timeToLive = timeToLive;
 		this.watch = client.watch(KvWatchRequest.prefix(this.prefix).initialValues(), this);
 		// Without instances there are no events.
@@ -158,7 +158,7 @@ final class ServiceWatch implements KvWatchListener {
 		return (this.published != null) ? CompletableFuture.completedFuture(this.published) : this.first.copy();
 	}
 
-	synchronized KvWatch subscribe(KvServiceListener listener, Executor executor) {
+	synchronized KvWatch subscribe(KvServiceListener listener, ListenerExecutor executor) {
 		Subscriber subscriber = new Subscriber(listener, executor);
 		this.subscribers.add(subscriber);
 		if (this.published != null) {
@@ -193,13 +193,13 @@ final class ServiceWatch implements KvWatchListener {
 
 		private final KvServiceListener listener;
 
-		private final SerialExecutor executor;
+		private final Executor executor;
 
 		private volatile boolean closed;
 
-		Subscriber(KvServiceListener listener, Executor executor) {
+		Subscriber(KvServiceListener listener, ListenerExecutor executor) {
 			this.listener = listener;
-			this.executor = new SerialExecutor(executor);
+			this.executor = executor.sequential();
 		}
 
 		void deliver(List<KvServiceInstance> instances) {

@@ -8,7 +8,7 @@ import static java.util.Objects.requireNonNull;
  * A lease that is used by one ownership at a time, which is notified when the lease is
  * lost. Thread-safe.
  */
-final class Session implements KvLeaseListener {
+final class Session {
 
 	private volatile @Nullable KvLease lease;
 
@@ -71,8 +71,7 @@ final class Session implements KvLeaseListener {
 		return requireNonNull(this.lease);
 	}
 
-	@Override
-	public void onLost(KvLease ended) {
+	void onLost() {
 		Runnable action;
 		synchronized (this) {
 			this.lost = true;

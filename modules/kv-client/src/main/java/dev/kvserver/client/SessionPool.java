@@ -21,7 +21,7 @@ final class SessionPool {
 	/** How long a lease is reused, as a multiple of its time to live. */
 	private static final int REUSED_TTLS = 3;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final Duration timeToLive;
 
@@ -36,7 +36,7 @@ final class SessionPool {
 	 * @param timeToLive the time to live of each lease, above 0
 	 * @param idleMax the maximum number of unused leases that are kept
 	 */
-	SessionPool(KvClient client, Duration timeToLive, int idleMax) {
+	SessionPool(ClientContext client, Duration timeToLive, int idleMax) {
 		if (timeToLive.isNegative() || timeToLive.isZero()) {
 			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0)");
 		}
@@ -49,7 +49,7 @@ final class SessionPool {
 	 * Returns a lease without a key. A new one is requested by the given client; that
 	 * fails if it is closed.
 	 */
-	CompletableFuture<Session> take(KvClient requester) {
+	CompletableFuture<Session> take(ClientContext requester) {
 		for (Session known = poll(); known != null; known = poll()) {
 			if (known.isAlive()) {
 				return CompletableFuture.completedFuture(known);
@@ -57,7 +57,7 @@ final class SessionPool {
 		}
 		Session session = new Session();
 		try {
-			return requester.leaseAsync(this.timeToLive, session)
+			return requester.leaseAsync(this.timeToLive, (lost) -> session.onLost())
 				.thenApply(session::begin)
 				.thenApply(this::retireLater);
 		}
@@ -68,7 +68,7 @@ final class SessionPool {
 
 	private Session retireLater(Session session) {
 		if (this.idleMax > 0) {
-			this.client.parts().timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
+			this.client.timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
 		}
 		return session;
 	}

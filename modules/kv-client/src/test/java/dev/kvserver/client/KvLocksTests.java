@@ -213,13 +213,13 @@ class KvLocksTests {
 
 	@Test
 	void closedLocksAreReleasedAndForgottenByTheClient() throws Exception {
-		int before = this.near.closeActions().size();
+		int before = ClientContext.of(this.near.store()).closeActions().size();
 		KvLocks closed = new KvLocks(this.near);
 		KvOwnership held = closed.acquire("a");
 		closed.close();
 		assertThat(held.isHeld()).isFalse();
 		assertThat(get(this.others.acquireAsync("a")).isHeld()).isTrue();
-		assertThat(this.near.closeActions()).hasSize(before);
+		assertThat(ClientContext.of(this.near.store()).closeActions()).hasSize(before);
 	}
 
 	@Test

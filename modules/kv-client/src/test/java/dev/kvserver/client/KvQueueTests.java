@@ -101,7 +101,7 @@ class KvQueueTests {
 		KvClaim<Integer> next = get(waiting);
 		assertThat(next.attempt()).isEqualTo(2);
 		assertThat(next.token()).isGreaterThan(lost.token());
-		assertThat(this.client.txn().ifHeld(lost).then().commit().succeeded()).isFalse();
+		assertThat(KvTxn.begin(this.client).ifHeld(lost).then().commit().succeeded()).isFalse();
 		assertThat(lost.acknowledge()).isFalse();
 		assertThat(this.far.size()).isOne();
 		assertThat(next.acknowledge()).isTrue();
@@ -223,9 +223,9 @@ class KvQueueTests {
 	@Test
 	void longQueueIsNotReadForEachItem() throws Exception {
 		for (int batch = 0; batch < 30; batch++) {
-			KvTxn.Branch puts = this.client.txn().then();
+			KvTxn.Branch puts = KvTxn.begin(this.client).then();
 			IntStream.range(batch * 100, batch * 100 + 100)
-				.forEach((i) -> puts.put(this.client.values("a/queued/", NUMBERS), "%05d".formatted(i), i));
+				.forEach((i) -> puts.put(KvValues.of(this.client, "a/queued/", NUMBERS), "%05d".formatted(i), i));
 			puts.commit();
 		}
 		AtomicLong largest = new AtomicLong();

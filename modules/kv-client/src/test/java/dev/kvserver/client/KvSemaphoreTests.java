@@ -65,8 +65,8 @@ class KvSemaphoreTests {
 			released.close();
 			held = get(waiting.remove(0));
 			assertThat(held.token()).isGreaterThan(released.token());
-			assertThat(this.instances.far.txn().ifHeld(released).then().commit().succeeded()).isFalse();
-			assertThat(this.instances.far.txn().ifHeld(held).then().commit().succeeded()).isTrue();
+			assertThat(KvTxn.begin(this.instances.far).ifHeld(released).then().commit().succeeded()).isFalse();
+			assertThat(KvTxn.begin(this.instances.far).ifHeld(held).then().commit().succeeded()).isTrue();
 		}
 	}
 

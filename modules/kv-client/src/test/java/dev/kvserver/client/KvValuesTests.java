@@ -48,7 +48,7 @@ class KvValuesTests {
 		.timer(this.timer)
 		.build();
 
-	private final KvValues<Integer> numbers = this.client.values("n/", NUMBERS);
+	private final KvValues<Integer> numbers = KvValues.of(this.client, "n/", NUMBERS);
 
 	@AfterEach
 	void close() {
@@ -92,7 +92,7 @@ class KvValuesTests {
 	@Test
 	void concurrentUpdatesOfSeveralClientsAreNotLost() {
 		try (KvClient remote = this.server.client((builder) -> builder.namespace("app/"))) {
-			List<KvValues<Integer>> views = List.of(this.numbers, remote.values("n/", NUMBERS));
+			List<KvValues<Integer>> views = List.of(this.numbers, KvValues.of(remote, "n/", NUMBERS));
 			IntStream.range(0, 200)
 				.parallel()
 				.forEach((i) -> views.get(i % 2).update("a", (sum) -> (sum == null) ? 1 : sum + 1));
@@ -116,7 +116,7 @@ class KvValuesTests {
 		assertThat(this.numbers.delete("deleted")).isFalse();
 		assertThat(this.numbers.putIfAbsent("created", 2)).isTrue();
 		assertThat(this.numbers.update("updated", (none) -> (none == null) ? 2 : 0)).isEqualTo(2);
-		assertThat(this.client.txn().ifExists(this.numbers, "compared").then().commit().succeeded()).isFalse();
+		assertThat(KvTxn.begin(this.client).ifExists(this.numbers, "compared").then().commit().succeeded()).isFalse();
 		assertThat(this.numbers.list().map(KvTypedEntry::expiresAt)).containsExactly(null, null);
 	}
 
@@ -235,7 +235,7 @@ class KvValuesTests {
 		this.numbers.put("before", 1);
 		try (KvClient remote = this.server.client((builder) -> builder.namespace("app/"))) {
 			BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-			remote.values("n/", NUMBERS).watch((change) -> seen.add(change.key() + "=" + change.value()));
+			KvValues.of(remote, "n/", NUMBERS).watch((change) -> seen.add(change.key() + "=" + change.value()));
 			this.numbers.put("after", 2);
 			assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo("after=2");
 		}

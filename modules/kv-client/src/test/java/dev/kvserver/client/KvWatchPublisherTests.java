@@ -38,7 +38,7 @@ class KvWatchPublisherTests {
 	private Flow.Subscription subscribe() throws Exception {
 		this.client.put("a/1", "1");
 		this.client.put("a/2", "2");
-		new KvWatchPublisher(this.client, KvWatchRequest.prefix("a/").initialValues()).subscribe(this.recorder);
+		this.client.watchPublisher(KvWatchRequest.prefix("a/").initialValues()).subscribe(this.recorder);
 		return this.recorder.subscription.get(30, TimeUnit.SECONDS);
 	}
 
@@ -61,8 +61,7 @@ class KvWatchPublisherTests {
 	void watchIsAFlowOfKotlin() throws Exception {
 		this.client.put("a/1", "1");
 		this.client.put("a/2", "2");
-		var flow = ReactiveFlowKt
-			.asFlow(new KvWatchPublisher(this.client, KvWatchRequest.prefix("a/").initialValues()));
+		var flow = ReactiveFlowKt.asFlow(this.client.watchPublisher(KvWatchRequest.prefix("a/").initialValues()));
 		List<? extends KvEvent> events = BuildersKt.runBlocking(EmptyCoroutineContext.INSTANCE,
 				(scope, continuation) -> FlowKt.toList(FlowKt.take(flow, 2), new ArrayList<KvEvent>(), continuation));
 		assertThat(events).extracting(KvEvent::text).containsExactly("1", "2");
@@ -81,7 +80,7 @@ class KvWatchPublisherTests {
 		KvClient closed = KvClient.builder(this.server.server().store()).executor(listeners).build();
 		closed.put("a/1", "1");
 		closed.put("a/2", "2");
-		new KvWatchPublisher(closed, KvWatchRequest.prefix("a/").initialValues()).subscribe(this.recorder);
+		closed.watchPublisher(KvWatchRequest.prefix("a/").initialValues()).subscribe(this.recorder);
 		this.recorder.subscription.join().request(1);
 		assertThat(EventLog.next(this.recorder.events).text()).isEqualTo("1");
 		closed.close();
@@ -98,7 +97,7 @@ class KvWatchPublisherTests {
 	@Test
 	void subscriptionWithAClosedClientFails() throws Exception {
 		this.client.close();
-		new KvWatchPublisher(this.client, KvWatchRequest.prefix("")).subscribe(this.recorder);
+		this.client.watchPublisher(KvWatchRequest.prefix("")).subscribe(this.recorder);
 		assertThat(this.recorder.failure.get(30, TimeUnit.SECONDS)).isInstanceOf(IllegalStateException.class);
 	}
 

@@ -1,8 +1,10 @@
 package dev.kvserver.client;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -119,6 +121,25 @@ class ListenerExecutorTests {
 		timer.advance(Duration.ofMinutes(1));
 		assertThat(this.refused.availablePermits()).isZero();
 		assertThat(timer.waiting()).isZero();
+	}
+
+	/** Listeners in Kotlin can throw them without a declaration. */
+	@Test
+	void checkedExceptionDoesNotStopLaterTasks() {
+		Executor executor = new ListenerExecutor(Runnable::run, new VirtualTimer(), Duration.ZERO, Duration.ZERO)
+			.sequential();
+		List<String> done = new ArrayList<>();
+		executor.execute(() -> {
+			done.add("first");
+			throw ListenerExecutorTests.<RuntimeException>undeclared(new IOException("expected"));
+		});
+		executor.execute(() -> done.add("second"));
+		assertThat(done).containsExactly("first", "second");
+	}
+
+	@SuppressWarnings({ "unchecked", "TypeParameterUnusedInFormals" })
+	private static <E extends Throwable> E undeclared(Throwable failure) throws E {
+		throw (E) failure;
 	}
 
 }

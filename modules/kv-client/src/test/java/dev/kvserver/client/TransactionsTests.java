@@ -36,7 +36,7 @@ class TransactionsTests {
 
 	private final KvClient client = KvClient.builder(this.store).namespace("app/").requestTimeout(HOUR).build();
 
-	private final KvValues<Integer> numbers = this.client.values("n/", KvValuesTests.NUMBERS);
+	private final KvValues<Integer> numbers = KvValues.of(this.client, "n/", KvValuesTests.NUMBERS);
 
 	private final AtomicInteger calls = new AtomicInteger();
 
@@ -53,7 +53,7 @@ class TransactionsTests {
 	@Test
 	void conditionsChooseTheBranch() {
 		for (int value : List.of(1, 2)) {
-			KvTxn.Result result = this.client.txn()
+			KvTxn.Result result = KvTxn.begin(this.client)
 				.ifAbsent(this.numbers, "a")
 				.then()
 				.put(this.numbers, "a", value)
@@ -73,29 +73,31 @@ class TransactionsTests {
 	@Test
 	void eachConditionIsChecked() {
 		long revision = this.numbers.put("a", 1);
-		assertThat(
-				List.of(this.client.txn().ifExists(this.numbers, "a"), this.client.txn().ifValue(this.numbers, "a", 1),
-						this.client.txn().ifRevision(this.numbers, "a", revision), this.client.txn()))
+		assertThat(List.of(KvTxn.begin(this.client).ifExists(this.numbers, "a"),
+				KvTxn.begin(this.client).ifValue(this.numbers, "a", 1),
+				KvTxn.begin(this.client).ifRevision(this.numbers, "a", revision), KvTxn.begin(this.client)))
 			.allMatch((txn) -> txn.then().commit().succeeded());
-		assertThat(
-				List.of(this.client.txn().ifExists(this.numbers, "b"), this.client.txn().ifValue(this.numbers, "a", 2),
-						this.client.txn().ifRevision(this.numbers, "a", revision + 1),
-						this.client.txn().ifExists(this.numbers, "a").ifAbsent(this.numbers, "a")))
+		assertThat(List.of(KvTxn.begin(this.client).ifExists(this.numbers, "b"),
+				KvTxn.begin(this.client).ifValue(this.numbers, "a", 2),
+				KvTxn.begin(this.client).ifRevision(this.numbers, "a", revision + 1),
+				KvTxn.begin(this.client).ifExists(this.numbers, "a").ifAbsent(this.numbers, "a")))
 			.noneMatch((txn) -> txn.then().commit().succeeded());
 	}
 
 	@Test
 	void formerHolderCannotWrite() {
 		KvOwnership hold = requireNonNull(new KvLocks(this.client).tryAcquire("import"));
-		assertThat(this.client.txn().ifHeld(hold).then().put(this.numbers, "a", 1).commit().succeeded()).isTrue();
-		assertThatExceptionOfType(KvConflictException.class).isThrownBy(() -> this.client.atomically((stm) -> {
+		assertThat(KvTxn.begin(this.client).ifHeld(hold).then().put(this.numbers, "a", 1).commit().succeeded())
+			.isTrue();
+		assertThatExceptionOfType(KvConflictException.class).isThrownBy(() -> KvStm.atomically(this.client, (stm) -> {
 			stm.require(hold);
 			stm.put(this.numbers, "b", number(stm, "a"));
 			// First a conflict, and then the loss.
 			return (this.calls.incrementAndGet() == 1) ? this.numbers.put("a", 2) : this.client.deleteAll("import");
 		})).withMessageContaining("lost: [import]");
 		assertThat(this.calls).hasValue(2);
-		assertThat(this.client.txn().ifHeld(hold).then().put(this.numbers, "b", 1).commit().succeeded()).isFalse();
+		assertThat(KvTxn.begin(this.client).ifHeld(hold).then().put(this.numbers, "b", 1).commit().succeeded())
+			.isFalse();
 		assertThat(this.numbers.get("b")).isNull();
 	}
 
@@ -103,10 +105,10 @@ class TransactionsTests {
 	void functionSeesOneRevisionAndIsRepeatedAfterAConflict() {
 		this.numbers.put("a", 10);
 		this.numbers.put("b", 0);
-		int sum = this.client.atomically((stm) -> {
+		int sum = KvStm.atomically(this.client, (stm) -> {
 			int first = number(stm, "a");
 			if (this.calls.incrementAndGet() == 1) {
-				this.client.txn().then().put(this.numbers, "a", 7).put(this.numbers, "b", 3).commit();
+				KvTxn.begin(this.client).then().put(this.numbers, "a", 7).put(this.numbers, "b", 3).commit();
 			}
 			assertThat(first + number(stm, "b")).isEqualTo(10);
 			stm.put(this.numbers, "a", first - 1);
@@ -120,7 +122,7 @@ class TransactionsTests {
 	@Test
 	void keyThatWasAbsentIsAConflict() {
 		assertThatExceptionOfType(KvConflictException.class)
-			.isThrownBy(() -> this.client.atomically(Duration.ZERO, (stm) -> {
+			.isThrownBy(() -> KvStm.atomically(this.client, Duration.ZERO, (stm) -> {
 				stm.put(this.numbers, "b", stm.exists(this.numbers, "a") ? 1 : 0);
 				return this.numbers.put("a", 1);
 			}))
@@ -132,7 +134,7 @@ class TransactionsTests {
 	@Test
 	void compactionRepeatsTheFunction() {
 		this.numbers.put("a", 1);
-		int sum = this.client.atomically((stm) -> {
+		int sum = KvStm.atomically(this.client, (stm) -> {
 			int first = number(stm, "a");
 			if (this.calls.incrementAndGet() == 1) {
 				this.store.compact(CompactionRequest.newBuilder().setRevision(this.numbers.put("b", 2)).build()).join();
@@ -163,7 +165,7 @@ class TransactionsTests {
 
 		};
 		try (KvClient impatient = KvClient.builder(silent).requestTimeout(Duration.ofMillis(1)).build()) {
-			assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> impatient.txn().then().commit())
+			assertThatExceptionOfType(KvTimeoutException.class).isThrownBy(() -> KvTxn.begin(impatient).then().commit())
 				.matches(KvException::isOutcomeUnknown);
 		}
 		for (EtcdError error : List.of(EtcdError.TIMEOUT, EtcdError.TIMEOUT_LEADER_FAILED,
@@ -177,14 +179,14 @@ class TransactionsTests {
 
 	@Test
 	void mistakesChangeNothing() {
-		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> this.client.atomically((stm) -> {
+		assertThatExceptionOfType(EtcdException.class).isThrownBy(() -> KvStm.atomically(this.client, (stm) -> {
 			IntStream.rangeClosed(0, 128).forEach((i) -> stm.put(this.numbers, "k" + i, i));
 			return null;
 		})).withMessage(EtcdError.TOO_MANY_OPS.text());
-		KvStm leaked = this.client.atomically((stm) -> stm);
+		KvStm leaked = KvStm.atomically(this.client, (stm) -> stm);
 		assertThatIllegalStateException().isThrownBy(() -> leaked.put(this.numbers, "a", 1));
 		try (KvClient other = KvClient.builder(this.store).build()) {
-			assertThatIllegalArgumentException().isThrownBy(() -> other.txn().then().put(this.numbers, "a", 1));
+			assertThatIllegalArgumentException().isThrownBy(() -> KvTxn.begin(other).then().put(this.numbers, "a", 1));
 		}
 		assertThat(this.numbers.list()).isEmpty();
 	}

@@ -65,7 +65,7 @@ class UndoTests {
 
 	@Test
 	void expiringValuesReturnAndALockKeepsItsHolder() throws InterruptedException {
-		KvValues<String> orders = this.kv.client.values("orders/", KvCodec.text());
+		KvValues<String> orders = KvValues.of(this.kv.client, "orders/", KvCodec.text());
 		orders.put("deleted", "1", HOUR);
 		orders.put("revoked", "2", HOUR.multipliedBy(2));
 		for (String key : List.of("orders/plain", "orders/ended", "orders/ending")) {

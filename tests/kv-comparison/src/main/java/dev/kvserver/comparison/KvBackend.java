@@ -25,7 +25,7 @@ class KvBackend implements Backend {
 	private final ObjectProvider<KvServer> server;
 
 	KvBackend(KvClient client, ObjectProvider<KvServer> server) {
-		this.values = client.values("values/", KvCodec.text());
+		this.values = KvValues.of(client, "values/", KvCodec.text());
 		this.counters = new KvCounters(client, "counters/");
 		this.server = server;
 	}

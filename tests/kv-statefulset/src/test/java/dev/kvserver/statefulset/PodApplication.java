@@ -17,6 +17,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvTxn;
 import dev.kvserver.client.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -118,8 +119,8 @@ final class PodApplication {
 
 	/** Each write has a key of its own, so the data shows all that have taken effect. */
 	private long write(String number) {
-		KvValues<String> values = this.client.values("", KvCodec.text());
-		return this.client.txn()
+		KvValues<String> values = KvValues.of(this.client, "", KvCodec.text());
+		return KvTxn.begin(this.client)
 			.then()
 			.put(values, WRITES + number, number)
 			.put(values, LAST, number)

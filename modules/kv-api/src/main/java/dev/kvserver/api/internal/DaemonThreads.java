@@ -2,7 +2,6 @@ package dev.kvserver.api.internal;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -43,7 +42,7 @@ public final class DaemonThreads {
 	}
 
 	/** Returns a timer with up to one thread. It discards tasks after its shutdown. */
-	public static ScheduledExecutorService timer(String name) {
+	public static ScheduledThreadPoolExecutor timer(String name) {
 		ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, (task) -> create(name, task),
 				new ThreadPoolExecutor.DiscardPolicy());
 		timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);

@@ -120,7 +120,7 @@ class PrefixRestoreTests {
 
 	@Test
 	void valuesWithADeadlineReturnUntilThen() throws Exception {
-		KvValues<String> orders = this.client.values("/", KvCodec.text());
+		KvValues<String> orders = KvValues.of(this.client, "/", KvCodec.text());
 		orders.put("a", "old", HOUR);
 		long kept = requireNonNull(this.client.get("/a")).lease();
 		long revoked = grant(DeadlineLeases.id(Instant.now().plusSeconds(600), 0));

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.LongAdder;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.Backoff;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.proto.etcdserverpb.TxnResponse;
@@ -35,11 +36,12 @@ final class CacheWriter {
 	/** If more changes have failed, the cache is cleared instead. */
 	private static final int LOST_MAX = 1000;
 
-	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
 	private final String cache;
 
-	private final KvClient client;
+	private final ClientContext client;
+
+	/** Guarded by this. */
+	private final Backoff backoff;
 
 	private final ChangeFeed feed;
 
@@ -58,9 +60,10 @@ final class CacheWriter {
 	/** Whether an eviction of a lost id is scheduled or under way. Guarded by this. */
 	private boolean repeating;
 
-	CacheWriter(String cache, KvClient client, ChangeFeed feed, NearCache copy, @Nullable SharedValues shared) {
+	CacheWriter(String cache, ClientContext client, ChangeFeed feed, NearCache copy, @Nullable SharedValues shared) {
 		this.cache = cache;
 		this.client = client;
+		this.backoff = client.newBackoff();
 		this.feed = feed;
 		this.copy = copy;
 		this.shared = shared;
@@ -81,7 +84,7 @@ final class CacheWriter {
 		}).thenApply((deleted) -> deleted || present);
 	}
 
-	private CompletableFuture<Boolean> sendEviction(String id, KvClient sender) {
+	private CompletableFuture<Boolean> sendEviction(String id, ClientContext sender) {
 		CacheChange change = new CacheChange(true, this.cache, id);
 		FeedEpoch epoch = this.feed.epoch();
 		TxnRequest deletions = TxnRequest.newBuilder()
@@ -132,7 +135,7 @@ final class CacheWriter {
 		}).whenComplete((written, failure) -> {
 			if (!waits && !this.deferred.remove(id, done) && failure == null) {
 				// The caller's next change may have reached the store first.
-				lose(id, Duration.ZERO);
+				lose(id, false);
 			}
 			end(id, failure);
 			if (written != null) {
@@ -197,7 +200,7 @@ final class CacheWriter {
 	private void end(String id, @Nullable Throwable failure) {
 		if (failure != null) {
 			this.failures.increment();
-			if (lose(id, RETRY_DELAY)) {
+			if (lose(id, true)) {
 				logger.warn("A change of the cache '" + this.cache + "' has failed. Other instances may use the old "
 						+ "value until the store accepts its eviction, which is repeated: "
 						+ NestedExceptionUtils.getMostSpecificCause(failure));
@@ -207,14 +210,22 @@ final class CacheWriter {
 	}
 
 	/** Queues an eviction for retry. Returns whether this started the retry loop. */
-	private synchronized boolean lose(String id, Duration delay) {
+	private synchronized boolean lose(String id, boolean failed) {
 		add(id);
 		if (this.repeating) {
 			return false;
 		}
 		this.repeating = true;
-		this.client.timer().schedule(this::repeat, delay);
+		this.client.timer().schedule(this::repeat, nextDelay(failed));
 		return true;
+	}
+
+	private synchronized Duration nextDelay(boolean failed) {
+		if (failed) {
+			return this.backoff.next();
+		}
+		this.backoff.reset();
+		return Duration.ZERO;
 	}
 
 	private synchronized void add(String id) {
@@ -238,7 +249,7 @@ final class CacheWriter {
 				add(id);
 			}
 			this.copy.unblock(id);
-			this.client.timer().schedule(this::repeat, (failure != null) ? RETRY_DELAY : Duration.ZERO);
+			this.client.timer().schedule(this::repeat, nextDelay(failure != null));
 		});
 	}
 

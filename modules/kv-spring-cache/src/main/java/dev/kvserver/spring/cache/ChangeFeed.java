@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvTimer;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -75,7 +75,7 @@ final class ChangeFeed implements AutoCloseable {
 
 	private boolean closed;
 
-	ChangeFeed(KvClient client, String key, Duration maxStaleness) {
+	ChangeFeed(ClientContext client, String key, Duration maxStaleness) {
 		this.store = client.background().store();
 		this.timer = client.timer();
 		this.key = ByteString.copyFromUtf8(key);

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvLockListener;
@@ -47,7 +48,7 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	/** Times in nanoseconds and leases must not overflow. */
 	private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final KvCacheProperties properties;
 
@@ -73,9 +74,9 @@ public final class KvCacheManager implements CacheManager, KvLocalState, AutoClo
 	 */
 	public KvCacheManager(KvClient client, KvCacheProperties properties, Collection<String> packages) {
 		check(properties);
-		this.client = client;
+		this.client = ClientContext.of(client.store());
 		this.properties = properties;
-		this.feed = new ChangeFeed(client, properties.getPrefix() + "changes", properties.getMaxStaleness());
+		this.feed = new ChangeFeed(this.client, properties.getPrefix() + "changes", properties.getMaxStaleness());
 		this.locks = new KvLocks(client, properties.getPrefix() + "loads/", LOCK_TIME, new KvLockListener() {
 		});
 		this.serialization = new KvSerialization("kv.cache.allowed-classes", properties.getAllowedClasses(), packages,

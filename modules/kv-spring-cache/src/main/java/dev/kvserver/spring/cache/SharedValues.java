@@ -11,7 +11,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.DeadlineLeases;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -43,7 +43,7 @@ final class SharedValues {
 	/** Stands for {@code null}, and precedes the bytes of a codec that begin with it. */
 	private static final ByteString NULL = ByteString.copyFrom(new byte[1]);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final String values;
 
@@ -55,7 +55,7 @@ final class SharedValues {
 
 	private final AtomicBoolean warned = new AtomicBoolean();
 
-	SharedValues(KvClient client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
+	SharedValues(ClientContext client, String prefix, String cache, Duration timeToLive, KvCodec<Object> codec) {
 		this.client = client;
 		this.values = prefix + "values/" + cache + "/";
 		this.misses = prefix + "misses/" + cache + "/";

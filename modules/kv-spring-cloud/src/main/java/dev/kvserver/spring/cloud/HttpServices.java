@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvServiceInstance;
@@ -29,7 +30,7 @@ final class HttpServices {
 	/** How long a service is watched after it was requested. */
 	private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final KvServices services;
 
@@ -51,7 +52,7 @@ final class HttpServices {
 	 * with an empty name if those of any service may have
 	 */
 	HttpServices(KvClient client, KvServices services, String prefix, Consumer<String> onChange) {
-		this.client = client.background();
+		this.client = ClientContext.of(client.store()).background();
 		this.services = services;
 		this.prefix = prefix;
 		this.onChange = onChange;

@@ -3,6 +3,7 @@ package dev.kvserver.spring.cloud;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 
 import dev.kvserver.client.KvClient;
@@ -10,7 +11,6 @@ import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvRegistration;
 import dev.kvserver.client.KvServiceInstance;
 import dev.kvserver.client.KvServices;
-import dev.kvserver.client.KvWatchPublisher;
 import dev.kvserver.client.KvWatchRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,7 +111,7 @@ class DiscoveryTests {
 		KvClient store = context.getBean(KvClient.class);
 		store.put("flux/a", "1");
 		store.put("flux/b", "2");
-		KvWatchPublisher events = new KvWatchPublisher(store, KvWatchRequest.prefix("flux/").initialValues());
+		Flow.Publisher<KvEvent> events = store.watchPublisher(KvWatchRequest.prefix("flux/").initialValues());
 		assertThat(JdkFlowAdapter.flowPublisherToFlux(events).map(KvEvent::text).take(2).collectList().block())
 			.containsExactly("1", "2");
 	}

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
@@ -33,11 +33,11 @@ final class SessionLeases {
 
 	private static final Duration SWEEP_INTERVAL_MAX = Duration.ofMinutes(1);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final SessionKeys keys;
 
-	SessionLeases(KvClient client, SessionKeys keys) {
+	SessionLeases(ClientContext client, SessionKeys keys) {
 		this.client = client.background();
 		this.keys = keys;
 	}
@@ -79,7 +79,7 @@ final class SessionLeases {
 			// A key without a lease, as a copy of the data has, would be read forever.
 			revoked = revoked
 				.thenCompose((previous) -> (lease.getLease() != 0) ? this.client.revokeAsync(lease.getLease())
-						: this.client.deleteAsync(lease.getKey().toStringUtf8()));
+						: this.client.deleteAsync(Requests.delete(lease.getKey())).thenApply((count) -> count > 0));
 		}
 		Instant next = now.plus(pause);
 		return revoked.thenApply((last) -> Duration.between(this.client.timer().now(), next))

@@ -17,6 +17,7 @@ import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvException;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;
@@ -44,7 +45,7 @@ final class SessionStore {
 
 	private static final int PARALLEL_READS_MAX = 64;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final SessionKeys keys;
 
@@ -63,14 +64,14 @@ final class SessionStore {
 	private volatile Instant nextWarning = Instant.MIN;
 
 	SessionStore(KvClient client, SessionSettings settings) {
-		this.client = client;
+		this.client = ClientContext.of(client.store());
 		this.keys = new SessionKeys(settings.prefix());
-		this.leases = new SessionLeases(client, this.keys);
+		this.leases = new SessionLeases(this.client, this.keys);
 		this.settings = settings;
-		this.temporaryKeys = new TemporaryKeys(client);
+		this.temporaryKeys = new TemporaryKeys(this.client);
 	}
 
-	KvClient client() {
+	ClientContext client() {
 		return this.client;
 	}
 
@@ -327,7 +328,7 @@ final class SessionStore {
 		}
 
 		private CompletableFuture<TxnResponse> send() {
-			KvClient client = SessionStore.this.client;
+			ClientContext client = SessionStore.this.client;
 			long end = this.next.endSeconds();
 			if (this.current != null && this.current.content().endSeconds() == end) {
 				return client.txnAsync(request(this.current.lease()).build());

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvClient;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class TemporaryKeys {
 	/** Well below the default of {@code max-txn-ops}. */
 	static final int KEYS_MAX = 32;
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	/** Not sent yet. Guarded by this. */
 	private Batch next = new Batch();
@@ -30,7 +30,7 @@ final class TemporaryKeys {
 	/** The batches without a response. Guarded by this. */
 	private int running;
 
-	TemporaryKeys(KvClient client) {
+	TemporaryKeys(ClientContext client) {
 		this.client = client.background();
 	}
 

@@ -15,9 +15,11 @@ import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -104,7 +106,7 @@ class EmbeddedSessionTests extends KvSessionContract {
 		assertThat(find(session).getLastAccessedTime()).isEqualTo(session.getCreationTime());
 		advance(Duration.ofDays(1000));
 		request(session);
-		assertThat(find(session).getLastAccessedTime()).isEqualTo(client().timer().now());
+		assertThat(find(session).getLastAccessedTime()).isEqualTo(ClientContext.of(client().store()).timer().now());
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(1);
 		this.sessions.deleteById(session.getId());
 		assertThat(keys()).isEmpty();
@@ -181,7 +183,8 @@ class EmbeddedSessionTests extends KvSessionContract {
 			saved(Map.of(PRINCIPAL, "ann"));
 		}
 		Instant end = requireNonNull(DeadlineLeases.deadline(entry(saved(Map.of())).lease()));
-		client().values("values/", KvCodec.text()).put("a", "1", Duration.between(client().timer().now(), end));
+		KvValues.of(client(), "values/", KvCodec.text())
+			.put("a", "1", Duration.between(ClientContext.of(client().store()).timer().now(), end));
 		assertThat(running.controls().leases()).hasSize(1);
 		assertThat(this.other.findByPrincipalName("ann")).hasSize(100);
 	}

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
@@ -27,7 +28,7 @@ class TemporaryKeysTests {
 	@Test
 	void keysThatArriveDuringADeletionAreCombined() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(client);
+		TemporaryKeys keys = new TemporaryKeys(ClientContext.of(client.store()));
 		List<String> names = IntStream.range(0, TemporaryKeys.KEYS_MAX + 2).mapToObj((i) -> "new/" + i).toList();
 		names.forEach((name) -> client.put(name, ""));
 		long before = client.put("new/first", "");
@@ -50,7 +51,7 @@ class TemporaryKeysTests {
 	@Test
 	void failureOnlyLeavesItsOwnKeys() throws Exception {
 		KvClient client = this.server.client();
-		TemporaryKeys keys = new TemporaryKeys(client);
+		TemporaryKeys keys = new TemporaryKeys(ClientContext.of(client.store()));
 		client.put("new/a", "");
 		client.put("new/b", "");
 		this.server.kv().failNext(KvMethod.TXN, EtcdError.TIMEOUT);
@@ -65,7 +66,7 @@ class TemporaryKeysTests {
 		client.put("new/a", "");
 		Context.CancellableContext cancelled = Context.ROOT.withCancellation();
 		cancelled.close();
-		cancelled.call(() -> new TemporaryKeys(client).delete("new/a").get());
+		cancelled.call(() -> new TemporaryKeys(ClientContext.of(client.store())).delete("new/a").get());
 		assertThat(client.getAll("new/")).isEmpty();
 	}
 

@@ -76,7 +76,7 @@ class TransfersTests {
 	void sumStaysOnEtcdAndValuesExpire() {
 		try (EtcdProcess etcd = EtcdProcess.startFast(EtcdBinary.reference());
 				KvClient client = client(List.of("127.0.0.1:" + etcd.port()))) {
-			KvValues<Integer> offers = client.values("offers/", NUMBERS);
+			KvValues<Integer> offers = KvValues.of(client, "offers/", NUMBERS);
 			offers.put("short", 1, Duration.ofSeconds(1));
 			offers.put("long", 1, Duration.ofHours(1));
 			offers.update("long", (one) -> 2);
@@ -96,7 +96,7 @@ class TransfersTests {
 	@SuppressWarnings("try") // the program only has to run
 	private void transfer(List<String> endpoints, Runnable fault) {
 		try (KvClient client = client(endpoints)) {
-			KvValues<Integer> bank = client.values("bank/", NUMBERS);
+			KvValues<Integer> bank = KvValues.of(client, "bank/", NUMBERS);
 			await("the accounts").ignoreExceptionsInstanceOf(KvException.class).untilAsserted(() -> open(bank));
 			AtomicBoolean running = new AtomicBoolean(true);
 			List<CompletableFuture<Void>> workers = IntStream.range(0, 3)
@@ -128,7 +128,7 @@ class TransfersTests {
 			int amount = ThreadLocalRandom.current().nextInt(100);
 			AtomicBoolean committing = new AtomicBoolean();
 			try {
-				client.atomically((stm) -> {
+				KvStm.atomically(client, (stm) -> {
 					committing.set(false);
 					add(stm, bank, anyAccount(), -amount);
 					add(stm, bank, anyAccount(), amount);
@@ -137,9 +137,10 @@ class TransfersTests {
 					return null;
 				});
 				this.acknowledged.incrementAndGet();
-				int sum = client.atomically((stm) -> IntStream.range(0, ACCOUNTS)
-					.map((i) -> requireNonNull(stm.get(bank, Integer.toString(i))))
-					.sum());
+				int sum = KvStm.atomically(client,
+						(stm) -> IntStream.range(0, ACCOUNTS)
+							.map((i) -> requireNonNull(stm.get(bank, Integer.toString(i))))
+							.sum());
 				assertThat(sum).isZero();
 			}
 			catch (KvException ex) {

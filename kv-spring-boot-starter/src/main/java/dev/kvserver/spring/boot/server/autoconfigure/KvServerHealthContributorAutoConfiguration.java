@@ -1,5 +1,6 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
@@ -48,7 +49,8 @@ public final class KvServerHealthContributorAutoConfiguration
 	@ConditionalOnSingleCandidate(KvClient.class)
 	@ConditionalOnMissingBean(name = { "kvClientHealthIndicator", "kvClientHealthContributor" })
 	@Nullable HealthContributor kvClientHealthContributor(KvClient client, KvConnectionDetails details) {
-		return details.getEndpoints().isEmpty() ? null : new KvRemoteHealthIndicator(client.background().store());
+		return details.getEndpoints().isEmpty() ? null
+				: new KvRemoteHealthIndicator(ClientContext.of(client.store()).background().store());
 	}
 
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.KvValues;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
@@ -105,7 +106,7 @@ class KvMetadataStoreTests {
 			store.put("a", "1");
 			store.putIfAbsent("b", "1");
 			store.replace("c", "0", "1");
-			assertThat(client.values("seen/", KvCodec.text()).list()).hasSize(3)
+			assertThat(KvValues.of(client, "seen/", KvCodec.text()).list()).hasSize(3)
 				.allMatch((entry) -> entry.expiresAt() != null);
 			long lease = requireNonNull(client.get("seen/b")).lease();
 			client.store().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();

@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdException;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvLocks;
@@ -220,8 +221,7 @@ class ClientTracesTests {
 					.doesNotHaveBean(KvObservationInterceptor.class)
 					.doesNotHaveBean("kvClientObservation");
 				KvClient client = context.getBean(KvClient.class);
-				assertThat(client.store()).isSameAs(context.getBean(KvStore.class));
-				assertThat(client.background()).isSameAs(client);
+				assertThat(ClientContext.of(client.store()).tracer()).isNull();
 				Observation.createNotStarted("caller", context.getBean(ObservationRegistry.class))
 					.observeChecked(() -> {
 						client.put("a", "1");
@@ -272,7 +272,7 @@ class ClientTracesTests {
 	static class OwnConvention {
 
 		OwnConvention(KvClient client) {
-			client.background().get("early");
+			ClientContext.of(client.store()).background().getAsync("early").join();
 		}
 
 		@Bean

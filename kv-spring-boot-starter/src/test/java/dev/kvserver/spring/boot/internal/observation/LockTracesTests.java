@@ -63,7 +63,7 @@ class LockTracesTests {
 	@Test
 	void waitingInTheQueueOfAnExternalServerIsPartOfTheTrace() {
 		this.traces.server().run((server) -> this.traces.clientOf(server).run((context) -> {
-			KvOwnership held = new KvLocks(server.getBean(KvClient.class).background(), "locks/", Duration.ofMinutes(5),
+			KvOwnership held = new KvLocks(Traces.pollingClient(server), "locks/", Duration.ofMinutes(5),
 					new KvLockListener() {
 					})
 				.acquire("a");

@@ -7,6 +7,9 @@ import brave.baggage.BaggageField;
 import brave.handler.MutableSpan;
 import brave.handler.SpanHandler;
 import brave.propagation.TraceContext;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.KvTracer;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientObservationAutoConfiguration;
@@ -26,6 +29,8 @@ import org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTraci
 import org.springframework.boot.micrometer.tracing.brave.autoconfigure.BraveAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,6 +126,16 @@ final class Traces extends SpanHandler {
 	/** The names of the children, without the services of methods. */
 	List<String> below(MutableSpan parent) {
 		return children(parent).stream().map((span) -> span.name().replaceFirst(".*/", "")).toList();
+	}
+
+	/** A client that starts no traces, and is closed with the context. */
+	static KvClient pollingClient(ConfigurableApplicationContext context) {
+		KvClient client = KvClient.builder(context.getBean(KvStore.class))
+			.tracer(context.getBean(KvTracer.class))
+			.startTraces(false)
+			.build();
+		context.addApplicationListener((ContextClosedEvent event) -> client.close());
+		return client;
 	}
 
 }

@@ -45,7 +45,7 @@ public final class KvTemplate {
 	 * @throws IllegalStateException if the class needs Jackson, and that is missing
 	 */
 	public <T> KvValues<T> values(String prefix, Class<T> type) {
-		return this.client.values(prefix, codec(type));
+		return KvValues.of(this.client, prefix, codec(type));
 	}
 
 	/**
@@ -57,7 +57,7 @@ public final class KvTemplate {
 	 * @throws IllegalStateException if Jackson is missing
 	 */
 	public <T> KvValues<T> values(String prefix, ParameterizedTypeReference<T> type) {
-		return this.client.values(prefix, codec(type));
+		return KvValues.of(this.client, prefix, codec(type));
 	}
 
 	/**
@@ -101,7 +101,7 @@ public final class KvTemplate {
 	 * @return the transaction
 	 */
 	public KvTxn txn() {
-		return this.client.txn();
+		return KvTxn.begin(this.client);
 	}
 
 	/**
@@ -109,10 +109,10 @@ public final class KvTemplate {
 	 * @param <R> the type of the result
 	 * @param function reads and writes through its argument
 	 * @return the result of its last call
-	 * @see KvClient#atomically(Function)
+	 * @see KvStm#atomically(KvClient, Function)
 	 */
 	public <R extends @Nullable Object> R atomically(Function<KvStm, R> function) {
-		return this.client.atomically(function);
+		return KvStm.atomically(this.client, function);
 	}
 
 	/**
@@ -123,7 +123,7 @@ public final class KvTemplate {
 	 * @return the result of its last call
 	 */
 	public <R extends @Nullable Object> R atomically(Duration timeout, Function<KvStm, R> function) {
-		return this.client.atomically(timeout, function);
+		return KvStm.atomically(this.client, timeout, function);
 	}
 
 	/**

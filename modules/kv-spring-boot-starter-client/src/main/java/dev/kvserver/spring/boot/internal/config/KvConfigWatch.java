@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import dev.kvserver.client.Backoff;
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvWatch;
 import dev.kvserver.client.KvWatchListener;
@@ -26,7 +27,8 @@ public final class KvConfigWatch implements SmartLifecycle {
 
 	private static final Log logger = LogFactory.getLog(KvConfigWatch.class);
 
-	private static final Duration RETRY = Duration.ofSeconds(1);
+	/** Only used by the thread that reloads. */
+	private final Backoff backoff = new Backoff(Backoff.DEFAULT_INITIAL, Backoff.DEFAULT_MAX, System.nanoTime());
 
 	private final @Nullable ImportedConfig config;
 
@@ -150,7 +152,10 @@ public final class KvConfigWatch implements SmartLifecycle {
 		if (source.outages() != outages) {
 			logger.debug("Imported configuration has changed, but the server does not respond");
 			this.changed.set(true);
-			refreshIn(RETRY, source);
+			refreshIn(this.backoff.next(), source);
+		}
+		else {
+			this.backoff.reset();
 		}
 	}
 

@@ -10,6 +10,7 @@ import dev.kvserver.client.KvCodec;
 import dev.kvserver.client.KvEntry;
 import dev.kvserver.client.KvEvent;
 import dev.kvserver.client.KvStm;
+import dev.kvserver.client.KvTxn;
 import dev.kvserver.client.KvValues;
 import dev.kvserver.client.KvWatch;
 import dev.kvserver.client.KvWatchListener;
@@ -17,7 +18,6 @@ import dev.kvserver.client.KvWatchRequest;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-
 import org.springframework.integration.metadata.ListenableMetadataStore;
 import org.springframework.integration.metadata.MetadataStoreListener;
 import org.springframework.util.Assert;
@@ -51,7 +51,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 		Assert.isTrue(timeToLive == null || timeToLive.compareTo(Duration.ZERO) > 0, "'timeToLive' must be above 0");
 		this.client = client;
 		this.prefix = prefix;
-		this.values = client.values(prefix, KvCodec.text());
+		this.values = KvValues.of(client, prefix, KvCodec.text());
 		this.timeToLive = timeToLive;
 	}
 
@@ -72,7 +72,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 
 	@Override
 	public @Nullable String putIfAbsent(String key, String value) {
-		return this.client.<@Nullable String>atomically((stm) -> {
+		return KvStm.<@Nullable String>atomically(this.client, (stm) -> {
 			String present = stm.get(this.values, key);
 			if (present == null) {
 				put(stm, key, value);
@@ -83,7 +83,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 
 	@Override
 	public boolean replace(String key, String oldValue, String newValue) {
-		return this.client.atomically((stm) -> {
+		return KvStm.atomically(this.client, (stm) -> {
 			boolean matches = oldValue.equals(stm.get(this.values, key));
 			if (matches) {
 				put(stm, key, newValue);
@@ -103,7 +103,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 
 	@Override
 	public @Nullable String remove(String key) {
-		return this.client.<@Nullable String>atomically((stm) -> {
+		return KvStm.<@Nullable String>atomically(this.client, (stm) -> {
 			String present = stm.get(this.values, key);
 			if (present != null) {
 				stm.delete(this.values, key);
@@ -121,7 +121,7 @@ public final class KvMetadataStore implements ListenableMetadataStore, AutoClose
 	@Override
 	public void addListener(MetadataStoreListener listener) {
 		// Any read returns the current revision.
-		long revision = this.client.txn().then().get(this.values, "-").commit().revision();
+		long revision = KvTxn.begin(this.client).then().get(this.values, "-").commit().revision();
 		KvWatchRequest request = KvWatchRequest.prefix(this.prefix).previousValues().fromRevision(revision + 1);
 		this.watches.computeIfAbsent(listener, (any) -> this.client.watch(request, new Changes(listener)));
 	}

@@ -19,6 +19,8 @@ import dev.kvserver.api.internal.Futures;
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.LockKeys;
 import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.Backoff;
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvTracer;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -54,15 +56,13 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	private static final Log logger = LogFactory.getLog(ShedLockProvider.class);
 
-	private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
 	/** How long a job can take to end after the shutdown has interrupted it. */
 	private static final Duration LAST_MOMENT = Duration.ofSeconds(5);
 
 	/** The tolerated clock skew between instances. */
 	private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(10);
 
-	private final KvClient client;
+	private final ClientContext client;
 
 	private final String prefix;
 
@@ -72,7 +72,7 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 	private volatile boolean closed;
 
 	public ShedLockProvider(KvClient client, String prefix) {
-		this.client = client.background();
+		this.client = ClientContext.of(client.store()).background();
 		this.prefix = prefix;
 	}
 
@@ -109,7 +109,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		finally {
 			if (taken.isEmpty()) {
 				// Without a response, the key may exist.
-				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil());
+				repeatAfterFailure(revoke(lease), () -> revoke(lease), configuration.getLockAtMostUntil(),
+						this.client.newBackoff());
 			}
 		}
 	}
@@ -192,20 +193,17 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 
 	/** Repeats a release until it succeeds, or the lock ends by itself. */
 	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
-	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until) {
+	private void repeatAfterFailure(CompletableFuture<?> attempt, Supplier<CompletableFuture<?>> next, Instant until,
+			Backoff backoff) {
 		attempt.whenComplete((response, failure) -> {
 			if (failure != null && !Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
-				later(RETRY_DELAY, () -> {
+				this.client.timer().schedule(() -> {
 					if (!this.closed && ClockProvider.now().isBefore(until)) {
-						repeatAfterFailure(next.get(), next, until);
+						repeatAfterFailure(next.get(), next, until, backoff);
 					}
-				});
+				}, backoff.next());
 			}
 		});
-	}
-
-	private static void later(Duration delay, Runnable task) {
-		CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task);
 	}
 
 	/**
@@ -257,7 +255,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 		protected void doUnlock() {
 			try {
 				CompletableFuture<Boolean> released = release();
-				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil());
+				repeatAfterFailure(released, this::release, this.lockConfiguration.getLockAtMostUntil(),
+						ShedLockProvider.this.client.newBackoff());
 				if (!await(released, "The lock cannot be released now. This is retried") && !isOver()) {
 					throw new LockException("The lock '" + this.lockConfiguration.getName()
 							+ "' was lost before it was released: its key was deleted");
@@ -282,7 +281,8 @@ public final class ShedLockProvider implements ExtensibleLockProvider, AutoClose
 			}
 			return move(until).thenApply((last) -> {
 				if (last != 0) {
-					later(Duration.between(ClockProvider.now(), until), () -> revokeLater(last));
+					ShedLockProvider.this.client.timer()
+						.schedule(() -> revokeLater(last), Duration.between(ClockProvider.now(), until));
 				}
 				return last != 0;
 			});

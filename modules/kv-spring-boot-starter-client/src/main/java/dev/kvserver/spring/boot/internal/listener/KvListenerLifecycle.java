@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvWatch;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
@@ -63,7 +64,7 @@ public final class KvListenerLifecycle implements SmartLifecycle {
 
 	private void watch(KvListenerMethod listener) {
 		// Called without the lock, since this can create beans.
-		KvClient client = client(listener);
+		ClientContext client = ClientContext.of(client(listener).store());
 		KvValueConverter converter = this.converters.getObject();
 		synchronized (this) {
 			if (isRunning()) {

@@ -19,18 +19,31 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the requests to a store their spans. The streams of watches have none. */
-final class TracedKvStore extends ForwardingKvStore {
+/**
+ * The store that a client hands out. It gives requests their spans, except for the
+ * streams of watches, and leads to the client's context.
+ */
+final class ClientStore extends ForwardingKvStore {
 
-	private final ClientTracing tracing;
+	private final ClientContext context;
 
-	TracedKvStore(ClientTracing tracing) {
+	private final KvStore store;
+
+	private final @Nullable ClientTracing tracing;
+
+	ClientStore(ClientContext context, KvStore store, @Nullable ClientTracing tracing) {
+		this.context = context;
+		this.store = store;
 		this.tracing = tracing;
+	}
+
+	ClientContext context() {
+		return this.context;
 	}
 
 	@Override
 	public Watch watch(WatchCreateRequest request, WatchListener listener) {
-		return this.tracing.store().watch(request, listener);
+		return this.store.watch(request, listener);
 	}
 
 	@Override
@@ -53,22 +66,30 @@ final class TracedKvStore extends ForwardingKvStore {
 
 	private <T extends @Nullable Object> T block(MethodDescriptor<?, ?> method, Message request,
 			Function<KvStore, T> send) {
+		ClientTracing spans = this.tracing;
+		if (spans == null) {
+			return send.apply(this.store);
+		}
 		Metadata headers = new Metadata();
-		TracedFuture<T> traced = this.tracing.start((tracer) -> tracer.call(method, request, headers));
-		return (traced != null) ? traced.span().runAndEnd(() -> send.apply(this.tracing.store(headers)))
-				: send.apply(this.tracing.store());
+		TracedFuture<T> traced = spans.start((tracer) -> tracer.call(method, request, headers));
+		return (traced != null) ? traced.span().runAndEnd(() -> send.apply(spans.store(headers)))
+				: send.apply(this.store);
 	}
 
 	@Override
 	protected <T> CompletableFuture<T> call(MethodDescriptor<?, T> method, Message request,
 			Function<KvStore, CompletableFuture<T>> send) {
+		ClientTracing spans = this.tracing;
+		if (spans == null) {
+			return send.apply(this.store);
+		}
 		Metadata headers = new Metadata();
-		TracedFuture<T> traced = this.tracing.start((tracer) -> tracer.call(method, request, headers));
+		TracedFuture<T> traced = spans.start((tracer) -> tracer.call(method, request, headers));
 		if (traced == null) {
-			return send.apply(this.tracing.store());
+			return send.apply(this.store);
 		}
 		try {
-			connect(traced.span().run(() -> send.apply(this.tracing.store(headers))), traced);
+			connect(traced.span().run(() -> send.apply(spans.store(headers))), traced);
 			return traced;
 		}
 		catch (RuntimeException | Error ex) {
