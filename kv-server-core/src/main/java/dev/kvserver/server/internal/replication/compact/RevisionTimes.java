@@ -61,7 +61,7 @@ public final class RevisionTimes implements Agent {
 	public RevisionTimes(Clock clock, @Nullable TimesFile file, long revision) {
 		this.clock = clock;
 		this.file = file;
-		long[] saved = (file != null) ? file.read(COLUMNS) : new long[0];
+		long[] saved = (file != null) ? file.read() : new long[0];
 		long nowMillis = clock.now().toEpochMilli();
 		long nowNanos = clock.nanoTime();
 		this.extendUntilNanos = nowNanos;

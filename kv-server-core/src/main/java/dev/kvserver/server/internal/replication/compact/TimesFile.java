@@ -2,9 +2,9 @@ package dev.kvserver.server.internal.replication.compact;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 import dev.kvserver.server.failure.StorageException;
+import dev.kvserver.server.internal.store.storage.Checksums;
 import dev.kvserver.server.internal.store.storage.Disk;
 import dev.kvserver.server.internal.store.storage.DiskFile;
 import dev.kvserver.server.internal.support.metrics.LimitedLogger;
@@ -25,10 +25,10 @@ public record TimesFile(Disk disk, Path directory, String name) {
 	private static final int BYTES_MAX = 1 << 20;
 
 	/** Returns the numbers of all rows; none if the file is missing or damaged. */
-	long[] read(int columns) {
+	long[] read() {
 		Path file = this.directory.resolve(this.name);
 		try {
-			return this.disk.list(this.directory).contains(file) ? read(file, columns) : new long[0];
+			return this.disk.list(this.directory).contains(file) ? read(file) : new long[0];
 		}
 		catch (StorageException ex) {
 			logger.warn("The times of earlier revisions cannot be read: {}", ex.getMessage());
@@ -36,14 +36,14 @@ public record TimesFile(Disk disk, Path directory, String name) {
 		}
 	}
 
-	private long[] read(Path file, int columns) {
+	private long[] read(Path file) {
 		ByteBuffer content;
 		try (DiskFile open = this.disk.open(file)) {
 			content = ByteBuffer.allocate((int) Math.min(open.size(), BYTES_MAX));
 			open.read(content, 0);
 		}
 		int end = content.capacity() - Integer.BYTES;
-		if (end % (columns * Long.BYTES) != 0 || content.getInt(end) != checksum(content, end)) {
+		if (end % (RevisionTimes.COLUMNS * Long.BYTES) != 0 || content.getInt(end) != Checksums.crc32c(content, end)) {
 			throw new StorageException(file + " is damaged", null);
 		}
 		long[] numbers = new long[end / Long.BYTES];
@@ -56,19 +56,13 @@ public record TimesFile(Disk disk, Path directory, String name) {
 		int end = numbers.length * Long.BYTES;
 		ByteBuffer content = ByteBuffer.allocate(end + Integer.BYTES);
 		content.asLongBuffer().put(numbers);
-		content.putInt(end, checksum(content, end));
+		content.putInt(end, Checksums.crc32c(content, end));
 		try {
 			this.disk.replace(this.directory.resolve(this.name), content);
 		}
 		catch (StorageException ex) {
 			logger.warn("The times of revisions cannot be stored: {}", ex.getMessage());
 		}
-	}
-
-	private static int checksum(ByteBuffer content, int length) {
-		CRC32C crc = new CRC32C();
-		crc.update(content.slice(0, length));
-		return (int) crc.getValue();
 	}
 
 }

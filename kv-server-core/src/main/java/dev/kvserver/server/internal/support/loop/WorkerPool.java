@@ -1,20 +1,14 @@
 package dev.kvserver.server.internal.support.loop;
 
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.kvserver.api.internal.DaemonThreads;
 
 /** A pool of threads for long tasks. Idle threads end after a while. */
 public final class WorkerPool implements AutoCloseable {
-
-	private static final Logger logger = LoggerFactory.getLogger(WorkerPool.class);
 
 	private final String name;
 
@@ -45,14 +39,12 @@ public final class WorkerPool implements AutoCloseable {
 
 	@Override
 	public void close() {
-		List<Runnable> waiting = this.executor.shutdownNow();
-		for (Runnable task : waiting) {
+		for (Runnable task : this.executor.shutdownNow()) {
 			if (task instanceof Future<?> future) {
 				// The caller of an embedded store would otherwise wait forever.
 				future.cancel(false);
 			}
 		}
-		logger.debug("{}: {} tasks were waiting", this.name, waiting.size());
 	}
 
 }

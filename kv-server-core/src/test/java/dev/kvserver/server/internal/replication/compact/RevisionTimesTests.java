@@ -130,7 +130,7 @@ class RevisionTimesTests implements Clock {
 			apply(before, revision, 1_000_000 + revision * 1000L);
 		}
 		before.onClose();
-		assertThat(this.file.read(RevisionTimes.COLUMNS)).hasSize(RevisionTimes.COLUMNS * RevisionTimes.ROWS_MAX);
+		assertThat(this.file.read()).hasSize(RevisionTimes.COLUMNS * RevisionTimes.ROWS_MAX);
 		RevisionTimes times = open(last);
 		assertThat(periods(times, 2)).containsExactly("500000-500000");
 		for (int revision = 3; revision <= last; revision++) {

@@ -19,6 +19,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
+import dev.kvserver.api.internal.DaemonThreads;
+
 /**
  * A file that is renamed when it is full, as in etcd: {@code etcd.log} becomes
  * {@code etcd-2026-12-18T18-08-27.837.log}, followed by {@code .gz} if it is compressed.
@@ -81,9 +83,7 @@ final class RotatingFile implements LogOutput {
 		OutputStream next = open();
 		if (this.rotation.compress()) {
 			// Takes seconds, in which other threads write to the log.
-			Thread compression = new Thread(() -> compressAndDeleteOld(old), "kv-log-compression");
-			compression.setDaemon(true);
-			compression.start();
+			DaemonThreads.create("kv-log-compression", () -> compressAndDeleteOld(old)).start();
 		}
 		else {
 			deleteOld();
