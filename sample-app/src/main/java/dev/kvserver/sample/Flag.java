@@ -1,6 +1,6 @@
 package dev.kvserver.sample;
 
-import dev.kvserver.client.KvEntry;
+import dev.kvserver.api.KvEntry;
 
 /**
  * A feature flag.

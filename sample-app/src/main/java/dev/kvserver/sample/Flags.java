@@ -3,12 +3,12 @@ package dev.kvserver.sample;
 import java.util.List;
 import java.util.Map;
 
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
-import dev.kvserver.client.KvTxn;
-import dev.kvserver.client.KvTypedEntry;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.value.KvTxn;
+import dev.kvserver.client.value.KvTypedEntry;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.config.KvConfig;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;

@@ -2,7 +2,7 @@ package dev.kvserver.sample;
 
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.leader.KvLeaderOnly;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;

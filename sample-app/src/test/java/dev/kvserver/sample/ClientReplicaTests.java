@@ -13,9 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.report.KvMemoryStatus;

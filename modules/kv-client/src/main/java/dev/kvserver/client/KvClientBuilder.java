@@ -10,6 +10,17 @@ import java.util.concurrent.ExecutorService;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ClientTracing;
+import dev.kvserver.client.internal.context.DelayedKvStore;
+import dev.kvserver.client.internal.context.ListenerExecutor;
+import dev.kvserver.client.internal.context.SystemTimer;
+import dev.kvserver.client.internal.namespace.NamespacedKvStore;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.transport.GrpcKvStore;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link KvClient}. Not thread-safe. */

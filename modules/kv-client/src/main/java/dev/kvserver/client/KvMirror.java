@@ -9,6 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+
 /**
  * A local copy of all keys with a prefix. It is updated by a watch, so reads neither
  * block nor need a request, but may return earlier values than the server. While the

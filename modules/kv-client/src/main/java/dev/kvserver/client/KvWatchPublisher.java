@@ -8,6 +8,12 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+
 import static java.util.Objects.requireNonNull;
 
 /** Opens a watch for each subscriber. */

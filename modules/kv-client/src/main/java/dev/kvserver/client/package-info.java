@@ -1,6 +1,4 @@
-/**
- * The client: a store over gRPC, and a client for applications on top of any store.
- */
+/** Public: the client for applications, on an embedded or an external store. */
 @NullMarked
 package dev.kvserver.client;
 

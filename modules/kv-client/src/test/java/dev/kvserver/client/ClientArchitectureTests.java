@@ -1,6 +1,13 @@
 package dev.kvserver.client;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
@@ -25,6 +32,41 @@ class ClientArchitectureTests {
 			.dependOnClassesThat()
 			.resideInAnyPackage("dev.kvserver.server.internal..", "dev.kvserver.spring..", "org.springframework..")
 			.check(CLASSES);
+	}
+
+	/** Recipes depend on the client, and the client on the transport, never back. */
+	@Test
+	void packagesOnlyDependOnLowerLayers() {
+		List<String> layers = List.of(".internal.naming", ".concurrency .queue .naming", ".value .internal.session", "",
+				".internal.context", ".transport .internal.namespace", ".internal.call .internal.endpoint", ".spi",
+				".watch .lease");
+		Map<String, Integer> depths = new HashMap<>();
+		layers.forEach((layer) -> Stream.of(layer.split(" "))
+			.forEach((name) -> depths.put("dev.kvserver.client" + name, layers.indexOf(layer))));
+		assertThat(CLASSES).extracting(JavaClass::getPackageName).hasSameElementsAs(depths.keySet());
+		depths.forEach((name, depth) -> noClasses().that()
+			.resideInAPackage(name)
+			.should()
+			.dependOnClassesThat()
+			.resideInAnyPackage(depths.entrySet()
+				.stream()
+				.filter((other) -> other.getValue() <= depth && !other.getKey().equals(name))
+				.map(Map.Entry::getKey)
+				.toArray(String[]::new))
+			.check(CLASSES));
+	}
+
+	@Test
+	void publicSignaturesShowNoInternalTypes() {
+		assertThat(CLASSES.stream()
+			.filter((type) -> !type.getName().contains(".internal.")
+					&& type.getModifiers().contains(JavaModifier.PUBLIC))
+			.flatMap((type) -> type.getMembers().stream())
+			.filter((member) -> member.getModifiers().contains(JavaModifier.PUBLIC)))
+			.isNotEmpty()
+			.noneMatch((member) -> member.getAllInvolvedRawTypes()
+				.stream()
+				.anyMatch((type) -> type.getName().contains(".internal.")));
 	}
 
 	@Test

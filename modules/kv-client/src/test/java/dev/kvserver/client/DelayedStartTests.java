@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import org.junit.jupiter.api.AfterEach;

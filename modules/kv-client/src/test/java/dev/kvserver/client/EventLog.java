@@ -5,16 +5,22 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+
 import static java.util.Objects.requireNonNull;
 
 /** Records the events of a watch. */
-final class EventLog implements KvWatchListener {
+public final class EventLog implements KvWatchListener {
 
-	final BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
+	public final BlockingQueue<KvEvent> events = new LinkedBlockingQueue<>();
 
-	final BlockingQueue<Long> compactions = new LinkedBlockingQueue<>();
+	public final BlockingQueue<Long> compactions = new LinkedBlockingQueue<>();
 
-	final BlockingQueue<RuntimeException> failures = new LinkedBlockingQueue<>();
+	public final BlockingQueue<RuntimeException> failures = new LinkedBlockingQueue<>();
 
 	@Override
 	public void onEvents(List<KvEvent> received) {
@@ -33,12 +39,12 @@ final class EventLog implements KvWatchListener {
 	}
 
 	/** Waits for the next event. */
-	KvEvent next() {
+	public KvEvent next() {
 		return next(this.events);
 	}
 
 	/** Waits until there are so many keys with a prefix, and returns the newest one. */
-	static KvEntry awaitKey(KvClient client, String prefix, int count) {
+	public static KvEntry awaitKey(KvClient client, String prefix, int count) {
 		EventLog log = new EventLog();
 		try (KvWatch watch = client.watch(KvWatchRequest.prefix(prefix).initialValues().onlyPuts(), log)) {
 			KvEvent last = log.next();
@@ -49,7 +55,7 @@ final class EventLog implements KvWatchListener {
 		}
 	}
 
-	static <T> T next(BlockingQueue<T> queue) {
+	public static <T> T next(BlockingQueue<T> queue) {
 		try {
 			return requireNonNull(queue.poll(30, TimeUnit.SECONDS), "nothing was received in time");
 		}

@@ -13,11 +13,11 @@ import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards all calls to another store, so that tests can override some of them. */
-class ForwardingStore extends ForwardingKvStore {
+public class ForwardingStore extends ForwardingKvStore {
 
 	private final KvStore store;
 
-	ForwardingStore(KvStore store) {
+	public ForwardingStore(KvStore store) {
 		this.store = store;
 	}
 

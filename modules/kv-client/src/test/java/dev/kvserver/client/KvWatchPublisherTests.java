@@ -17,6 +17,9 @@ import kotlinx.coroutines.jdk9.ReactiveFlowKt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
+
 import static dev.kvserver.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 

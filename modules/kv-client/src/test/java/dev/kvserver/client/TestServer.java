@@ -5,24 +5,26 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.KvServerOptions;
 import dev.kvserver.server.options.PortOptions;
 
 /** A server in memory on a free port. */
-final class TestServer implements AutoCloseable {
+public final class TestServer implements AutoCloseable {
 
 	private final KvServer server;
 
-	TestServer() {
+	public TestServer() {
 		this((options) -> options);
 	}
 
-	TestServer(UnaryOperator<KvServerOptions.Builder> options) {
+	public TestServer(UnaryOperator<KvServerOptions.Builder> options) {
 		this(options, 0);
 	}
 
-	TestServer(UnaryOperator<KvServerOptions.Builder> options, int port) {
+	public TestServer(UnaryOperator<KvServerOptions.Builder> options, int port) {
 		InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
 		KvServerOptions.Builder builder = KvServerOptions.builder()
 			.port(PortOptions.builder().addresses(List.of(address)).build());
@@ -30,24 +32,24 @@ final class TestServer implements AutoCloseable {
 		this.server.listen();
 	}
 
-	KvServer server() {
+	public KvServer server() {
 		return this.server;
 	}
 
-	String endpoint() {
+	public String endpoint() {
 		return "127.0.0.1:" + this.server.port();
 	}
 
-	GrpcKvStoreBuilder grpc() {
+	public GrpcKvStoreBuilder grpc() {
 		return GrpcKvStore.builder(List.of(endpoint()));
 	}
 
 	/** A client over the network that closes its connections. */
-	KvClient client() {
+	public KvClient client() {
 		return client((builder) -> builder);
 	}
 
-	KvClient client(UnaryOperator<KvClientBuilder> settings) {
+	public KvClient client(UnaryOperator<KvClientBuilder> settings) {
 		GrpcKvStore store = grpc().build();
 		return settings.apply(KvClient.builder(store).onClose(store::close)).build();
 	}

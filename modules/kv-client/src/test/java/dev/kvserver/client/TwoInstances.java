@@ -14,6 +14,10 @@ import java.util.function.UnaryOperator;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
@@ -26,10 +30,10 @@ import static dev.kvserver.testing.Waiting.await;
  * An embedded and an external client of one server. With {@code -Dkv.endpoint}, both are
  * external clients of that server, such as a real etcd, in a namespace of their own.
  */
-final class TwoInstances implements AutoCloseable {
+public final class TwoInstances implements AutoCloseable {
 
 	/** So long that nothing expires on a slow machine. */
-	static final Duration LONG = Duration.ofSeconds(60);
+	public static final Duration LONG = Duration.ofSeconds(60);
 
 	private static final String ENDPOINT = System.getProperty("kv.endpoint", "");
 
@@ -46,20 +50,20 @@ final class TwoInstances implements AutoCloseable {
 
 	private final ExecutorService threads = Executors.newCachedThreadPool();
 
-	final KvStore store = (this.server != null) ? this.server.server().store() : this.grpc;
+	public final KvStore store = (this.server != null) ? this.server.server().store() : this.grpc;
 
-	final UnreliableStore line = new UnreliableStore(this.store);
+	public final UnreliableStore line = new UnreliableStore(this.store);
 
-	final KvClient near = client(this.line);
+	public final KvClient near = client(this.line);
 
-	final KvClient far = client(this.grpc);
+	public final KvClient far = client(this.grpc);
 
 	/** A further client, which is closed with the others. */
-	KvClient client(KvStore through) {
+	public KvClient client(KvStore through) {
 		return client(through, UnaryOperator.identity());
 	}
 
-	KvClient client(KvStore through, UnaryOperator<KvClientBuilder> settings) {
+	public KvClient client(KvStore through, UnaryOperator<KvClientBuilder> settings) {
 		KvClient client = settings
 			.apply(KvClient.builder(through)
 				.namespace(this.namespace)
@@ -71,7 +75,7 @@ final class TwoInstances implements AutoCloseable {
 	}
 
 	/** A client with a short timeout, whose leases are gone whenever it uses them. */
-	KvClient losingLeases() {
+	public KvClient losingLeases() {
 		return client(new ForwardingStore(this.store) {
 
 			@Override
@@ -85,25 +89,25 @@ final class TwoInstances implements AutoCloseable {
 		}, (builder) -> builder.requestTimeout(Duration.ofMillis(200)));
 	}
 
-	KvLocks locks(KvClient client) {
+	public KvLocks locks(KvClient client) {
 		return new KvLocks(client, "", LONG, new KvLockListener() {
 		});
 	}
 
-	<T> Future<T> start(Callable<T> task) {
+	public <T> Future<T> start(Callable<T> task) {
 		return this.threads.submit(task);
 	}
 
-	static <T> T get(Future<T> future) throws Exception {
+	public static <T> T get(Future<T> future) throws Exception {
 		return future.get(LONG.toSeconds(), TimeUnit.SECONDS);
 	}
 
-	void awaitKeys(String prefix, int count) {
+	public void awaitKeys(String prefix, int count) {
 		await(count + " keys in " + prefix).until(() -> this.far.getAll(prefix).size() == count);
 	}
 
 	/** Does what the server does when the process of a holder has died. */
-	void expire(KvOwnership hold) {
+	public void expire(KvOwnership hold) {
 		long lease = this.far.getAll(hold.condition().getKey().toStringUtf8()).get(0).lease();
 		this.store.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()).join();
 	}

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
 import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
 import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
@@ -21,7 +22,7 @@ import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
 import static dev.kvserver.testing.Waiting.await;
 
 /** A store that can be disconnected, or lose a response. */
-final class UnreliableStore extends ForwardingStore {
+public final class UnreliableStore extends ForwardingStore {
 
 	private volatile boolean cut;
 
@@ -29,30 +30,30 @@ final class UnreliableStore extends ForwardingStore {
 
 	private final List<WatchListener> watches = new CopyOnWriteArrayList<>();
 
-	UnreliableStore(KvStore store) {
+	public UnreliableStore(KvStore store) {
 		super(store);
 	}
 
-	void cut() {
+	public void cut() {
 		this.cut = true;
 	}
 
-	void restore() {
+	public void restore() {
 		this.cut = false;
 	}
 
 	/** The next transaction is applied, but its response is lost. */
-	void loseNextResponse() {
+	public void loseNextResponse() {
 		this.losesResponse = true;
 	}
 
 	/** The number of watches that were opened and not rejected. */
-	int watches() {
+	public int watches() {
 		return this.watches.size();
 	}
 
 	/** Rejects all watches that are open, of which there must be one at least. */
-	void rejectWatches(EtcdError error) {
+	public void rejectWatches(EtcdError error) {
 		await().until(() -> !this.watches.isEmpty());
 		this.watches.forEach((watch) -> watch.onEnded(error.exception()));
 		this.watches.clear();

@@ -9,11 +9,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.client.spi.KvTimer;
+
 /**
  * A timer with a clock that only {@link #advance} changes, which also runs the tasks that
  * are due.
  */
-final class VirtualTimer implements KvTimer {
+public final class VirtualTimer implements KvTimer {
 
 	private final PriorityQueue<Task> tasks = new PriorityQueue<>(
 			Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
@@ -51,7 +53,7 @@ final class VirtualTimer implements KvTimer {
 		return () -> this.listeners.remove(listener);
 	}
 
-	void advance(Duration time) {
+	public void advance(Duration time) {
 		long until = nanoTime() + time.toNanos();
 		for (Task next = takeUntil(until); next != null; next = takeUntil(until)) {
 			next.action.run();
@@ -71,7 +73,7 @@ final class VirtualTimer implements KvTimer {
 		return this.tasks.poll();
 	}
 
-	synchronized int waiting() {
+	public synchronized int waiting() {
 		return this.tasks.size();
 	}
 

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEntry;
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.extension.KvServerExtensions;

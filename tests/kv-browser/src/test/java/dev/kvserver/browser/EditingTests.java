@@ -15,9 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.client.KvLease;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvLease;
+import dev.kvserver.client.lease.KvOwnership;
 
 import static dev.kvserver.browser.Tab.expect;
 import static java.util.Objects.requireNonNull;

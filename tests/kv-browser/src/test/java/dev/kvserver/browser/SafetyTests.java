@@ -12,9 +12,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.server.options.KvServerOptions;
 

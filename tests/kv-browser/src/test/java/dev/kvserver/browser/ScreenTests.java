@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import dev.kvserver.client.KvEntry;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.console.KvConsole;
 import dev.kvserver.testing.Waiting;
 

@@ -11,12 +11,12 @@ import com.google.protobuf.ByteString;
 
 import dev.kvserver.api.internal.Requests;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RequestOp;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.testing.Waiting;

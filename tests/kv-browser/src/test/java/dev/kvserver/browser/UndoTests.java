@@ -12,12 +12,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import dev.kvserver.testing.Waiting;
 

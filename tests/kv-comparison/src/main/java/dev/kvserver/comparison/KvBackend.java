@@ -1,9 +1,9 @@
 package dev.kvserver.comparison;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvCounters;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvServerStatus;
 import org.jspecify.annotations.Nullable;

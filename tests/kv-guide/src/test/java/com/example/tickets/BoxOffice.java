@@ -2,8 +2,8 @@ package com.example.tickets;
 
 import java.time.Duration;
 
-import dev.kvserver.client.KvPage;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvPage;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Service;

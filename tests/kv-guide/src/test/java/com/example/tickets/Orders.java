@@ -2,8 +2,8 @@ package com.example.tickets;
 
 import java.time.Duration;
 
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.springframework.stereotype.Component;

@@ -5,7 +5,7 @@ import java.util.List;
 import com.example.tickets.BoxOffice.Ticket;
 import com.example.tickets.Wallets.Wallet;
 import dev.kvserver.api.KvException;
-import dev.kvserver.client.KvPage;
+import dev.kvserver.client.value.KvPage;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;

@@ -1,7 +1,7 @@
 package com.example.tickets;
 
-import dev.kvserver.client.KvStm;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvStm;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.data.KvTemplate;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Service;

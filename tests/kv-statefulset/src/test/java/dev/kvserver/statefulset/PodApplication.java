@@ -14,11 +14,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvTxn;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvTxn;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvConfigAutoConfiguration;

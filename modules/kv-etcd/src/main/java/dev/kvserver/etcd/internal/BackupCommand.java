@@ -15,8 +15,8 @@ import dev.kvserver.backup.BackupLocation;
 import dev.kvserver.backup.Backups;
 import dev.kvserver.backup.PrefixOption;
 import dev.kvserver.backup.RestorePoint;
-import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.server.flags.FlagException;
 

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import org.slf4j.LoggerFactory;
 
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvMirror;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.etcd.internal.log.LogOutputs;
 import dev.kvserver.etcd.internal.log.ProcessLog;

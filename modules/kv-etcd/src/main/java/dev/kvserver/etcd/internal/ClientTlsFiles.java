@@ -4,7 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.server.tls.PemFiles;
 import io.grpc.TlsChannelCredentials;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;

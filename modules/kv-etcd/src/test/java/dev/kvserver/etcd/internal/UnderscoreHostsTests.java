@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.etcd.internal.flags.EtcdFlag;
 import dev.kvserver.etcd.internal.flags.FlagValues;
 import dev.kvserver.server.KvServer;

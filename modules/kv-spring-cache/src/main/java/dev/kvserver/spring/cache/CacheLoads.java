@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
-import dev.kvserver.client.KvTimer;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.spring.cache.SharedValues.Found;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;

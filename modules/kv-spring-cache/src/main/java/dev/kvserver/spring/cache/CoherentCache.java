@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-import dev.kvserver.client.KvTimer;
+import dev.kvserver.client.spi.KvTimer;
 import dev.kvserver.spring.cache.CacheLoads.Load;
 import dev.kvserver.spring.cache.SharedValues.Found;
 import org.jspecify.annotations.Nullable;

@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvTimer;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.data.KvLocalState;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.cache.KvCacheProperties.Settings;

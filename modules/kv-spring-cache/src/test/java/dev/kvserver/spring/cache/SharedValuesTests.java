@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvEntry;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.proto.etcdserverpb.AlarmType;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.server.KvServer;

@@ -3,7 +3,7 @@ package dev.kvserver.spring.cloud;
 import java.net.URI;
 import java.util.Map;
 
-import dev.kvserver.client.KvServiceInstance;
+import dev.kvserver.client.naming.KvServiceInstance;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;

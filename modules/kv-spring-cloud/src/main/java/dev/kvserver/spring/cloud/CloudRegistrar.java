@@ -2,9 +2,9 @@ package dev.kvserver.spring.cloud;
 
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
-import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServiceListener;
-import dev.kvserver.client.KvServices;
-import dev.kvserver.client.KvWatch;
-import dev.kvserver.client.KvWatchListener;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServiceListener;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
 
 /**
  * Services with web servers, by their names in Spring Cloud. Reports changes of services

@@ -3,7 +3,7 @@ package dev.kvserver.spring.cloud;
 import java.util.concurrent.atomic.AtomicLong;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.springframework.beans.factory.ObjectProvider;

@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 

@@ -2,8 +2,8 @@ package dev.kvserver.spring.cloud;
 
 import java.util.List;
 
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;

@@ -7,11 +7,11 @@ import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import org.springframework.beans.factory.BeanFactory;

@@ -5,10 +5,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatch;
-import dev.kvserver.client.KvWatchListener;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;

@@ -2,7 +2,7 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
-import dev.kvserver.client.KvWatch;
+import dev.kvserver.client.watch.KvWatch;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;

@@ -2,7 +2,7 @@ package dev.kvserver.spring.session;
 
 import java.time.Duration;
 
-import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.value.KvCodec;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;

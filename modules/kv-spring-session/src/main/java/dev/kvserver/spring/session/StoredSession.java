@@ -1,6 +1,6 @@
 package dev.kvserver.spring.session;
 
-import dev.kvserver.client.KvEntry;
+import dev.kvserver.api.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.kvserver.api.internal.Keys;
 import dev.kvserver.api.internal.Requests;
-import dev.kvserver.client.ClientContext;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.proto.etcdserverpb.TxnRequest;
 import io.grpc.Context;
 import org.jspecify.annotations.Nullable;

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.EtcdError;
 import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.api.KvTimeoutException;
 import dev.kvserver.api.internal.DeadlineLeases;
-import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.codec.KvSerialization;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;

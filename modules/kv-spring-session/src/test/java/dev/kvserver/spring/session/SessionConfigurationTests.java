@@ -8,7 +8,7 @@ import java.util.StringJoiner;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Transport;
 import dev.kvserver.spring.boot.test.KvServerExtension;
 import org.junit.jupiter.api.Test;

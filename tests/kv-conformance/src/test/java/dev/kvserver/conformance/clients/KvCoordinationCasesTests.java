@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
-import dev.kvserver.client.KvReadWriteLock;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.concurrency.KvReadWriteLock;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.conformance.process.Candidates;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;

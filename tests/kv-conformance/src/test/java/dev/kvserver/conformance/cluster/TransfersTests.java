@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvException;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvStm;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvStm;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.conformance.process.CommandLine;
 import dev.kvserver.conformance.process.EtcdBinary;
 import dev.kvserver.conformance.process.EtcdProcess;

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
 
 /**
  * A process that acquires a lock repeatedly, and increments a number in a file while it

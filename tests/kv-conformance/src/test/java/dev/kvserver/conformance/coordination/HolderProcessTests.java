@@ -17,8 +17,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.conformance.cluster.PeerNetwork;
 import dev.kvserver.conformance.history.Dice;
 import dev.kvserver.server.KvServer;

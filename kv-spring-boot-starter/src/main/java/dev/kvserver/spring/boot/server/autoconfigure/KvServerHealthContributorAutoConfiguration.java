@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.server.autoconfigure;
 
-import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvRemoteHealthContributorAutoConfiguration;

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;

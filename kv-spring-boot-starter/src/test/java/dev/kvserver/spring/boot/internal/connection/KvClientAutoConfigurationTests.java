@@ -5,10 +5,10 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.api.KvUnavailableException;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvUnavailableException;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.tls.TlsOptions;
 import dev.kvserver.spring.boot.autoconfigure.JetcdAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;

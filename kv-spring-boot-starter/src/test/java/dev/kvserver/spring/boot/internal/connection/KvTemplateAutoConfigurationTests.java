@@ -5,10 +5,10 @@ import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvDecodeException;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvTemplateAutoConfiguration;

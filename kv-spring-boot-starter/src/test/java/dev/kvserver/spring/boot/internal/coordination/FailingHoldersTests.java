@@ -8,8 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvIntegrationAutoConfiguration;

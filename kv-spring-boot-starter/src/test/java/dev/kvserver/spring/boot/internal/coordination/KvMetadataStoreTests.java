@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvValues;
 import dev.kvserver.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;

@@ -1,14 +1,14 @@
 package dev.kvserver.spring.boot.internal.coordination;
 
-import dev.kvserver.client.KvClaim;
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvCounters;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
-import dev.kvserver.client.KvQueue;
-import dev.kvserver.client.KvQueues;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.queue.KvClaim;
+import dev.kvserver.client.queue.KvQueue;
+import dev.kvserver.client.queue.KvQueues;
+import dev.kvserver.client.value.KvCodec;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvCoordinationAutoConfiguration;
 import dev.kvserver.spring.boot.server.autoconfigure.KvServerAutoConfiguration;

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvGrpcClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvServiceAutoConfiguration;

@@ -33,9 +33,9 @@ import org.springframework.boot.grpc.client.autoconfigure.GrpcClientProperties;
 import org.springframework.mock.env.MockEnvironment;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServiceInstance;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.proto.etcdserverpb.KVGrpc;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.proto.etcdserverpb.RangeResponse;

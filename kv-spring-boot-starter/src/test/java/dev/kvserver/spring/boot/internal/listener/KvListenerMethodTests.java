@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatchListener;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.junit.jupiter.api.Test;
 

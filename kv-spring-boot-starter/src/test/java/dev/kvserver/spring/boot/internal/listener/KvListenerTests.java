@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatch;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvListenerAutoConfiguration;
@@ -161,7 +161,7 @@ class KvListenerTests {
 			.run((context) -> assertThat(context).getFailure()
 				.rootCause()
 				.isInstanceOf(IllegalStateException.class)
-				.hasMessageContaining("WrongListener.changed(dev.kvserver.client.KvEvent,java.lang.String)")
+				.hasMessageContaining("WrongListener.changed(dev.kvserver.client.watch.KvEvent,java.lang.String)")
 				.hasMessageContaining("'wrong'")
 				.hasMessageContaining("one List<KvEvent>, or a value"));
 	}

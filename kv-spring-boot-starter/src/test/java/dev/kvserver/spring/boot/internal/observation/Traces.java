@@ -9,7 +9,7 @@ import brave.handler.SpanHandler;
 import brave.propagation.TraceContext;
 import dev.kvserver.api.KvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvTracer;
+import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.autoconfigure.KvClientAutoConfiguration;
 import dev.kvserver.spring.boot.autoconfigure.KvClientObservationAutoConfiguration;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 import com.google.common.base.Throwables;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.options.AuthDeclaration;
 import dev.kvserver.server.options.DeclaredRole;

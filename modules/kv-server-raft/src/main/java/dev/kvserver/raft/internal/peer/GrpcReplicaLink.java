@@ -5,7 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.internal.replication.consensus.ReplicaLink;
 import dev.kvserver.server.tls.TlsOptions;
 import io.grpc.CallOptions;

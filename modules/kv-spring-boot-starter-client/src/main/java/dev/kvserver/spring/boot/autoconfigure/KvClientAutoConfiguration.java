@@ -1,11 +1,11 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
-import dev.kvserver.client.KvTracer;
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import dev.kvserver.spring.boot.connection.KvClientCustomizer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;

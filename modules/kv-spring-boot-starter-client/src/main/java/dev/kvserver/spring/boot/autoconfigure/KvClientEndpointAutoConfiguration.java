@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.actuator.KvClientEndpoint;
 import dev.kvserver.spring.boot.internal.actuator.SecretSanitizer;
 import dev.kvserver.spring.boot.leader.KvLeadership;

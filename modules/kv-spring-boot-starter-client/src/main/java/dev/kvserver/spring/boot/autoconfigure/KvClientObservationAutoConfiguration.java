@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.autoconfigure;
 
-import dev.kvserver.client.KvTracer;
+import dev.kvserver.client.spi.KvTracer;
 import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import dev.kvserver.spring.boot.internal.observation.ChannelTracing;
 import dev.kvserver.spring.boot.internal.observation.ObservationTracer;

@@ -22,10 +22,10 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCounters;
-import dev.kvserver.client.KvLockListener;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvQueues;
+import dev.kvserver.client.concurrency.KvCounters;
+import dev.kvserver.client.concurrency.KvLockListener;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.queue.KvQueues;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.coordination.LockLifecycle;
 import dev.kvserver.spring.boot.internal.embedded.EmbeddedServer;

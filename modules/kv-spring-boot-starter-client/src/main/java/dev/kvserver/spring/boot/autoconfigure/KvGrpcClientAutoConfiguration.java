@@ -14,7 +14,7 @@ import org.springframework.boot.grpc.client.autoconfigure.GrpcClientProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.internal.discovery.ServiceChannels;
 import dev.kvserver.spring.boot.properties.KvDiscoveryProperties;
 

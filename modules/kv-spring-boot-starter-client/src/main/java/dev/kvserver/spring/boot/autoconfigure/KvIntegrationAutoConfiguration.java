@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.time.Duration;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.concurrency.KvLocks;
 import dev.kvserver.spring.boot.internal.coordination.IntegrationCandidates;
 import dev.kvserver.spring.boot.internal.coordination.KvLockRegistry;
 import dev.kvserver.spring.boot.internal.coordination.KvMetadataStore;

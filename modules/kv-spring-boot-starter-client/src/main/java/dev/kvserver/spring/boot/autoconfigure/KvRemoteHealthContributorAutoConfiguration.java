@@ -11,7 +11,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
 
-import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.actuator.KvRemoteHealthIndicator;
 
 /**

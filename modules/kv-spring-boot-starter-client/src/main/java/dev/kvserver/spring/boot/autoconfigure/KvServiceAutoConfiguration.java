@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.autoconfigure;
 import java.net.InetSocketAddress;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvServices;
+import dev.kvserver.client.naming.KvServices;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.KvRegistrar;
 import dev.kvserver.spring.boot.internal.discovery.LocalInstances;

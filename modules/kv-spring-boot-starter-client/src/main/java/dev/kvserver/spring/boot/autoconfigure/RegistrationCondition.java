@@ -2,8 +2,6 @@ package dev.kvserver.spring.boot.autoconfigure;
 
 import java.util.List;
 
-import dev.kvserver.client.KvServices;
-
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
@@ -13,6 +11,8 @@ import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
+
+import dev.kvserver.client.naming.KvServices;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.connection;
 
-import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 
 /**
  * Customizes the connection to external servers after the properties were applied,

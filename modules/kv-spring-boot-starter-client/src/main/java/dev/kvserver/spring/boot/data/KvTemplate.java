@@ -6,10 +6,10 @@ import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvCodec;
-import dev.kvserver.client.KvStm;
-import dev.kvserver.client.KvTxn;
-import dev.kvserver.client.KvValues;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvStm;
+import dev.kvserver.client.value.KvTxn;
+import dev.kvserver.client.value.KvValues;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.kvserver.spring.boot.leader;
 
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.lease.KvOwnership;
 
 /**
  * Published when this instance becomes the leader of a role. Listeners are called on a

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.watch.KvEvent;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.observation;
 
 import java.util.List;
 
-import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.internal.support.ObservationKey;
 import io.micrometer.common.KeyValues;
 

@@ -2,7 +2,7 @@ package dev.kvserver.spring.boot.observation;
 
 import java.util.List;
 
-import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.watch.KvEvent;
 import io.micrometer.observation.Observation;
 
 /** Context of the observation of a call of a listener. */

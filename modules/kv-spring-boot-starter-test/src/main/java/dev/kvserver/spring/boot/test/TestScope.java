@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.NamespacedKvStore;
+import dev.kvserver.client.internal.namespace.NamespacedKvStore;
 
 /**
  * The namespace, faults, watches and leases of one test method, or of all methods if they

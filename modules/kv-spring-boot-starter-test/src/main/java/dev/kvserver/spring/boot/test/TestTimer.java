@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.kvserver.api.Clock;
-import dev.kvserver.client.KvTimer;
+import dev.kvserver.client.spi.KvTimer;
 
 /**
  * The timer of clients: the time of the system plus the time by which the test has

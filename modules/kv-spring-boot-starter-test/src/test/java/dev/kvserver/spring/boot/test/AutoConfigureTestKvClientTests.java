@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvLease;
-import dev.kvserver.client.KvWatch;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.lease.KvLease;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.test.AutoConfigureTestKv.Namespace;

@@ -2,8 +2,8 @@ package dev.kvserver.spring.boot.test;
 
 import java.util.List;
 
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.transport.GrpcKvStore;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.proto.etcdserverpb.PutRequest;
 import dev.kvserver.server.options.AuthOptions;
 import org.junit.jupiter.api.Tag;

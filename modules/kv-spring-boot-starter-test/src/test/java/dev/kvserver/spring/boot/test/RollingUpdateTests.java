@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.kvserver.api.KvEntry;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvEntry;
 import dev.kvserver.server.KvServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.server.report.KvMemoryStatus;
 import dev.kvserver.server.report.KvServerStatus;

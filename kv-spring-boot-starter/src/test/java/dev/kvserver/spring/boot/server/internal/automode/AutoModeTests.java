@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.internal.connection.RemoteServer;
 import dev.kvserver.spring.boot.server.autoconfigure.GrpcClient;

@@ -15,10 +15,10 @@ import javax.net.ssl.SSLSocket;
 
 import com.google.protobuf.ByteString;
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvWatchListener;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.server.KvServer;
 import dev.kvserver.spring.boot.server.KvServerFactory;
 import dev.kvserver.spring.boot.server.autoconfigure.KvDevtoolsAutoConfiguration;

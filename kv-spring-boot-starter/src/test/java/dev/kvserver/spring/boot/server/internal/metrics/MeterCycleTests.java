@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.concurrency.KvLocks;
 import io.etcd.jetcd.Client;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;

@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.internal.actuator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import dev.kvserver.client.GrpcKvStoreBuilder;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.spring.boot.connection.KvChannelCustomizer;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

@@ -2,8 +2,8 @@ package dev.kvserver.spring.boot.internal.actuator;
 
 import java.util.List;
 
-import dev.kvserver.client.KvLocks;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvLocks;
+import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration;
 import dev.kvserver.spring.boot.internal.discovery.ApplicationRegistration.Service;
 import dev.kvserver.spring.boot.leader.KvLeadership;

@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.internal.codec;
 import java.lang.reflect.Type;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvCodec;
+import dev.kvserver.client.value.KvCodec;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;

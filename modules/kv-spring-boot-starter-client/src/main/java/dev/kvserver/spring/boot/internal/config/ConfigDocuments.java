@@ -10,8 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvEntry;
-
+import dev.kvserver.api.KvEntry;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;

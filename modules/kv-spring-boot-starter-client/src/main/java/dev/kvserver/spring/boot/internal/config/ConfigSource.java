@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.internal.config;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvEntry;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.proto.etcdserverpb.RangeRequest;
 import dev.kvserver.spring.boot.properties.KvConfigProperties.Format;
 import org.jspecify.annotations.Nullable;

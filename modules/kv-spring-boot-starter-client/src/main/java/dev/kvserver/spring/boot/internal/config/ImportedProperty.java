@@ -1,8 +1,8 @@
 package dev.kvserver.spring.boot.internal.config;
 
-import dev.kvserver.client.KvEntry;
-
 import org.springframework.boot.origin.OriginTrackedValue;
+
+import dev.kvserver.api.KvEntry;
 
 /**
  * A property in the store, which the {@link ImportPolicy} may still refuse.

@@ -8,10 +8,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import dev.kvserver.client.Backoff;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvWatch;
-import dev.kvserver.client.KvWatchListener;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
 import dev.kvserver.spring.boot.properties.KvConfigProperties;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;

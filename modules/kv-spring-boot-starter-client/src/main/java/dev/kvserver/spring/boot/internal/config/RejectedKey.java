@@ -1,7 +1,7 @@
 package dev.kvserver.spring.boot.internal.config;
 
 import com.google.protobuf.ByteString;
-import dev.kvserver.client.KvEntry;
+import dev.kvserver.api.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

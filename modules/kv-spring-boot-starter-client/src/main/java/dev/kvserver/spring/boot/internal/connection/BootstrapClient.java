@@ -3,8 +3,8 @@ package dev.kvserver.spring.boot.internal.connection;
 import java.util.List;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
 import dev.kvserver.client.KvClient;
+import dev.kvserver.client.transport.GrpcKvStore;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.properties.KvClientProperties;
 import org.jspecify.annotations.Nullable;

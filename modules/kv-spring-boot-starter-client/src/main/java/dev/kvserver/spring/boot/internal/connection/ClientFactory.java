@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.KvStore;
-import dev.kvserver.client.GrpcKvStore;
-import dev.kvserver.client.GrpcKvStoreBuilder;
 import dev.kvserver.client.KvClient;
 import dev.kvserver.client.KvClientBuilder;
+import dev.kvserver.client.transport.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStoreBuilder;
 import dev.kvserver.spring.boot.connection.KvConnectionDetails;
 import dev.kvserver.spring.boot.internal.embedded.BootstrapServer;
 import dev.kvserver.spring.boot.internal.support.InvalidPropertiesException;

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 import dev.kvserver.api.internal.Keys;
-import dev.kvserver.client.KvLocks;
+import dev.kvserver.client.concurrency.KvLocks;
 
 /**
  * Spring Integration's {@link LockRegistry}, based on {@link KvLocks}.

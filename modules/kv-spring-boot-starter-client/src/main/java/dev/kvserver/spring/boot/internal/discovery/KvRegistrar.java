@@ -1,12 +1,12 @@
 package dev.kvserver.spring.boot.internal.discovery;
 
-import dev.kvserver.client.KvRegistration;
-import dev.kvserver.client.KvServiceInstance;
+import dev.kvserver.client.naming.KvRegistration;
+import dev.kvserver.client.naming.KvServiceInstance;
 
 /**
  * Registers the web server and the gRPC server of this application when it accepts
  * traffic. A bean of this type replaces the default, which is
- * {@link dev.kvserver.client.KvServices#register}.
+ * {@link dev.kvserver.client.naming.KvServices#register}.
  */
 @FunctionalInterface
 public interface KvRegistrar {

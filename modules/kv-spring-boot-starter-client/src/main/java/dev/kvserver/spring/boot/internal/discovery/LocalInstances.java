@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import dev.kvserver.api.internal.DefaultHost;
-import dev.kvserver.client.KvServiceInstance;
+import dev.kvserver.client.naming.KvServiceInstance;
 import dev.kvserver.spring.boot.properties.KvRegistrationProperties;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;

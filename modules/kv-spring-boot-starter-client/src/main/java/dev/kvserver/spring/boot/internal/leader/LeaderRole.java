@@ -3,9 +3,9 @@ package dev.kvserver.spring.boot.internal.leader;
 import java.time.Duration;
 
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvElection;
-import dev.kvserver.client.KvElectionListener;
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.concurrency.KvElection;
+import dev.kvserver.client.concurrency.KvElectionListener;
+import dev.kvserver.client.lease.KvOwnership;
 import dev.kvserver.spring.boot.leader.KvLeadershipGrantedEvent;
 import dev.kvserver.spring.boot.leader.KvLeadershipRevokedEvent;
 import org.apache.commons.logging.Log;

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import dev.kvserver.client.KvOwnership;
+import dev.kvserver.client.lease.KvOwnership;
 import org.jspecify.annotations.Nullable;
 
 /** The threads and subscriptions that run work of the leader. Thread-safe. */

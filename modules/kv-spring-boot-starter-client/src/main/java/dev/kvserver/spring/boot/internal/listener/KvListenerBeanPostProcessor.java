@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.ClientContext;
 import dev.kvserver.client.KvClient;
-import dev.kvserver.client.KvWatch;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.watch.KvWatch;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;

@@ -6,10 +6,10 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvTracer;
-import dev.kvserver.client.KvWatchListener;
-import dev.kvserver.client.KvWatchRequest;
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
 import dev.kvserver.spring.boot.listener.KvListener;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.apache.commons.logging.Log;

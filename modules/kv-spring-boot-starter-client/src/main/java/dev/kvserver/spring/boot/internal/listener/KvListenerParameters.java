@@ -5,7 +5,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.List;
 
-import dev.kvserver.client.KvEvent;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.listener.KvValueConverter;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;

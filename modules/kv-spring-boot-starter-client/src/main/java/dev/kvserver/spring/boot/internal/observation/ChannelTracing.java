@@ -3,7 +3,7 @@ package dev.kvserver.spring.boot.internal.observation;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
-import dev.kvserver.client.GrpcKvStore;
+import dev.kvserver.client.transport.GrpcKvStore;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -6,8 +6,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
-import dev.kvserver.client.KvEvent;
-import dev.kvserver.client.KvTracer;
+import dev.kvserver.client.spi.KvTracer;
+import dev.kvserver.client.watch.KvEvent;
 import dev.kvserver.spring.boot.observation.DefaultKvClientObservationConvention;
 import dev.kvserver.spring.boot.observation.DefaultKvListenerObservationConvention;
 import dev.kvserver.spring.boot.observation.DefaultKvLockObservationConvention;

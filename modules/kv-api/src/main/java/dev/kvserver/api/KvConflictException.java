@@ -1,0 +1,21 @@
+package dev.kvserver.api;
+
+import io.grpc.Status;
+
+/**
+ * A transaction was given up: other clients kept changing the keys that it had read, or a
+ * lock that it requires is lost. It has changed nothing.
+ */
+public final class KvConflictException extends KvException {
+
+	private static final long serialVersionUID = 1L;
+
+	/**
+	 * Creates the exception.
+	 * @param message describes the conflict
+	 */
+	public KvConflictException(String message) {
+		super(Status.Code.ABORTED, message, null);
+	}
+
+}

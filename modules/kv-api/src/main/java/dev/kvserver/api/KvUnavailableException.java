@@ -1,0 +1,23 @@
+package dev.kvserver.api;
+
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * No server could be reached, or the connection was lost before there was a response. It
+ * is unknown whether a write was applied.
+ */
+public final class KvUnavailableException extends KvException {
+
+	private static final long serialVersionUID = 1L;
+
+	/**
+	 * Creates the exception.
+	 * @param message the reason, if it is known
+	 * @param cause the failure of the transport, if any
+	 */
+	public KvUnavailableException(@Nullable String message, @Nullable Throwable cause) {
+		super(Status.Code.UNAVAILABLE, message, cause);
+	}
+
+}

@@ -1,0 +1,436 @@
+package dev.kvserver.client.concurrency;
+
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.LockKeys;
+import dev.kvserver.api.internal.PredecessorWait;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.session.Session;
+import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acquires a lock, a permit or a leadership:
+ *
+ * <pre>
+ *   lease --&gt; own key --&gt; its turn now? --&gt; hold
+ *     ^                        | no                ^
+ *     |                        v                   | yes
+ *     |              wait for older keys --&gt; own key still there?
+ *     +------ lease lost ------+--------------------+ no
+ * </pre>
+ *
+ * One step is in progress at a time, and starts the next one. If the outcome is done
+ * meanwhile, for example because it was cancelled, the step deletes the key and releases
+ * the lease.
+ */
+final class Contender {
+
+	private final ClientContext client;
+
+	private final SessionPool sessions;
+
+	private final LockSpec spec;
+
+	private final boolean waits;
+
+	private final Consumer<Contender> onEnd;
+
+	private final Backoff backoff;
+
+	private final CompletableFuture<KvOwnership> outcome;
+
+	private final CompletableFuture<Void> admitted = new CompletableFuture<>();
+
+	/** Guarded by this. */
+	private boolean started;
+
+	/** Whether the wait time is zero or has elapsed. Guarded by this. */
+	private boolean expired;
+
+	/** Set while waiting for older keys. Guarded by this. */
+	private @Nullable PredecessorWait predecessors;
+
+	/** The last failure, set until the next attempt. Guarded by this. */
+	private @Nullable RuntimeException failure;
+
+	/**
+	 * Creates a contender, which does not start yet.
+	 * @param client the client
+	 * @param sessions provides the leases
+	 * @param spec what to acquire
+	 * @param waits whether to wait for older keys
+	 * @param onEnd called, possibly more than once, when there is no key and none is
+	 * needed
+	 */
+	Contender(ClientContext client, SessionPool sessions, LockSpec spec, boolean waits, Consumer<Contender> onEnd) {
+		this.outcome = client.beginWait(spec.name(), spec.kind() == LockSpec.Kind.ELECTION);
+		this.client = client.within(this.outcome);
+		this.sessions = sessions;
+		this.spec = spec;
+		this.waits = waits;
+		this.expired = !waits;
+		this.onEnd = onEnd;
+		this.backoff = client.newBackoff();
+		Futures.onDone(this.outcome, (ownership, reason) -> {
+			if (ownership == null) {
+				abort();
+			}
+		});
+		if (!waits) {
+			limitRequests();
+		}
+	}
+
+	LockSpec spec() {
+		return this.spec;
+	}
+
+	boolean waits() {
+		return this.waits;
+	}
+
+	/**
+	 * Completes just before the outcome gets its ownership. The outcome's dependent
+	 * stages may block as long as they hold it.
+	 */
+	CompletableFuture<Void> admitted() {
+		return this.admitted;
+	}
+
+	/**
+	 * Completes with the ownership, or fails with a {@link TimeoutException} if it was
+	 * not free in time. Cancelling it leaves the queue.
+	 */
+	CompletableFuture<KvOwnership> outcome() {
+		return this.outcome;
+	}
+
+	/** The acquired ownership, which may have ended; {@code null} if there is none. */
+	@Nullable OwnedKey ownership() {
+		return (this.outcome.isDone() && !this.outcome.isCompletedExceptionally()) ? (OwnedKey) this.outcome.join()
+				: null;
+	}
+
+	/** Leaves the queue, or releases the ownership. */
+	void leave() {
+		if (!this.outcome.cancel(true)) {
+			OwnedKey given = ownership();
+			if (given != null) {
+				given.close();
+			}
+		}
+	}
+
+	/**
+	 * Leaves the queue, or revokes the ownership. Completes when the actions of the
+	 * holder have run.
+	 */
+	CompletableFuture<?> stop() {
+		this.outcome.completeExceptionally(new CancellationException("All locks were released"));
+		OwnedKey given = ownership();
+		return (given != null) ? given.revoke() : CompletableFuture.completedFuture(null);
+	}
+
+	private void abort() {
+		PredecessorWait waiting;
+		boolean idle;
+		synchronized (this) {
+			waiting = this.predecessors;
+			idle = !this.started;
+			this.started = true;
+		}
+		if (waiting != null) {
+			waiting.abort(new CancellationException());
+		}
+		if (idle) {
+			this.onEnd.accept(this);
+		}
+	}
+
+	/**
+	 * Called when the wait time has elapsed. Pending requests can still succeed, within
+	 * one request timeout in total.
+	 */
+	void expire() {
+		Exception reason;
+		synchronized (this) {
+			this.expired = true;
+			reason = (!this.started || this.predecessors != null) ? new TimeoutException() : this.failure;
+		}
+		if (reason != null) {
+			this.outcome.completeExceptionally(reason);
+		}
+		else {
+			limitRequests();
+		}
+	}
+
+	private void limitRequests() {
+		Futures.onDone(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(this.outcome),
+				(ownership, reason) -> {
+					if (reason != null) {
+						this.outcome.completeExceptionally(Futures.unwrap(reason));
+					}
+				});
+	}
+
+	private synchronized boolean isExpired() {
+		return this.expired;
+	}
+
+	/** Starts, unless the outcome is already done. */
+	void start() {
+		synchronized (this) {
+			if (this.started) {
+				return;
+			}
+			this.started = true;
+		}
+		attempt();
+	}
+
+	private void attempt() {
+		if (beginAttempt()) {
+			this.onEnd.accept(this);
+			return;
+		}
+		Futures.onDone(this.sessions.take(this.client), (session, error) -> {
+			if (session == null) {
+				retry(error, this::attempt);
+			}
+			else {
+				enter(session, !isExpired());
+			}
+		});
+	}
+
+	/** Starts the next attempt; returns whether the outcome is already done. */
+	private synchronized boolean beginAttempt() {
+		this.failure = null;
+		return this.outcome.isDone();
+	}
+
+	/** Creates this contender's key if no key blocks it, or if it is willing to wait. */
+	private void enter(Session session, boolean queues) {
+		ByteString key = LockKeys.key(this.spec.ownPrefix(), session.id());
+		RequestOp put = Requests.putOp(key, this.spec.value(), session.id());
+		List<RequestOp> queue = queues ? List.of(put) : List.of();
+		boolean counts = this.spec.kind() == LockSpec.Kind.PERMIT;
+		TxnRequest enter = TxnRequest.newBuilder()
+			.addCompare(LockKeys.none(this.spec.awaitedPrefix()))
+			.addSuccess(put)
+			.addAllFailure(counts ? countAndCheckPermits(queue) : queue)
+			.build();
+		Futures.onDone(this.client.txnAsync(enter), (entered, error) -> {
+			if (entered == null) {
+				// The key may exist. It is deleted with its lease.
+				session.end();
+				rejected(error);
+			}
+			else if (counts && !entered.getSucceeded()) {
+				counted(session, key, entered, queues);
+			}
+			else if (entered.getSucceeded() || queues) {
+				entered(session, key, entered.getHeader().getRevision(), entered.getSucceeded());
+			}
+			else {
+				reject(session, new TimeoutException());
+			}
+		});
+	}
+
+	/** All keys of a semaphore have its number of permits as their value. */
+	private List<RequestOp> countAndCheckPermits(List<RequestOp> queue) {
+		Compare samePermits = LockKeys.none(this.spec.awaitedPrefix())
+			.toBuilder()
+			.setTarget(Compare.CompareTarget.VALUE)
+			.setValue(this.spec.value())
+			.build();
+		return List.of(Requests.op(LockKeys.oldest(this.spec.awaitedPrefix())),
+				Requests.op(TxnRequest.newBuilder().addCompare(samePermits).addAllSuccess(queue).build()));
+	}
+
+	/**
+	 * A request that does not wait only creates its key after it has seen a free permit.
+	 * Otherwise, the keys of many such requests could block each other.
+	 */
+	private void counted(Session session, ByteString key, TxnResponse entered, boolean queued) {
+		RangeResponse older = entered.getResponses(0).getResponseRange();
+		boolean free = older.getCount() < this.spec.permits();
+		if (!entered.getResponses(1).getResponseTxn().getSucceeded()) {
+			reject(session,
+					new KvException(Status.Code.FAILED_PRECONDITION,
+							"The semaphore '%s' was requested with %d permits, but is in use with '%s'".formatted(
+									this.spec.name(), this.spec.permits(), older.getKvs(0).getValue().toStringUtf8()),
+							null));
+		}
+		else if (queued) {
+			entered(session, key, entered.getHeader().getRevision(), free);
+		}
+		else if (free && !this.outcome.isDone()) {
+			enter(session, true);
+		}
+		else {
+			reject(session, new TimeoutException());
+		}
+	}
+
+	private void reject(Session unused, Exception reason) {
+		this.sessions.release(unused);
+		this.outcome.completeExceptionally(reason);
+		this.onEnd.accept(this);
+	}
+
+	/**
+	 * A reused lease may have expired on the server.
+	 */
+	private void rejected(@Nullable Throwable error) {
+		if (error != null && Futures.failedWith(error, EtcdError.LEASE_NOT_FOUND)) {
+			attempt();
+		}
+		else {
+			retry(error, this::attempt);
+		}
+	}
+
+	private void entered(Session session, ByteString key, long token, boolean free) {
+		OwnedKey position = new OwnedKey(this.client.background(), this.sessions, session, this.spec.name(), key, token,
+				this::ended);
+		if (free) {
+			grant(position);
+		}
+		else {
+			await(position);
+		}
+	}
+
+	/** Reports the end only if the outcome is final, since a lost key is recreated. */
+	private void ended() {
+		if (this.outcome.isDone()) {
+			this.onEnd.accept(this);
+		}
+	}
+
+	private void await(OwnedKey position) {
+		PredecessorWait next = new PredecessorWait(this.client.store(), this.spec.awaitedPrefix(), position.token(),
+				this.spec.permits());
+		boolean expired;
+		synchronized (this) {
+			this.failure = null;
+			this.predecessors = next;
+			expired = this.expired;
+		}
+		position.onLost(() -> next.abort(new CancellationException()));
+		if (expired) {
+			this.outcome.completeExceptionally(new TimeoutException());
+		}
+		if (this.outcome.isDone()) {
+			next.abort(new CancellationException());
+		}
+		Futures.onDone(next.await(), (ignored, error) -> {
+			synchronized (this) {
+				this.predecessors = null;
+			}
+			waited(position, error);
+		});
+	}
+
+	private void waited(OwnedKey position, @Nullable Throwable error) {
+		if (this.outcome.isDone()) {
+			leave(position);
+		}
+		else if (!position.isHeld()) {
+			restart(position);
+		}
+		else if (error != null) {
+			retry(error, () -> await(position));
+		}
+		else {
+			verify(position);
+		}
+	}
+
+	/** The lease may have expired while waiting, and the own key with it. */
+	private void verify(OwnedKey position) {
+		Futures.onDone(this.client.txnAsync(position.check()), (found, error) -> {
+			if (found == null) {
+				retry(error, () -> await(position));
+			}
+			else if (found.getSucceeded()) {
+				grant(position);
+			}
+			else {
+				restart(position);
+			}
+		});
+	}
+
+	private void grant(OwnedKey position) {
+		if (!position.isHeld()) {
+			restart(position);
+			return;
+		}
+		this.admitted.complete(null);
+		if (!this.outcome.complete(position)) {
+			leave(position);
+		}
+		else if (position.isLost()) {
+			ended();
+		}
+	}
+
+	/** Also reports the end if the key was lost before the outcome was complete. */
+	private void leave(OwnedKey position) {
+		position.close();
+		if (position.isLost()) {
+			ended();
+		}
+	}
+
+	private void restart(OwnedKey lost) {
+		lost.lose();
+		attempt();
+	}
+
+	/**
+	 * Repeats a step after a delay. If that is useless, the step runs immediately to
+	 * clean up.
+	 */
+	private void retry(@Nullable Throwable error, Runnable step) {
+		RuntimeException cause = Futures.unwrap((error != null) ? error : new CancellationException());
+		boolean permanent;
+		synchronized (this) {
+			this.failure = cause;
+			permanent = this.expired || this.client.isClosed() || !CallFailures.isTransient(cause);
+		}
+		if (permanent) {
+			this.outcome.completeExceptionally(cause);
+			step.run();
+		}
+		else {
+			this.client.timer().schedule(step, this.backoff.next());
+		}
+	}
+
+}

@@ -1,0 +1,415 @@
+package dev.kvserver.client.concurrency;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+
+/**
+ * A candidate in an election until it is closed. After it has lost the leadership, it
+ * joins the election again. Candidates lead in the order in which they joined. Elections
+ * are shared with all clients of the same server, including {@code etcdctl elect}, etcd's
+ * Election service and the {@code concurrency} package of etcd's Go client. As in etcd,
+ * the candidates of {@code a} also wait for those of {@code a/b}.
+ * <p>
+ * To make a leader step down from outside, delete its key, which is the oldest one below
+ * {@code <name>/}.
+ * <p>
+ * Thread-safe.
+ */
+public final class KvElection implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(KvElection.class);
+
+	private final ClientContext client;
+
+	private final LockSpec spec;
+
+	private final Duration timeToLive;
+
+	private final Duration handOverTimeout;
+
+	private final KvElectionListener listener;
+
+	private final SessionPool sessions;
+
+	private final Executor events;
+
+	private final Supplier<CompletableFuture<?>> onClientClose = this::end;
+
+	/** Replaced when the server has rejected its watch. */
+	private volatile Candidates candidates;
+
+	/** The thread that is calling the listener, if any. */
+	private volatile @Nullable Thread listenerThread;
+
+	/** Written with the lock of this. */
+	private volatile @Nullable OwnedKey leadership;
+
+	/** {@code null} while this candidate leads. Guarded by this. */
+	private @Nullable Contender contender;
+
+	/** Done when no leadership is being released. Guarded by this. */
+	private CompletableFuture<?> handedOver = CompletableFuture.completedFuture(null);
+
+	/** Guarded by this. */
+	private boolean closed;
+
+	/** The delays after leaderships whose work has failed. Guarded by this. */
+	private final Backoff backoff;
+
+	/** When the last leadership began, by the timer's clock. Guarded by this. */
+	private long grantedNanos;
+
+	private KvElection(KvClient client, LockSpec spec, Duration timeToLive, Duration handOverTimeout,
+			KvElectionListener listener) {
+		this.client = ClientContext.of(client.store()).background();
+		this.spec = spec;
+		this.timeToLive = timeToLive;
+		this.handOverTimeout = handOverTimeout;
+		this.listener = listener;
+		this.sessions = new SessionPool(this.client, timeToLive, 0);
+		this.backoff = new Backoff(this.client.settings().initialBackoff(), timeToLive, this.client.timer().nanoTime());
+		this.events = this.client.listeners().sequential();
+		this.candidates = new Candidates(this.spec.key());
+	}
+
+	/**
+	 * Joins an election with a time to live of 10 seconds and a hand-over timeout of 20
+	 * seconds.
+	 * @param client the client; closing it also closes the candidate
+	 * @param name the name of the election, not empty
+	 * @param identity the name of this candidate, which others can read
+	 * @param listener notified when it leads
+	 * @return the candidate
+	 */
+	public static KvElection join(KvClient client, String name, String identity, KvElectionListener listener) {
+		return join(client, name, identity, Duration.ofSeconds(10), Duration.ofSeconds(20), listener);
+	}
+
+	/**
+	 * Joins an election.
+	 * @param client the client; closing it also closes the candidate
+	 * @param name the name of the election, not empty
+	 * @param identity the name of this candidate, which others can read
+	 * @param timeToLive how long the leadership remains valid after the process has died
+	 * or was disconnected from the server; rounded up to seconds, above 0
+	 * @param handOverTimeout how long {@link KvElectionListener#onRevoked} may delay the
+	 * next leader when the leadership is released
+	 * @param listener notified when it leads
+	 * @return the candidate
+	 */
+	public static KvElection join(KvClient client, String name, String identity, Duration timeToLive,
+			Duration handOverTimeout, KvElectionListener listener) {
+		LockSpec spec = new LockSpec(LockSpec.Kind.ELECTION, Keys.checkName(name), name,
+				ByteString.copyFromUtf8(identity), 1);
+		KvElection election = new KvElection(client, spec, timeToLive, handOverTimeout, listener);
+		election.start(ClientContext.of(client.store()));
+		return election;
+	}
+
+	/** Only the first campaign is a call of the application, which may start a trace. */
+	private void start(ClientContext caller) {
+		this.client.closeActions().add(this.onClientClose);
+		campaign(caller);
+	}
+
+	private synchronized void observeAgain() {
+		if (!this.closed) {
+			this.candidates = new Candidates(this.spec.key());
+		}
+	}
+
+	private void campaign() {
+		campaign(this.client);
+	}
+
+	private void campaign(ClientContext caller) {
+		Contender next;
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+			next = new Contender(caller, this.sessions, this.spec, true, this::ended);
+			this.contender = next;
+		}
+		Futures.onDone(next.outcome(), (won, failure) -> decided((OwnedKey) won, failure));
+		next.start();
+	}
+
+	private void decided(@Nullable OwnedKey won, @Nullable Throwable failure) {
+		if (won == null) {
+			retry(failure);
+			return;
+		}
+		synchronized (this) {
+			if (this.closed) {
+				won.close();
+				return;
+			}
+			this.leadership = won;
+			this.contender = null;
+			this.grantedNanos = this.client.timer().nanoTime();
+			dispatch(() -> granted(won));
+		}
+		won.onLost(() -> lost(won));
+	}
+
+	private void dispatch(Runnable event) {
+		this.events.execute(() -> {
+			this.listenerThread = Thread.currentThread();
+			try {
+				event.run();
+			}
+			finally {
+				this.listenerThread = null;
+			}
+		});
+	}
+
+	private void granted(OwnedKey won) {
+		try {
+			this.listener.onGranted(won);
+		}
+		catch (Throwable ex) {
+			logger.error("The leader of '{}' has failed to start its work, and steps down", this.spec.name(), ex);
+			stepDownAfterFailure(won);
+		}
+	}
+
+	/** The application may have closed the leadership like any other ownership. */
+	private void ended(Contender ended) {
+		OwnedKey ownership = ended.ownership();
+		if (ownership != null && ownership.isClosed()) {
+			stepDownAfterFailure(ownership);
+		}
+	}
+
+	/** Retries even permanent errors, since an administrator may resolve their cause. */
+	private void retry(@Nullable Throwable failure) {
+		synchronized (this) {
+			if (this.closed) {
+				return;
+			}
+		}
+		logger.warn("The server rejects the candidate for '{}'. It is retried", this.spec.name(), failure);
+		this.client.timer().schedule(this::campaign, this.client.settings().maxBackoff());
+	}
+
+	/**
+	 * Does not block, since other actions for the loss of the ownership must not wait.
+	 */
+	private void lost(OwnedKey ownership) {
+		if (end(ownership)) {
+			dispatch(() -> this.listener.onRevoked(ownership));
+			dispatch(this::campaign);
+		}
+	}
+
+	/**
+	 * Ends the leadership of an ownership; returns whether this candidate was leading
+	 * with it.
+	 */
+	private synchronized boolean end(OwnedKey ownership) {
+		boolean led = this.leadership == ownership;
+		if (led) {
+			this.leadership = null;
+		}
+		return led;
+	}
+
+	/** Waits for the end of the leader's work, then releases the leadership. */
+	private CompletableFuture<?> handOver(OwnedKey ownership) {
+		CompletableFuture<Boolean> workEnded = new CompletableFuture<>();
+		dispatch(() -> {
+			try {
+				this.listener.onRevoked(ownership);
+			}
+			finally {
+				workEnded.complete(true);
+			}
+		});
+		Runnable cancel = this.client.timer().schedule(() -> workEnded.complete(false), this.handOverTimeout);
+		return workEnded.thenCompose((inTime) -> {
+			cancel.run();
+			if (!inTime) {
+				logger.warn("The leadership of '{}' is released although its work has not ended within {}",
+						this.spec.name(), this.handOverTimeout);
+			}
+			return ownership.release();
+		});
+	}
+
+	/**
+	 * The current leadership. Check it before each unit of work.
+	 * @return the leadership, or {@code null} if this candidate does not lead, or may
+	 * have lost the leadership
+	 */
+	public @Nullable KvOwnership leadership() {
+		OwnedKey current = this.leadership;
+		return (current != null && current.isHeld()) ? current : null;
+	}
+
+	/**
+	 * The leader, as far as this client knows.
+	 * @return the identity of the leader, or {@code null} if there is none
+	 */
+	public @Nullable String leader() {
+		List<String> known = candidates();
+		return known.isEmpty() ? null : known.get(0);
+	}
+
+	/**
+	 * All candidates, as far as this client knows.
+	 * @return their identities, the leader first and then in the order in which they will
+	 * lead
+	 */
+	public List<String> candidates() {
+		return this.candidates.identities;
+	}
+
+	/**
+	 * Releases the leadership and joins the election again, behind all other candidates.
+	 * Has no effect if this candidate does not lead.
+	 * @return completes when the next one can lead
+	 */
+	public CompletableFuture<Void> stepDown() {
+		CompletableFuture<?> given;
+		synchronized (this) {
+			OwnedKey led = this.leadership;
+			if (led == null) {
+				return CompletableFuture.completedFuture(null);
+			}
+			given = release(led);
+		}
+		return given.thenAccept((released) -> campaign());
+	}
+
+	/**
+	 * Releases a leadership whose work has failed, as {@link #stepDown()} does, but joins
+	 * the election again after a delay. The delay grows up to the time to live while the
+	 * work keeps failing. Does not block.
+	 * @param failed the leadership; nothing happens if it has already ended
+	 */
+	public void stepDownAfterFailure(KvOwnership failed) {
+		KvTimer timer = this.client.timer();
+		CompletableFuture<?> given;
+		Duration delay;
+		synchronized (this) {
+			OwnedKey led = this.leadership;
+			if (led == null || !led.equals(failed)) {
+				return;
+			}
+			if (Duration.ofNanos(timer.nanoTime() - this.grantedNanos).compareTo(this.timeToLive) > 0) {
+				this.backoff.reset();
+			}
+			delay = this.backoff.next();
+			given = release(led);
+		}
+		Futures.onDone(given, (released, failure) -> timer.schedule(this::campaign, delay));
+	}
+
+	/** Guarded by this. */
+	private CompletableFuture<?> release(OwnedKey led) {
+		this.leadership = null;
+		this.contender = null;
+		this.handedOver = handOver(led);
+		return this.handedOver;
+	}
+
+	/**
+	 * Leaves the election. If this candidate leads, the leadership is released when
+	 * {@link KvElectionListener#onRevoked} has returned, at the latest after the
+	 * hand-over timeout. This method waits for that, unless the listener calls it.
+	 * Closing again only waits.
+	 */
+	@Override
+	public void close() {
+		end().join();
+	}
+
+	/**
+	 * Closes the candidate. If the listener calls this, the result is already complete,
+	 * since the listener would otherwise wait for itself.
+	 */
+	private CompletableFuture<Void> end() {
+		CompletableFuture<Void> over = closeAsync();
+		return Thread.currentThread().equals(this.listenerThread) ? CompletableFuture.completedFuture(null) : over;
+	}
+
+	/**
+	 * Leaves the election without blocking.
+	 * @return completes when the next one can lead
+	 */
+	public CompletableFuture<Void> closeAsync() {
+		CompletableFuture<?> given;
+		synchronized (this) {
+			this.closed = true;
+			OwnedKey led = this.leadership;
+			given = (led != null) ? release(led) : this.handedOver;
+			if (this.contender != null) {
+				this.contender.leave();
+			}
+			this.candidates.watch.close();
+		}
+		return given.thenAccept((released) -> this.client.closeActions().remove(this.onClientClose));
+	}
+
+	/** Watches the keys of all candidates. */
+	private final class Candidates implements KvWatchListener {
+
+		private final Map<ByteString, KvEntry> keys = new HashMap<>();
+
+		private final KvWatch watch;
+
+		private volatile List<String> identities = List.of();
+
+		Candidates(String election) {
+			this.watch = KvElection.this.client.watch(KvWatchRequest.prefix(election + "/").initialValues(), this);
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> changes) {
+			changes.forEach((change) -> this.keys.compute(change.key(),
+					(key, old) -> change.isDelete() ? null : change.entry()));
+			this.identities = this.keys.values()
+				.stream()
+				.sorted(Comparator.comparingLong(KvEntry::createRevision))
+				.map(KvEntry::text)
+				.toList();
+		}
+
+		/** Retries even permanent errors, as for the candidate. */
+		@Override
+		public void onFailed(RuntimeException cause) {
+			KvElection.this.client.timer()
+				.schedule(KvElection.this::observeAgain, KvElection.this.client.settings().maxBackoff());
+		}
+
+	}
+
+}

@@ -1,0 +1,63 @@
+package dev.kvserver.client.concurrency;
+
+import java.util.concurrent.CompletableFuture;
+
+import dev.kvserver.api.internal.Futures;
+
+/**
+ * Unique numbers from a {@link KvCounter}, which are reserved in blocks. No number is
+ * returned twice, by any instance and also after a crash, unless the counter is decreased
+ * or deleted. The numbers of one object increase. Those that it has not used when its
+ * process ends remain unused. Thread-safe.
+ */
+public final class KvIdGenerator {
+
+	private final KvCounter counter;
+
+	private final int blockSize;
+
+	/** The last number of the current block. Guarded by this. */
+	private long last;
+
+	/** How many numbers of the current block are unused. Guarded by this. */
+	private int unused;
+
+	/** All threads wait for the same block. Guarded by this. */
+	private CompletableFuture<Void> reservation = CompletableFuture.completedFuture(null);
+
+	KvIdGenerator(KvCounter counter, int blockSize) {
+		if (blockSize < 1) {
+			throw new IllegalArgumentException("blockSize: " + blockSize + " (expected: above 0)");
+		}
+		this.counter = counter;
+		this.blockSize = blockSize;
+	}
+
+	/**
+	 * Returns the next number. If the block is used up, this blocks and fails like
+	 * {@link KvCounter#addAndGet}. It is safe to call again after any failure.
+	 * @return the number; the first one of a new counter is 1
+	 */
+	public long next() {
+		while (true) {
+			CompletableFuture<Void> reserved;
+			synchronized (this) {
+				if (this.unused > 0) {
+					this.unused--;
+					return this.last - this.unused;
+				}
+				if (this.reservation.isDone()) {
+					this.reservation = this.counter.addAndGetAsync(this.blockSize).thenAccept(this::begin);
+				}
+				reserved = this.reservation.copy();
+			}
+			Futures.await(reserved);
+		}
+	}
+
+	private synchronized void begin(long lastOfBlock) {
+		this.last = lastOfBlock;
+		this.unused = this.blockSize;
+	}
+
+}

@@ -1,0 +1,366 @@
+package dev.kvserver.client.concurrency;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.spi.KvTimer;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Distributed locks, read-write locks and semaphores. Locks are shared with all clients
+ * of the same server, including {@code etcdctl lock}, etcd's Lock service and the
+ * {@code concurrency} package of etcd's Go client. Locks are granted in the order of the
+ * requests, except that each client has only one request for a lock in the server's
+ * queue.
+ * <p>
+ * As in etcd, a request for the lock {@code a} also waits for the holder of {@code a/b},
+ * but not vice versa. Therefore, avoid names that extend another name after a slash. Use
+ * each name for only one of the three kinds.
+ * <p>
+ * Thread-safe. All locks are released by {@link #releaseAll()} and {@link #close()}, and
+ * when the client is closed.
+ */
+public final class KvLocks implements AutoCloseable {
+
+	private static final int IDLE_LEASES_MAX = 8;
+
+	private final ClientContext client;
+
+	private final String prefix;
+
+	private final SessionPool sessions;
+
+	private final KvLockListener listener;
+
+	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
+
+	/**
+	 * The requests of this client by the name of the lock, in order. At most one of them
+	 * waits in the server's queue. Guarded by itself.
+	 */
+	private final Map<String, Deque<Contender>> queues = new HashMap<>();
+
+	private final LockOwners owners;
+
+	/**
+	 * Creates locks without a prefix, with a time to live of 10 seconds.
+	 * @param client the client
+	 */
+	public KvLocks(KvClient client) {
+		this(client, "", Duration.ofSeconds(10), new KvLockListener() {
+		});
+	}
+
+	/**
+	 * Creates locks with a prefix.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all locks, such as {@code locks/}; may be
+	 * empty
+	 * @param timeToLive how long a lock remains valid after its process has died or was
+	 * disconnected from the server; rounded up to seconds, above 0
+	 * @param listener notified when locks are acquired and lost
+	 */
+	public KvLocks(KvClient client, String prefix, Duration timeToLive, KvLockListener listener) {
+		this.listener = listener;
+		this.client = ClientContext.of(client.store());
+		this.prefix = prefix;
+		this.sessions = new SessionPool(this.client, timeToLive, IDLE_LEASES_MAX);
+		this.owners = new LockOwners(this.client.timer());
+		this.client.closeActions().add(this.closeAction);
+	}
+
+	/**
+	 * Acquires a lock. Waits until it is free, and until the server can be reached.
+	 * @param name the name of the lock, not empty
+	 * @return the lock; close it to release it
+	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
+	 * then
+	 */
+	public KvOwnership acquire(String name) throws InterruptedException {
+		return acquire(lockOf(name));
+	}
+
+	/**
+	 * Acquires a lock without blocking. Cancelling the future leaves the queue.
+	 * @param name the name of the lock, not empty
+	 * @return the lock; close it to release it. Fails if the server returns an error, or
+	 * if the client is closed
+	 */
+	public CompletableFuture<KvOwnership> acquireAsync(String name) {
+		return acquireAsync(lockOf(name));
+	}
+
+	/**
+	 * Acquires a lock if it is free.
+	 * @param name the name of the lock, not empty
+	 * @return the lock, or {@code null} if it is held or requested by another holder
+	 * @throws RuntimeException if the server cannot be reached, or returns an error
+	 */
+	public @Nullable KvOwnership tryAcquire(String name) {
+		return tryAcquire(lockOf(name));
+	}
+
+	/**
+	 * Acquires a lock within some time. Requests can still succeed after it, so the call
+	 * takes up to one request timeout longer.
+	 * @param name the name of the lock, not empty
+	 * @param wait how long to wait for other holders; 0 or less not to wait
+	 * @return the lock, or {@code null} if it was not free in time
+	 * @throws InterruptedException if the thread is interrupted; the lock is not acquired
+	 * then
+	 * @throws RuntimeException if the server cannot be reached in time, or returns an
+	 * error
+	 */
+	public @Nullable KvOwnership tryAcquire(String name, Duration wait) throws InterruptedException {
+		return tryAcquire(lockOf(name), wait);
+	}
+
+	/**
+	 * Returns a semaphore without sending a request.
+	 * @param name the name of the semaphore, not empty
+	 * @param permits the number of holders at a time, above 0; the same for all users
+	 * @return the semaphore; objects with the same name are the same semaphore
+	 */
+	public KvSemaphore semaphore(String name, int permits) {
+		if (permits < 1) {
+			throw new IllegalArgumentException("permits: " + permits + " (expected: above 0)");
+		}
+		return new KvSemaphore(this, spec(LockSpec.Kind.PERMIT, name, Integer.toString(permits), permits));
+	}
+
+	/**
+	 * Returns a read-write lock without sending a request.
+	 * @param name the name of the lock, not empty
+	 * @return the lock; objects with the same name are the same lock
+	 */
+	public KvReadWriteLock readWriteLock(String name) {
+		return new KvReadWriteLock(this, spec(LockSpec.Kind.READ, name, "", 1), spec(LockSpec.Kind.WRITE, name, "", 1));
+	}
+
+	private LockSpec lockOf(String name) {
+		return spec(LockSpec.Kind.LOCK, name, "", 1);
+	}
+
+	private LockSpec spec(LockSpec.Kind kind, String name, String value, int permits) {
+		return new LockSpec(kind, Keys.checkName(name), this.prefix + name, ByteString.copyFromUtf8(value), permits);
+	}
+
+	KvOwnership acquire(LockSpec spec) throws InterruptedException {
+		return requireNonNull(await(join(spec, true)));
+	}
+
+	CompletableFuture<KvOwnership> acquireAsync(LockSpec spec) {
+		return join(spec, true).outcome();
+	}
+
+	@Nullable KvOwnership tryAcquire(LockSpec spec) {
+		return joined(join(spec, false));
+	}
+
+	@Nullable KvOwnership tryAcquire(LockSpec spec, Duration wait) throws InterruptedException {
+		boolean waits = !wait.isNegative() && !wait.isZero();
+		Contender contender = join(spec, waits);
+		Runnable cancel = waits ? this.client.timer().schedule(contender::expire, wait) : () -> {
+		};
+		try {
+			return await(contender);
+		}
+		finally {
+			cancel.run();
+		}
+	}
+
+	/**
+	 * The same lock as a {@link Lock} of Java. It belongs to a thread and is reentrant.
+	 * Use a {@link KvOwnership} instead if you need the fencing token, or notifications
+	 * of a loss. {@code lock()} and {@code unlock()} ignore interrupts, and keep the
+	 * interrupt flag. {@code unlock()} waits for the server. It throws an
+	 * {@link IllegalMonitorStateException} if the thread does not hold the lock, and a
+	 * {@link java.util.ConcurrentModificationException} if the lock was lost. The latter
+	 * is also thrown if the thread acquires a lost lock once more. If the thread ends
+	 * without unlocking, the lock is released. Conditions are not supported.
+	 * @param name the name of the lock, not empty
+	 * @return the lock; objects with the same name are the same lock
+	 */
+	public Lock lock(String name) {
+		return new ThreadBoundLock(this, name, this.owners);
+	}
+
+	/**
+	 * The locks and permits that are held at the moment.
+	 * @return a copy, in no particular order
+	 */
+	public List<KvOwnership> held() {
+		return contenders().stream()
+			.flatMap((contender) -> Stream.<KvOwnership>ofNullable(contender.ownership()))
+			.filter(KvOwnership::isHeld)
+			.toList();
+	}
+
+	/**
+	 * Releases all locks. Their holders are notified of a loss, and waiting requests fail
+	 * with a {@link java.util.concurrent.CancellationException}. Waits for the actions of
+	 * the holders, at most for the request timeout. Locks can be acquired again
+	 * afterwards.
+	 */
+	public void releaseAll() {
+		stop().join();
+	}
+
+	/**
+	 * Releases all locks like {@link #releaseAll()}, and removes the references of the
+	 * client to this object. Not required if the client is closed soon. Do not acquire
+	 * locks afterwards.
+	 */
+	@Override
+	public void close() {
+		releaseAll();
+		this.client.closeActions().remove(this.closeAction);
+	}
+
+	private CompletableFuture<?> stop() {
+		return this.sessions.endIdleAfter(contenders().stream().map(Contender::stop));
+	}
+
+	private List<Contender> contenders() {
+		synchronized (this.queues) {
+			return this.queues.values().stream().flatMap(Deque::stream).toList();
+		}
+	}
+
+	private Contender join(LockSpec spec, boolean waits) {
+		Contender contender = new Contender(this.client, this.sessions, spec, waits, this::leave);
+		observe(contender);
+		Futures.onDone(contender.admitted(), (nothing, never) -> startNext(spec.name()));
+		boolean taken;
+		synchronized (this.queues) {
+			Deque<Contender> queue = this.queues.computeIfAbsent(spec.name(), (any) -> new ArrayDeque<>());
+			taken = spec.kind() == LockSpec.Kind.LOCK && !queue.stream().allMatch(KvLocks::isReleasing);
+			queue.add(contender);
+		}
+		if (taken && !waits) {
+			contender.expire();
+		}
+		else {
+			startNext(spec.name());
+		}
+		return contender;
+	}
+
+	/**
+	 * A request for a lock starts when all earlier ones have ended. The other kinds can
+	 * have several holders, so they start when no earlier request waits. They also let
+	 * earlier ones leave first, so that what was released is free for the next request.
+	 */
+	private void startNext(String name) {
+		List<Contender> next = new ArrayList<>();
+		synchronized (this.queues) {
+			boolean first = true;
+			boolean waiting = false;
+			for (Contender contender : this.queues.getOrDefault(name, new ArrayDeque<>(0))) {
+				if (isReleasing(contender) || (!first && contender.spec().kind() == LockSpec.Kind.LOCK)) {
+					break;
+				}
+				if (!waiting || !contender.waits()) {
+					next.add(contender);
+				}
+				first = false;
+				waiting |= contender.waits() && !contender.admitted().isDone();
+			}
+		}
+		next.forEach(Contender::start);
+	}
+
+	private void observe(Contender contender) {
+		KvTimer timer = this.client.timer();
+		long begin = timer.nanoTime();
+		Futures.onDone(contender.outcome(), (ownership, refusal) -> {
+			if (ownership != null) {
+				this.listener.onAcquired(ownership.name(), Duration.ofNanos(timer.nanoTime() - begin));
+				ownership.onLost(() -> this.listener.onLost(ownership.name()));
+			}
+		});
+	}
+
+	/**
+	 * Whether the request has ended, or its lock was closed, and only the server has not
+	 * responded yet.
+	 */
+	private static boolean isReleasing(Contender contender) {
+		OwnedKey ownership = contender.ownership();
+		return contender.outcome().isDone() && (ownership == null || ownership.isClosed());
+	}
+
+	private void leave(Contender contender) {
+		String name = contender.spec().name();
+		synchronized (this.queues) {
+			Deque<Contender> queue = this.queues.get(name);
+			if (queue == null || !queue.remove(contender)) {
+				return;
+			}
+			if (queue.isEmpty()) {
+				this.queues.remove(name);
+			}
+		}
+		startNext(name);
+	}
+
+	/** Waits without reacting to interrupts. */
+	KvOwnership acquireUninterruptibly(String name) {
+		return requireNonNull(joined(join(lockOf(name), true)));
+	}
+
+	private static @Nullable KvOwnership joined(Contender contender) {
+		try {
+			return contender.outcome().join();
+		}
+		catch (CompletionException ex) {
+			return nullIfTimedOut(ex);
+		}
+	}
+
+	private static @Nullable KvOwnership await(Contender contender) throws InterruptedException {
+		try {
+			return contender.outcome().get();
+		}
+		catch (InterruptedException ex) {
+			contender.leave();
+			throw ex;
+		}
+		catch (ExecutionException ex) {
+			return nullIfTimedOut(ex);
+		}
+	}
+
+	/** Returns {@code null} if the lock was not free, and throws any other failure. */
+	private static @Nullable KvOwnership nullIfTimedOut(Exception ex) {
+		if (ex.getCause() instanceof TimeoutException) {
+			return null;
+		}
+		throw Futures.unwrap(ex);
+	}
+
+}

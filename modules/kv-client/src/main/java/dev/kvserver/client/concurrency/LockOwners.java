@@ -1,0 +1,86 @@
+package dev.kvserver.client.concurrency;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.client.spi.KvTimer;
+
+/**
+ * The locks that threads hold through a {@link ThreadBoundLock}. Those of a thread that
+ * has ended are released, since no other thread can do that, and their leases would be
+ * renewed as long as the process runs. Thread-safe.
+ */
+final class LockOwners {
+
+	static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+	private static final Logger logger = LoggerFactory.getLogger(LockOwners.class);
+
+	private final Map<Owner, Owned> locks = new ConcurrentHashMap<>();
+
+	private final AtomicBoolean checkScheduled = new AtomicBoolean();
+
+	private final KvTimer timer;
+
+	LockOwners(KvTimer timer) {
+		this.timer = timer;
+	}
+
+	/** Returns the lock if the calling thread holds it. */
+	@Nullable Owned get(String name) {
+		return this.locks.get(self(name));
+	}
+
+	void put(String name, Owned owned) {
+		this.locks.put(self(name), owned);
+		checkLater();
+	}
+
+	void remove(String name) {
+		this.locks.remove(self(name));
+	}
+
+	private static Owner self(String name) {
+		return new Owner(name, Thread.currentThread());
+	}
+
+	private void checkLater() {
+		if (!this.locks.isEmpty() && this.checkScheduled.compareAndSet(false, true)) {
+			this.timer.schedule(this::check, CHECK_INTERVAL);
+		}
+	}
+
+	private void check() {
+		this.checkScheduled.set(false);
+		for (Owner owner : List.copyOf(this.locks.keySet())) {
+			Owned abandoned = owner.thread().isAlive() ? null : this.locks.remove(owner);
+			if (abandoned != null) {
+				logger.warn("The lock '{}' is released, since its thread '{}' has ended without unlocking it",
+						owner.name(), owner.thread().getName());
+				abandoned.ownership().close();
+			}
+		}
+		checkLater();
+	}
+
+	private record Owner(String name, Thread thread) {
+	}
+
+	/**
+	 * A lock that a thread holds.
+	 *
+	 * @param ownership the lock
+	 * @param times how often it was acquired and not released, from 1
+	 */
+	record Owned(KvOwnership ownership, int times) {
+	}
+
+}

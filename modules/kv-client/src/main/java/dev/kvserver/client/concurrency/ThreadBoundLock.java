@@ -1,0 +1,107 @@
+package dev.kvserver.client.concurrency;
+
+import java.time.Duration;
+import java.util.ConcurrentModificationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+import dev.kvserver.client.concurrency.LockOwners.Owned;
+import dev.kvserver.client.internal.session.OwnedKey;
+import dev.kvserver.client.lease.KvOwnership;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock of {@link KvLocks} that belongs to a thread. It has no state of its own: all
+ * held locks are in a map, so names that are not in use need no memory.
+ */
+final class ThreadBoundLock implements Lock {
+
+	private final KvLocks locks;
+
+	private final String name;
+
+	private final LockOwners owners;
+
+	ThreadBoundLock(KvLocks locks, String name, LockOwners owners) {
+		this.locks = locks;
+		this.name = name;
+		this.owners = owners;
+	}
+
+	/**
+	 * Acquires the lock once more if the thread already holds it; returns whether it
+	 * does.
+	 */
+	private boolean reenter() {
+		Owned held = this.owners.get(this.name);
+		if (held == null) {
+			return false;
+		}
+		if (!held.ownership().isHeld()) {
+			throw new ConcurrentModificationException(
+					"The lock '" + this.name + "' was lost, and this thread has not released it yet");
+		}
+		this.owners.put(this.name, new Owned(held.ownership(), held.times() + 1));
+		return true;
+	}
+
+	private boolean own(@Nullable KvOwnership ownership) {
+		if (ownership == null) {
+			return false;
+		}
+		this.owners.put(this.name, new Owned(ownership, 1));
+		return true;
+	}
+
+	@Override
+	public void lock() {
+		if (!reenter()) {
+			own(this.locks.acquireUninterruptibly(this.name));
+		}
+	}
+
+	@Override
+	public void lockInterruptibly() throws InterruptedException {
+		if (!reenter()) {
+			own(this.locks.acquire(this.name));
+		}
+	}
+
+	@Override
+	public boolean tryLock() {
+		return reenter() || own(this.locks.tryAcquire(this.name));
+	}
+
+	@Override
+	public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+		return reenter() || own(this.locks.tryAcquire(this.name, Duration.ofNanos(unit.toNanos(time))));
+	}
+
+	@Override
+	public void unlock() {
+		Owned held = this.owners.get(this.name);
+		if (held == null) {
+			throw new IllegalMonitorStateException("This thread does not hold the lock '" + this.name + "'");
+		}
+		if (held.times() > 1) {
+			this.owners.put(this.name, new Owned(held.ownership(), held.times() - 1));
+			return;
+		}
+		this.owners.remove(this.name);
+		if (!((OwnedKey) held.ownership()).release().join()) {
+			throw new ConcurrentModificationException("The lock '" + this.name + "' was lost before it was released");
+		}
+	}
+
+	@Override
+	public Condition newCondition() {
+		throw new UnsupportedOperationException("Distributed locks do not support conditions");
+	}
+
+	@Override
+	public String toString() {
+		return "ThreadBoundLock[name=" + this.name + "]";
+	}
+
+}

@@ -1,0 +1,92 @@
+package dev.kvserver.client.internal.call;
+
+import java.nio.channels.ClosedChannelException;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.Futures;
+import io.grpc.Status;
+
+/** Converts gRPC's errors to those of the store, and decides whether to retry. */
+public final class CallFailures {
+
+	/** etcd's errors by message, except the deadline error, which may be local. */
+	private static final Map<String, EtcdError> BY_TEXT = Arrays.stream(EtcdError.values())
+		.filter((error) -> error != EtcdError.DEADLINE_EXCEEDED)
+		.collect(Collectors.toMap(EtcdError::text, (error) -> error));
+
+	/** Transient failures: a retry may succeed later or on another server. */
+	private static final Set<Status.Code> TRANSIENT = EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.INTERNAL,
+			Status.Code.UNKNOWN, Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED, Status.Code.DEADLINE_EXCEEDED,
+			Status.Code.ABORTED, Status.Code.DATA_LOSS);
+
+	/** The errors after which the client needs a new token. */
+	private static final Set<EtcdError> TOKEN = EnumSet.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION,
+			EtcdError.USER_EMPTY);
+
+	private CallFailures() {
+	}
+
+	/** Converts the status of a failed call. */
+	public static RuntimeException of(Status status) {
+		String text = status.getDescription();
+		EtcdError error = (text != null) ? BY_TEXT.get(text) : null;
+		if (error != null) {
+			return error.exception();
+		}
+		return switch (status.getCode()) {
+			case DEADLINE_EXCEEDED -> timeout(status);
+			case UNAVAILABLE -> new KvUnavailableException(text, status.asRuntimeException());
+			// gRPC's status for calls on a connection that was closed before it noticed.
+			case UNKNOWN -> (status.getCause() instanceof ClosedChannelException)
+					? new KvUnavailableException(text, status.asRuntimeException()) : KvException.of(status);
+			default -> KvException.of(status);
+		};
+	}
+
+	private static KvTimeoutException timeout(Status status) {
+		return new KvTimeoutException("No response in time: " + status.getDescription(), status.asRuntimeException());
+	}
+
+	/**
+	 * Converts the reason for which a server has canceled a watch. It contains the
+	 * error's text.
+	 */
+	public static RuntimeException ofCancelReason(String reason) {
+		for (EtcdError error : EtcdError.values()) {
+			if (reason.contains(error.text())) {
+				return error.exception();
+			}
+		}
+		boolean retryable = reason.isEmpty() || reason.contains("no leader") || reason.contains("code = Unavailable")
+				|| reason.contains("would take too much memory");
+		Status status = retryable ? Status.UNAVAILABLE : Status.FAILED_PRECONDITION;
+		return of(status.withDescription(reason));
+	}
+
+	/**
+	 * Whether the same call may succeed later, or on another server. A full store stays
+	 * full until somebody deletes something, so the caller has to learn of it.
+	 */
+	public static boolean isTransient(RuntimeException failure) {
+		if (isTokenRejection(failure) || Futures.failedWith(failure, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
+			return true;
+		}
+		return !(failure instanceof KvException known)
+				|| (TRANSIENT.contains(known.code()) && !Futures.failedWith(failure, EtcdError.NO_SPACE));
+	}
+
+	/** Whether the server has rejected the token, and not the user. */
+	public static boolean isTokenRejection(RuntimeException failure) {
+		return failure instanceof EtcdException etcd && TOKEN.contains(etcd.error());
+	}
+
+}

@@ -1,0 +1,133 @@
+package dev.kvserver.client.internal.context;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+
+/**
+ * The existing keys that a watch has delivered, or that were read before it, each with
+ * the revision of its last change. Needs memory for the keys and about 80 bytes for each.
+ * Not thread-safe.
+ */
+final class DeliveredKeys {
+
+	private final Map<ByteString, Change> revisions = new HashMap<>();
+
+	/**
+	 * Returns an equal event that uses the known instance of its key, so that the
+	 * deletion of all keys does not need a second copy of them.
+	 */
+	KvEvent withSharedKey(KvEvent event) {
+		Change known = this.revisions.get(event.key());
+		if (known == null) {
+			return event;
+		}
+		KvEntry entry = event.entry();
+		return new KvEvent(event.type(), new KvEntry(known.key(), entry.value(), entry.createRevision(),
+				entry.modRevision(), entry.version(), entry.lease()), event.previous());
+	}
+
+	/** Adds events that are about to be delivered. */
+	void add(List<KvEvent> events) {
+		for (KvEvent event : events) {
+			if (event.isDelete()) {
+				this.revisions.remove(event.key());
+			}
+			else {
+				this.revisions.put(event.key(), new Change(event.key(), event.revision()));
+			}
+		}
+	}
+
+	/**
+	 * Returns the events to deliver after all keys were read again.
+	 * @param read the current keys
+	 * @return deletions of the missing keys, then puts of all current ones
+	 */
+	List<KvEvent> replace(PagedRead.Result read) {
+		List<KvEvent> puts = read.entries().stream().map(DeliveredKeys::initial).toList();
+		puts.forEach((event) -> this.revisions.remove(event.key()));
+		List<KvEvent> events = new ArrayList<>(this.revisions.size() + puts.size());
+		this.revisions.keySet()
+			.stream()
+			.sorted(ByteString.unsignedLexicographicalComparator())
+			.forEach((key) -> events.add(deleted(key, read.revision())));
+		events.addAll(puts);
+		this.revisions.clear();
+		add(puts);
+		return events;
+	}
+
+	/** An initial value. */
+	static KvEvent initial(KvEntry entry) {
+		return new KvEvent(KvEvent.Type.PUT, entry, null);
+	}
+
+	/** A key that was deleted, at the latest at a revision. */
+	static KvEvent deleted(ByteString key, long revision) {
+		return new KvEvent(KvEvent.Type.DELETE, new KvEntry(key, ByteString.EMPTY, 0, revision, 0, 0), null);
+	}
+
+	/**
+	 * Creates a request that detects a server with another history: at the last delivered
+	 * revision, it must have the same number of keys, and the one that was changed last.
+	 * @param request the watched keys
+	 * @param revision the last delivered revision
+	 * @return the request and the expected response
+	 */
+	Check check(KvWatchRequest request, long revision) {
+		RangeRequest.Builder count = RangeRequest.newBuilder()
+			.setKey(request.key())
+			.setRangeEnd(request.rangeEnd())
+			.setRevision(revision)
+			.setCountOnly(true);
+		TxnRequest.Builder comparison = TxnRequest.newBuilder()
+			.addSuccess(RequestOp.newBuilder().setRequestRange(count));
+		Change last = this.revisions.values().stream().max(Comparator.comparingLong(Change::revision)).orElse(null);
+		if (last != null) {
+			RangeRequest.Builder newest = RangeRequest.newBuilder().setKey(last.key()).setRevision(revision);
+			comparison.addSuccess(RequestOp.newBuilder().setRequestRange(newest));
+		}
+		return new Check(comparison.build(), this.revisions.size(), (last != null) ? last.revision() : 0);
+	}
+
+	/** The last change of a key. */
+	private record Change(ByteString key, long revision) {
+	}
+
+	/**
+	 * A request and its expected response.
+	 *
+	 * @param request the request
+	 * @param keys the expected number of keys
+	 * @param newest the revision of the key that was changed last, 0 if there are none
+	 */
+	record Check(TxnRequest request, int keys, long newest) {
+
+		/** Whether a response is that of a server with the same history. */
+		boolean matches(TxnResponse response) {
+			if (response.getResponses(0).getResponseRange().getCount() != this.keys) {
+				return false;
+			}
+			if (this.newest == 0) {
+				return true;
+			}
+			RangeResponse range = response.getResponses(1).getResponseRange();
+			return range.getKvsCount() == 1 && range.getKvs(0).getModRevision() == this.newest;
+		}
+
+	}
+
+}

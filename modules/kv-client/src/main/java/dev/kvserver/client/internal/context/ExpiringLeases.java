@@ -1,0 +1,167 @@
+package dev.kvserver.client.internal.context;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+import dev.kvserver.api.Clock;
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.EtcdException;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.internal.DeadlineLeases;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.proto.etcdserverpb.LeaseGrantRequest;
+
+/**
+ * The leases of values with a time to live. They are never renewed. Values that expire in
+ * the same second share one, so a put rarely needs a second request. A lease has a
+ * limited number of keys, since the server deletes them in one step. Thread-safe.
+ */
+public final class ExpiringLeases {
+
+	public static final int KEYS_MAX = 1_000;
+
+	private static final int DEADLINES_MAX = 4_096;
+
+	private static final int GRANTS_MAX = 50;
+
+	private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(100 * 365);
+
+	private final KvStore store;
+
+	private final RequestTimeout timeouts;
+
+	private final Clock clock;
+
+	/** The lease that takes further keys, for recent deadlines. Guarded by this. */
+	private final Map<Instant, Shared> open = new LinkedHashMap<>();
+
+	ExpiringLeases(KvStore store, RequestTimeout timeouts, Clock clock) {
+		this.store = store;
+		this.timeouts = timeouts;
+		this.clock = clock;
+	}
+
+	public static Duration check(Duration timeToLive) {
+		if (timeToLive.isNegative() || timeToLive.isZero() || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
+			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0, up to 100 years)");
+		}
+		return timeToLive;
+	}
+
+	/** Whether the deadline of a key has passed. The server may still have it. */
+	public boolean isExpired(KvEntry entry) {
+		Instant deadline = DeadlineLeases.deadline(entry.lease());
+		return deadline != null && !this.clock.now().isBefore(deadline);
+	}
+
+	/**
+	 * Runs a write, which gets a lease for each of its keys with a time to live. If
+	 * somebody has revoked one of them, the server refuses the whole write, and it is
+	 * repeated with new leases. Blocks.
+	 */
+	public <R> R write(Function<ToLongFunction<Duration>, R> write) {
+		Map<Instant, Shared> used = new HashMap<>();
+		ToLongFunction<Duration> leases = (timeToLive) -> {
+			Instant deadline = roundUp(this.clock.now().plus(timeToLive));
+			Shared lease = take(deadline);
+			used.put(deadline, lease);
+			// An interrupt must not cancel the grant for other threads.
+			return Futures.await(lease.id.copy());
+		};
+		try {
+			return write.apply(leases);
+		}
+		catch (EtcdException ex) {
+			if (ex.error() != EtcdError.LEASE_NOT_FOUND || used.isEmpty()) {
+				throw ex;
+			}
+			forget(used);
+			return write.apply(leases);
+		}
+	}
+
+	/** Like {@link #write}, for one key and without blocking. */
+	<R> CompletableFuture<R> writeAsync(Instant end, Function<Long, CompletableFuture<R>> write) {
+		Instant deadline = roundUp(end);
+		Shared lease = take(deadline);
+		return lease.id.thenCompose(write).exceptionallyCompose((failure) -> {
+			if (!Futures.failedWith(failure, EtcdError.LEASE_NOT_FOUND)) {
+				return CompletableFuture.failedFuture(failure);
+			}
+			forget(Map.of(deadline, lease));
+			return take(deadline).id.thenCompose(write);
+		});
+	}
+
+	private static Instant roundUp(Instant end) {
+		return end.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
+	}
+
+	private synchronized void forget(Map<Instant, Shared> leases) {
+		leases.forEach(this.open::remove);
+	}
+
+	private Shared take(Instant deadline) {
+		Shared lease;
+		synchronized (this) {
+			lease = this.open.get(deadline);
+			if (lease != null && !lease.id.isCompletedExceptionally() && ++lease.keys <= KEYS_MAX) {
+				return lease;
+			}
+			lease = new Shared();
+			this.open.put(deadline, lease);
+			if (this.open.size() > DEADLINES_MAX) {
+				this.open.remove(this.open.keySet().iterator().next());
+			}
+		}
+		grant(deadline, lease.id, 1);
+		return lease;
+	}
+
+	private void grant(Instant deadline, CompletableFuture<Long> result, int attempt) {
+		try {
+			Duration left = Duration.between(this.clock.now(), deadline);
+			LeaseGrantRequest request = Requests.leaseGrant((left.toSeconds() < 1) ? Duration.ofSeconds(1) : left)
+				.toBuilder()
+				.setID(DeadlineLeases.id(deadline, ThreadLocalRandom.current().nextInt(DeadlineLeases.NUMBERS)))
+				.build();
+			Futures.onDone(this.timeouts.withTimeout(Futures.detached(() -> this.store.leaseGrant(request))),
+					(response, failure) -> {
+						if (failure == null) {
+							result.complete(request.getID());
+						}
+						else if (Futures.failedWith(failure, EtcdError.LEASE_EXISTS) && attempt < GRANTS_MAX) {
+							// Use another ID: that lease may be full or another user's.
+							grant(deadline, result, attempt + 1);
+						}
+						else {
+							result.completeExceptionally(failure);
+						}
+					});
+		}
+		catch (RuntimeException ex) {
+			result.completeExceptionally(ex);
+		}
+	}
+
+	/** A shared lease, whose grant may still be in flight. */
+	private static final class Shared {
+
+		private final CompletableFuture<Long> id = new CompletableFuture<>();
+
+		private int keys = 1;
+
+	}
+
+}

@@ -1,0 +1,577 @@
+package dev.kvserver.client.internal.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvStore;
+import dev.kvserver.api.KvUnavailableException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.spi.KvTimer;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.WatchCreateRequest;
+import dev.kvserver.proto.etcdserverpb.WatchResponse;
+import dev.kvserver.proto.mvccpb.Event;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A watch that reconnects. It knows the next revision to deliver and continues there when
+ * its stream ends, so no event is lost or repeated. Everything except {@link #close()}
+ * runs on a serial executor, as does the listener. While the listener is busy, a limited
+ * number of responses wait here, and further ones on the server.
+ */
+final class ResumingWatch implements KvWatch {
+
+	private static final Logger logger = LoggerFactory.getLogger(ResumingWatch.class);
+
+	private static final int RESPONSES_MAX = 16;
+
+	private static final long BYTES_MAX = 1 << 20;
+
+	private final KvStore store;
+
+	private final RequestTimeout timeouts;
+
+	private final KvTimer timer;
+
+	private final Backoff backoff;
+
+	private final KvWatchRequest request;
+
+	private final KvWatchListener listener;
+
+	private final Consumer<ResumingWatch> onEnd;
+
+	private final Executor serial;
+
+	/** No task runs before {@link #open()} has sent the first request. */
+	private final CompletableFuture<Void> requested = new CompletableFuture<>();
+
+	private final CompletableFuture<Long> started = new CompletableFuture<>();
+
+	private volatile boolean running = true;
+
+	private volatile @Nullable WatchStream stream;
+
+	/** The next revision to deliver; 0 if it is not known yet. */
+	private long next;
+
+	/** What was delivered of revision {@link #next}; {@code null} for nothing. */
+	private @Nullable Partial partial;
+
+	/**
+	 * Whether the server had the revision before {@link #next}. If it does not have it
+	 * any more, it has lost its data.
+	 */
+	private boolean revisionKnown;
+
+	/** Whether the current values are delivered after a compaction. */
+	private final boolean followsValues;
+
+	/** Whether the current values must be delivered first. */
+	private boolean initial;
+
+	/**
+	 * Used to find missed deletions; {@code null} if they are not needed.
+	 */
+	private final @Nullable DeliveredKeys keys;
+
+	ResumingWatch(ClientContext client, KvWatchRequest request, KvWatchListener listener,
+			Consumer<ResumingWatch> onEnd) {
+		this.store = client.store();
+		this.timeouts = client.settings().timeouts();
+		this.timer = client.timer();
+		this.backoff = client.newBackoff();
+		this.serial = client.listeners().sequentialAfter(this.requested);
+		// Does not keep the known values in memory.
+		this.request = request.fromRevision(request.startRevision());
+		this.listener = listener;
+		this.onEnd = onEnd;
+		this.next = request.startRevision();
+		this.initial = request.withInitialValues();
+		List<KvEntry> known = request.knownValues();
+		this.revisionKnown = known != null;
+		this.followsValues = this.initial || known != null;
+		this.keys = (this.followsValues && request.withDeletes()) ? new DeliveredKeys() : null;
+		if (this.keys != null && known != null) {
+			this.keys.add(known.stream().map(DeliveredKeys::initial).toList());
+		}
+	}
+
+	/**
+	 * Opens the watch. The request is sent by the calling thread, before any later write
+	 * of that thread.
+	 */
+	void open() {
+		SystemTimer.runLogged(this::begin);
+		this.requested.complete(null);
+	}
+
+	private void resume() {
+		this.serial.execute(this::begin);
+	}
+
+	@Override
+	public CompletableFuture<Long> started() {
+		return this.started.copy();
+	}
+
+	@Override
+	public boolean isRunning() {
+		return this.running;
+	}
+
+	@Override
+	public void close() {
+		end(new CancellationException("The watch was closed"));
+	}
+
+	private void end(RuntimeException cause) {
+		this.running = false;
+		WatchStream open = this.stream;
+		if (open != null) {
+			open.close();
+		}
+		this.started.completeExceptionally(cause);
+		this.onEnd.accept(this);
+	}
+
+	private void begin() {
+		if (!this.running) {
+			return;
+		}
+		if (this.initial) {
+			load();
+		}
+		else {
+			subscribe();
+		}
+	}
+
+	private void subscribe() {
+		if (!this.running) {
+			return;
+		}
+		WatchStream opened = new WatchStream();
+		this.stream = opened;
+		try {
+			opened.watch = this.store.watch(createRequest(this.next), opened);
+		}
+		catch (RuntimeException ex) {
+			// Handle the failure later, so that the listener is not called on the thread
+			// that opens the watch.
+			this.serial.execute(() -> interrupted(ex));
+			return;
+		}
+		if (!this.running) {
+			// Closed by another thread while the stream was opened.
+			opened.close();
+		}
+	}
+
+	private void load() {
+		Futures.onDone(PagedRead.of(this.store, this.timeouts, this.request.key(), this.request.rangeEnd()),
+				(result, failure) -> this.serial.execute(() -> {
+					if (result != null) {
+						loaded(result);
+					}
+					else if (failure != null) {
+						loadFailed(Futures.unwrap(failure));
+					}
+				}));
+	}
+
+	/** Repeated compactions are assumed to be temporary, so the read is retried. */
+	private void loadFailed(RuntimeException cause) {
+		interrupted(PagedRead.isRevisionLost(cause)
+				? new KvUnavailableException("the revision was lost repeatedly during the read", cause) : cause);
+	}
+
+	private void loaded(PagedRead.Result result) {
+		this.initial = false;
+		this.revisionKnown = true;
+		this.next = result.revision() + 1;
+		deliver((this.keys != null) ? this.keys.replace(result)
+				: result.entries().stream().map(DeliveredKeys::initial).toList());
+		subscribe();
+	}
+
+	private void take(WatchResponse response, WatchStream from) {
+		long revision = response.getHeader().getRevision();
+		if (response.getCreated() && !response.getCanceled()) {
+			created(revision);
+		}
+		else if (response.getCanceled()) {
+			if (this.next == 0 && revision > 0) {
+				// Resume here, or writes made before the retry would be missed.
+				this.next = revision + 1;
+				this.revisionKnown = true;
+			}
+			cancelled(response);
+		}
+		else if (response.getEventsCount() == 0) {
+			advance(revision + 1);
+		}
+		else {
+			response.getEventsList().forEach((event) -> collect(convert(event), from));
+			deliverPending(from.pending, response.getFragment());
+		}
+	}
+
+	/**
+	 * Progress notifications are requested, so that an idle watch knows a recent revision
+	 * from which to resume. With fragments, an embedded store can deliver revisions of
+	 * any size.
+	 */
+	private WatchCreateRequest createRequest(long revision) {
+		WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder()
+			.setKey(this.request.key())
+			.setRangeEnd(this.request.rangeEnd())
+			.setStartRevision(revision)
+			.setPrevKv(this.request.withPrevious())
+			.setFragment(true)
+			.setProgressNotify(true);
+		if (!this.request.types().contains(KvEvent.Type.PUT)) {
+			create.addFilters(WatchCreateRequest.FilterType.NOPUT);
+		}
+		if (!this.request.withDeletes()) {
+			create.addFilters(WatchCreateRequest.FilterType.NODELETE);
+		}
+		return create.build();
+	}
+
+	private static KvEvent convert(Event event) {
+		KvEvent.Type type = (event.getType() == Event.EventType.DELETE) ? KvEvent.Type.DELETE : KvEvent.Type.PUT;
+		return new KvEvent(type, KvEntry.of(event.getKv()), event.hasPrevKv() ? KvEntry.of(event.getPrevKv()) : null);
+	}
+
+	private void advance(long revision) {
+		this.revisionKnown = true;
+		if (revision > this.next) {
+			this.next = revision;
+			this.partial = null;
+		}
+	}
+
+	/** The revision that a server with the same history has at least. */
+	private long lastSeen() {
+		return (this.partial != null) ? this.next : this.next - 1;
+	}
+
+	private void created(long revision) {
+		this.backoff.reset();
+		if (this.next == 0) {
+			this.next = revision + 1;
+		}
+		if (this.revisionKnown && revision < lastSeen()) {
+			checkRevision();
+		}
+		else if (revision >= this.next - 1) {
+			// From now on, a server with a lower revision has lost its data.
+			this.revisionKnown = true;
+		}
+		DeliveredKeys.Check check = check();
+		if (check != null) {
+			compare(check);
+		}
+		else {
+			this.started.complete(this.next - 1);
+		}
+	}
+
+	/**
+	 * A server that has lost its data may have reached the same revision again, so its
+	 * keys at that revision are compared with the delivered ones. Events wait meanwhile.
+	 * This is not done before the watch is opened, since gRPC can wait for another server
+	 * and open the watch there. If the server does not have the revision,
+	 * {@link #checkRevision} detects that.
+	 */
+	private void compare(DeliveredKeys.Check check) {
+		WatchStream checked = requireNonNull(this.stream);
+		long revision = this.next - 1;
+		Futures.onDone(this.timeouts.withTimeout(this.store.txn(check.request())),
+				(response, failure) -> this.serial.execute(() -> {
+					if (this.stream != checked) {
+						return;
+					}
+					if (failure != null && !Futures.failedWith(failure, EtcdError.FUTURE_REV)
+							&& !Futures.failedWith(failure, EtcdError.COMPACTED)) {
+						interrupted(Futures.unwrap(failure));
+					}
+					else if (response != null && !check.matches(response)) {
+						logger.warn("The server does not have the keys that a watch received up to revision {}: "
+								+ "it has lost its data or was restored", revision);
+						compacted(response.getHeader().getRevision() + 1);
+					}
+					else {
+						checked.compared();
+						this.started.complete(revision);
+					}
+				}));
+	}
+
+	/**
+	 * The server has a lower revision than the one that was delivered last. It may be a
+	 * follower that is behind. But if a linearizable read returns a lower revision, too,
+	 * the data is lost, and the watch would miss all changes until the server reaches the
+	 * old revision.
+	 */
+	@SuppressWarnings("FutureReturnValueIgnored") // both outcomes are handled
+	private void checkRevision() {
+		WatchStream checked = this.stream;
+		RangeRequest current = RangeRequest.newBuilder().setKey(this.request.key()).setCountOnly(true).build();
+		this.timeouts.withTimeout(this.store.range(current))
+			.whenComplete((response, failure) -> this.serial.execute(() -> {
+				if (this.stream != checked) {
+					return;
+				}
+				if (failure != null) {
+					interrupted(Futures.unwrap(failure));
+				}
+				else if (response.getHeader().getRevision() < lastSeen()) {
+					long revision = response.getHeader().getRevision();
+					logger.warn("A watch has received revision {}, but the server is at {}: it has lost its data, "
+							+ "or is a different server", lastSeen(), revision);
+					compacted(revision + 1);
+				}
+			}));
+	}
+
+	/** Describes the keys before revision {@link #next}, if they are remembered. */
+	private DeliveredKeys.@Nullable Check check() {
+		if (this.partial != null) {
+			return this.partial.check();
+		}
+		return (this.keys != null) ? this.keys.check(this.request, this.next - 1) : null;
+	}
+
+	/** Skips events that were already delivered. All streams have the same order. */
+	private void collect(KvEvent event, WatchStream from) {
+		if (this.partial != null && event.revision() == this.next && from.repeated > 0) {
+			from.repeated--;
+		}
+		else if (event.revision() >= this.next) {
+			from.repeated = 0;
+			from.pending.add((this.keys != null) ? this.keys.withSharedKey(event) : event);
+		}
+	}
+
+	/**
+	 * The last revision of a fragment may continue in the next one. It waits for its end,
+	 * unless it fills the fragment and the listener accepts a part of it.
+	 */
+	private void deliverPending(List<KvEvent> pending, boolean fragment) {
+		if (pending.isEmpty()) {
+			return;
+		}
+		long last = pending.get(pending.size() - 1).revision();
+		List<KvEvent> events = new ArrayList<>(
+				fragment ? pending.stream().takeWhile((event) -> event.revision() < last).toList() : pending);
+		if (!events.isEmpty()) {
+			advance(fragment ? last : last + 1);
+		}
+		else if (this.listener.acceptsPartialRevisions()) {
+			events.addAll(pending);
+			advance(last);
+			this.partial = new Partial(deliveredOfNext() + events.size(), check());
+		}
+		pending.subList(0, events.size()).clear();
+		if (this.keys != null) {
+			this.keys.add(events);
+		}
+		deliver(events);
+	}
+
+	private int deliveredOfNext() {
+		return (this.partial != null) ? this.partial.events() : 0;
+	}
+
+	private void deliver(List<KvEvent> events) {
+		if (!this.running || events.isEmpty()) {
+			return;
+		}
+		try {
+			this.listener.onEvents(events);
+		}
+		catch (Throwable ex) {
+			logger.error("A watch listener has failed; the watch continues", ex);
+		}
+	}
+
+	private void cancelled(WatchResponse response) {
+		if (response.getCompactRevision() > 0) {
+			compacted(response.getCompactRevision());
+		}
+		else {
+			interrupted(CallFailures.ofCancelReason(response.getCancelReason()));
+		}
+	}
+
+	private void compacted(long compactRevision) {
+		closeStream();
+		if (!this.running) {
+			return;
+		}
+		this.next = compactRevision;
+		this.partial = null;
+		try {
+			this.next = Math.max(compactRevision, this.listener.onCompacted(compactRevision));
+		}
+		catch (Throwable ex) {
+			logger.error("A watch listener has failed; the watch continues", ex);
+		}
+		this.initial = this.followsValues;
+		begin();
+	}
+
+	private void interrupted(RuntimeException cause) {
+		closeStream();
+		if (!this.running) {
+			return;
+		}
+		if (!CallFailures.isTransient(cause)) {
+			fail(cause);
+			return;
+		}
+		if (this.backoff.isFirstAttempt()) {
+			logger.info("A watch was interrupted and is resumed: {}", cause.toString());
+		}
+		this.timer.schedule(this::resume, this.backoff.next());
+	}
+
+	private void closeStream() {
+		WatchStream open = this.stream;
+		this.stream = null;
+		if (open != null) {
+			open.close();
+		}
+	}
+
+	private void fail(RuntimeException cause) {
+		end(cause);
+		try {
+			this.listener.onFailed(cause);
+		}
+		catch (Throwable ex) {
+			logger.error("A watch listener has failed", ex);
+		}
+	}
+
+	/**
+	 * The delivered part of a revision.
+	 *
+	 * @param events the number of its events
+	 * @param check describes the keys before the revision, if they are remembered
+	 */
+	private record Partial(int events, DeliveredKeys.@Nullable Check check) {
+	}
+
+	/** A stream. Responses of earlier streams are ignored. */
+	private final class WatchStream implements KvStore.WatchListener {
+
+		private final AtomicInteger waitingResponses = new AtomicInteger();
+
+		private final AtomicLong waitingBytes = new AtomicLong();
+
+		/** The events that wait for the rest of their revision. */
+		private final List<KvEvent> pending = new ArrayList<>();
+
+		/** The number of events still to come that earlier streams have delivered. */
+		private int repeated = deliveredOfNext();
+
+		private volatile boolean paused;
+
+		/** Whether events wait for {@link #compare}. */
+		private volatile boolean comparing;
+
+		private volatile KvStore.@Nullable Watch watch;
+
+		@Override
+		public void onResponse(WatchResponse response) {
+			if (response.getCreated()) {
+				this.comparing = ResumingWatch.this.keys != null;
+			}
+			int size = response.getSerializedSize();
+			this.waitingResponses.incrementAndGet();
+			this.waitingBytes.addAndGet(size);
+			ResumingWatch.this.serial.execute(() -> {
+				if (ResumingWatch.this.stream == this) {
+					take(response, this);
+				}
+				processed(size);
+			});
+		}
+
+		@Override
+		public void onEnded(RuntimeException cause) {
+			ResumingWatch.this.serial.execute(() -> {
+				if (ResumingWatch.this.stream == this) {
+					interrupted(cause);
+				}
+			});
+		}
+
+		@Override
+		public boolean isReady() {
+			if (hasFreeSpace()) {
+				return true;
+			}
+			// Checked again, since a thread that frees space in between does not see the
+			// flag.
+			this.paused = true;
+			return hasFreeSpace();
+		}
+
+		private boolean hasFreeSpace() {
+			return !this.comparing && this.waitingResponses.get() < RESPONSES_MAX
+					&& this.waitingBytes.get() < BYTES_MAX;
+		}
+
+		private void processed(int size) {
+			this.waitingResponses.decrementAndGet();
+			this.waitingBytes.addAndGet(-size);
+			resume();
+		}
+
+		private void compared() {
+			this.comparing = false;
+			resume();
+		}
+
+		private void resume() {
+			KvStore.Watch open = this.watch;
+			if (this.paused && open != null && hasFreeSpace()) {
+				this.paused = false;
+				open.ready();
+			}
+		}
+
+		private void close() {
+			KvStore.Watch open = this.watch;
+			if (open != null) {
+				open.close();
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,53 @@
+package dev.kvserver.client.internal.context;
+
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.internal.DaemonThreads;
+import dev.kvserver.client.spi.KvTimer;
+
+/** The time of the system, and one thread, which is started when it is first needed. */
+public final class SystemTimer implements KvTimer, AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(SystemTimer.class);
+
+	private final ScheduledThreadPoolExecutor executor = DaemonThreads.timer("kv-client-timer");
+
+	public SystemTimer() {
+		this.executor.setRemoveOnCancelPolicy(true);
+	}
+
+	@Override
+	public long nanoTime() {
+		return System.nanoTime();
+	}
+
+	@Override
+	public Runnable schedule(Runnable task, Duration delay) {
+		Future<?> future = this.executor.schedule(() -> runLogged(task), TimeUnit.NANOSECONDS.convert(delay),
+				TimeUnit.NANOSECONDS);
+		return () -> future.cancel(false);
+
+	}
+
+	/** Logs any failure, since nobody waits for the task. */
+	static void runLogged(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable ex) {
+			logger.error("A task of the client has failed", ex);
+		}
+	}
+
+	@Override
+	public void close() {
+		this.executor.shutdownNow();
+	}
+
+}

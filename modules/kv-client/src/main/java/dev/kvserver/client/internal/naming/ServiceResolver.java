@@ -1,0 +1,188 @@
+package dev.kvserver.client.internal.naming;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.SynchronizationContext;
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.client.naming.KvServiceInstance;
+import dev.kvserver.client.naming.KvServiceListener;
+import dev.kvserver.client.naming.KvServices;
+import dev.kvserver.client.watch.KvWatch;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Resolves the instances of a service for a channel, and again after each change.
+ * Channels share the watch of {@link KvServices}, which remains while they are idle.
+ */
+final class ServiceResolver extends NameResolver {
+
+	private final KvServices services;
+
+	private final String service;
+
+	private final int defaultPort;
+
+	private final SynchronizationContext context;
+
+	private final Executor lookups;
+
+	/** This and the following fields are only used in the synchronization context. */
+	private @Nullable Listener2 listener;
+
+	private @Nullable KvWatch watch;
+
+	private @Nullable List<KvServiceInstance> instances;
+
+	private boolean resolving;
+
+	private boolean stopped;
+
+	ServiceResolver(KvServices services, String service, Args args) {
+		this.services = services;
+		this.service = service;
+		this.defaultPort = args.getDefaultPort();
+		this.context = args.getSynchronizationContext();
+		this.lookups = requireNonNull(args.getOffloadExecutor());
+	}
+
+	/** The name of the service, as in Go. */
+	@Override
+	public String getServiceAuthority() {
+		return URLEncoder.encode(this.service, StandardCharsets.UTF_8);
+	}
+
+	@Override
+	public void start(Listener2 target) {
+		this.listener = target;
+		subscribe();
+	}
+
+	/** Called by gRPC when a connection was lost, or there are no addresses. */
+	@Override
+	public void refresh() {
+		if (this.watch == null || !this.watch.isRunning()) {
+			subscribe();
+		}
+		else {
+			resolve();
+		}
+	}
+
+	@Override
+	public void shutdown() {
+		this.stopped = true;
+		if (this.watch != null) {
+			this.watch.close();
+		}
+	}
+
+	@SuppressWarnings("FutureReturnValueIgnored") // a failure is handled
+	private void subscribe() {
+		try {
+			this.watch = this.services.watch(this.service, new Instances());
+		}
+		catch (RuntimeException ex) {
+			// gRPC does not expect a result before this method has returned.
+			this.context.executeLater(() -> publish(unavailable("cannot be looked up", ex)));
+			return;
+		}
+		// Without a result, the calls of the channel would wait.
+		this.services.instancesAsync(this.service).whenComplete((found, failure) -> {
+			if (failure != null) {
+				this.context.execute(() -> fail(failure));
+			}
+		});
+	}
+
+	private void fail(Throwable failure) {
+		if (this.instances == null) {
+			publish(unavailable("cannot be looked up", failure));
+		}
+	}
+
+	private void resolve() {
+		List<KvServiceInstance> current = this.instances;
+		if (this.resolving || this.stopped || current == null) {
+			return;
+		}
+		this.resolving = true;
+		this.lookups.execute(() -> {
+			StatusOr<List<EquivalentAddressGroup>> found = find(current);
+			this.context.execute(() -> {
+				this.resolving = false;
+				publish(found);
+				if (this.instances != current) {
+					resolve();
+				}
+			});
+		});
+	}
+
+	private void publish(StatusOr<List<EquivalentAddressGroup>> found) {
+		Listener2 target = this.listener;
+		if (!this.stopped && target != null) {
+			target.onResult2(ResolutionResult.newBuilder().setAddressesOrError(found).build());
+		}
+	}
+
+	/** Returns one group for each instance, since calls are distributed over groups. */
+	private StatusOr<List<EquivalentAddressGroup>> find(List<KvServiceInstance> known) {
+		List<EquivalentAddressGroup> found = new ArrayList<>();
+		List<String> unknown = new ArrayList<>();
+		for (KvServiceInstance instance : known) {
+			int port = (instance.port() > 0) ? instance.port() : this.defaultPort;
+			try {
+				List<SocketAddress> addresses = Stream.of(InetAddress.getAllByName(instance.host()))
+					.<SocketAddress>map((address) -> new InetSocketAddress(address, port))
+					.toList();
+				found.add(new EquivalentAddressGroup(addresses));
+			}
+			catch (UnknownHostException ex) {
+				unknown.add(instance.host());
+			}
+		}
+		if (found.isEmpty()) {
+			return unavailable(unknown.isEmpty() ? "has no instances" : "is at unknown hosts: " + unknown, null);
+		}
+		return StatusOr.fromValue(found);
+	}
+
+	private StatusOr<List<EquivalentAddressGroup>> unavailable(String reason, @Nullable Throwable cause) {
+		return StatusOr.fromStatus(
+				Status.UNAVAILABLE.withDescription("The service '" + this.service + "' " + reason).withCause(cause));
+	}
+
+	/** Called on threads of the client. */
+	private final class Instances implements KvServiceListener {
+
+		@Override
+		public void onInstances(List<KvServiceInstance> known) {
+			ServiceResolver.this.context.execute(() -> {
+				ServiceResolver.this.instances = known;
+				resolve();
+			});
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			ServiceResolver.this.context.execute(() -> fail(cause));
+		}
+
+	}
+
+}

@@ -1,0 +1,255 @@
+package dev.kvserver.client.internal.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A key in the queue of a lock or an election, or the claim of an item. It is lost with
+ * its lease, and when the key is deleted or no longer has that lease.
+ */
+public final class OwnedKey implements KvOwnership {
+
+	private static final Logger logger = LoggerFactory.getLogger(OwnedKey.class);
+
+	private enum State {
+
+		HELD, LOST, CLOSED
+
+	}
+
+	private final ClientContext client;
+
+	private final SessionPool sessions;
+
+	private final Session session;
+
+	private final String name;
+
+	private final ByteString key;
+
+	private final long token;
+
+	private final Runnable onEnd;
+
+	private final OwnKeyWatch watch;
+
+	/** Guarded by this. */
+	private final List<Runnable> actions = new ArrayList<>();
+
+	/** Written with the lock of this. */
+	private volatile State state = State.HELD;
+
+	/**
+	 * Creates an ownership for an existing key.
+	 * @param client the client that created the key
+	 * @param sessions receives the session when the key is deleted
+	 * @param session the session with the lease of the key
+	 * @param name what is held
+	 * @param key the key
+	 * @param token the revision that created the key
+	 * @param onEnd called when the ownership is lost, or is closed and the server has
+	 * responded
+	 */
+	public OwnedKey(ClientContext client, SessionPool sessions, Session session, String name, ByteString key,
+			long token, Runnable onEnd) {
+		this.client = client;
+		this.sessions = sessions;
+		this.session = session;
+		this.name = name;
+		this.key = key;
+		this.token = token;
+		this.onEnd = onEnd;
+		this.watch = new OwnKeyWatch(client, key, this::compare);
+		this.watch.start();
+		session.use(this::lose);
+	}
+
+	private boolean isOwn(KvEntry entry) {
+		return entry.createRevision() == this.token && entry.lease() == this.session.id();
+	}
+
+	private void compare(@Nullable KvEntry entry) {
+		if (this.state != State.HELD || (entry != null && isOwn(entry))) {
+			return;
+		}
+		logger.warn("'{}' is lost: its key {} was {}", this.name, this.key.toStringUtf8(),
+				(entry != null) ? "overwritten" : "deleted");
+		lose();
+		if (entry != null) {
+			deleteOverwritten(entry.createRevision());
+		}
+	}
+
+	/** Deletes a key that has lost its lease, or it would block the lock forever. */
+	private void deleteOverwritten(long createRevision) {
+		TxnRequest delete = Requests.txnIf(Requests.createdAt(this.key, createRevision), Requests.deleteOp(this.key));
+		Futures.onDone(this.client.txnAsync(delete), (response, failure) -> {
+			if (failure != null && CallFailures.isTransient(Futures.unwrap(failure)) && !this.client.isClosed()) {
+				this.client.timer()
+					.schedule(() -> deleteOverwritten(createRevision), this.client.settings().maxBackoff());
+			}
+		});
+	}
+
+	@Override
+	public String name() {
+		return this.name;
+	}
+
+	@Override
+	public long token() {
+		return this.token;
+	}
+
+	public ByteString key() {
+		return this.key;
+	}
+
+	@Override
+	public boolean isHeld() {
+		return this.state == State.HELD && this.session.isAlive();
+	}
+
+	public boolean isLost() {
+		return this.state == State.LOST;
+	}
+
+	public boolean isClosed() {
+		return this.state == State.CLOSED;
+	}
+
+	@Override
+	public Compare condition() {
+		return Requests.createdAt(this.key, this.token);
+	}
+
+	/**
+	 * A transaction that succeeds as long as the key exists. It includes a read to be
+	 * linearizable; otherwise, a lagging member could answer it.
+	 */
+	public TxnRequest check() {
+		return Requests.txnIf(condition(), Requests.getOp(this.key));
+	}
+
+	@Override
+	public void onLost(Runnable action) {
+		synchronized (this) {
+			if (this.state != State.LOST) {
+				this.actions.add(action);
+				return;
+			}
+		}
+		action.run();
+	}
+
+	/** Takes the ownership away. Completes when the actions of the holder have run. */
+	public CompletableFuture<?> revoke() {
+		return CompletableFuture.runAsync(this::lose, this.client.listeners());
+	}
+
+	/** Called when the lease or the key is lost, or the ownership is revoked. */
+	public void lose() {
+		if (!end(State.LOST)) {
+			return;
+		}
+		this.watch.close();
+		for (Runnable action : this.actions) {
+			try {
+				action.run();
+			}
+			catch (Throwable ex) {
+				logger.error("An action for the loss of '{}' has failed", this.name, ex);
+			}
+		}
+		this.session.end();
+		this.onEnd.run();
+	}
+
+	@Override
+	@SuppressWarnings("FutureReturnValueIgnored") // the caller does not wait
+	public void close() {
+		release();
+	}
+
+	/**
+	 * Releases the ownership. Completes when the key is deleted, or its lease is being
+	 * revoked.
+	 * @return {@code false} if the ownership had ended before, by the client's clock or
+	 * according to the server
+	 */
+	public CompletableFuture<Boolean> release() {
+		boolean held = isHeld();
+		if (!end(State.CLOSED)) {
+			return CompletableFuture.completedFuture(false);
+		}
+		this.watch.close();
+		DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(this.key).setPrevKv(true).build();
+		return this.client.withTimeout(Futures.detached(() -> this.client.store().deleteRange(delete)))
+			.handle((deleted, failure) -> {
+				boolean own = deleted != null && deleted.getPrevKvsCount() > 0
+						&& isOwn(KvEntry.of(deleted.getPrevKvs(0)));
+				closed(own);
+				return held && (own || deleted == null);
+			});
+	}
+
+	/**
+	 * Releases the ownership and runs operations in one transaction, which is sent once.
+	 * The ownership ends whatever the outcome is.
+	 * @return {@code false} if the ownership had ended before, so that nothing was done
+	 */
+	public CompletableFuture<Boolean> releaseWith(List<RequestOp> operations) {
+		if (!end(State.CLOSED)) {
+			return CompletableFuture.completedFuture(false);
+		}
+		this.watch.close();
+		TxnRequest txn = TxnRequest.newBuilder()
+			.addCompare(condition())
+			.addAllSuccess(operations)
+			.addSuccess(Requests.deleteOp(this.key))
+			.build();
+		return Futures.detached(() -> this.client.txnAsync(txn))
+			.whenComplete((response, failure) -> closed(response != null && response.getSucceeded()))
+			.thenApply(TxnResponse::getSucceeded);
+	}
+
+	private void closed(boolean keyIsDeleted) {
+		if (keyIsDeleted) {
+			this.sessions.release(this.session);
+		}
+		else {
+			this.session.end();
+		}
+		this.onEnd.run();
+	}
+
+	/**
+	 * Ends the ownership; returns whether it had not ended before. Its actions do not
+	 * change afterwards.
+	 */
+	private synchronized boolean end(State end) {
+		boolean first = this.state == State.HELD;
+		if (first) {
+			this.state = end;
+		}
+		return first;
+	}
+
+}

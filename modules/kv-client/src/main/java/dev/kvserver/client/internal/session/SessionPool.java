@@ -1,0 +1,122 @@
+package dev.kvserver.client.internal.session;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+
+import dev.kvserver.client.internal.context.ClientContext;
+
+/**
+ * Provides a lease for each ownership. If a request has no response, it may have created
+ * a key. Its lease is revoked then, which deletes the key; with a shared lease, such a
+ * key would block the lock as long as the client runs. A lease that certainly has no key
+ * is reused, but only for a while: if the server is restored from a snapshot, a key that
+ * was deleted is there again, and blocks its lock as long as its lease is renewed.
+ */
+public final class SessionPool {
+
+	/** How long a lease is reused, as a multiple of its time to live. */
+	private static final int REUSED_TTLS = 3;
+
+	private final ClientContext client;
+
+	private final Duration timeToLive;
+
+	private final int idleMax;
+
+	/** Guarded by itself. */
+	private final Deque<Session> idle = new ArrayDeque<>();
+
+	/**
+	 * Creates it without a lease.
+	 * @param client the client
+	 * @param timeToLive the time to live of each lease, above 0
+	 * @param idleMax the maximum number of unused leases that are kept
+	 */
+	public SessionPool(ClientContext client, Duration timeToLive, int idleMax) {
+		if (timeToLive.isNegative() || timeToLive.isZero()) {
+			throw new IllegalArgumentException("timeToLive: " + timeToLive + " (expected: above 0)");
+		}
+		this.client = client;
+		this.timeToLive = timeToLive;
+		this.idleMax = idleMax;
+	}
+
+	/**
+	 * Returns a lease without a key. A new one is requested by the given client; that
+	 * fails if it is closed.
+	 */
+	public CompletableFuture<Session> take(ClientContext requester) {
+		for (Session known = poll(); known != null; known = poll()) {
+			if (known.isAlive()) {
+				return CompletableFuture.completedFuture(known);
+			}
+		}
+		Session session = new Session();
+		try {
+			return requester.leaseAsync(this.timeToLive, (lost) -> session.onLost())
+				.thenApply(session::begin)
+				.thenApply(this::retireLater);
+		}
+		catch (IllegalStateException ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
+	}
+
+	private Session retireLater(Session session) {
+		if (this.idleMax > 0) {
+			this.client.timer().schedule(() -> retire(session), this.timeToLive.multipliedBy(REUSED_TTLS));
+		}
+		return session;
+	}
+
+	private void retire(Session session) {
+		boolean unused;
+		synchronized (this.idle) {
+			session.retire();
+			unused = this.idle.remove(session);
+		}
+		if (unused) {
+			session.end();
+		}
+	}
+
+	private @Nullable Session poll() {
+		synchronized (this.idle) {
+			return this.idle.poll();
+		}
+	}
+
+	/** Takes back a lease that certainly has no key any more. */
+	public void release(Session session) {
+		synchronized (this.idle) {
+			if (this.idle.size() < this.idleMax && !session.isRetired()) {
+				this.idle.push(session);
+				return;
+			}
+		}
+		session.end();
+	}
+
+	/**
+	 * Revokes the unused leases when all holders were notified of their loss, or after
+	 * the request timeout.
+	 */
+	public CompletableFuture<?> endIdleAfter(Stream<CompletableFuture<?>> notified) {
+		return CompletableFuture.allOf(notified.toArray(CompletableFuture<?>[]::new))
+			.completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(this.client.requestTimeout()), TimeUnit.NANOSECONDS)
+			.thenRun(this::endIdle);
+	}
+
+	private void endIdle() {
+		for (Session known = poll(); known != null; known = poll()) {
+			known.end();
+		}
+	}
+
+}

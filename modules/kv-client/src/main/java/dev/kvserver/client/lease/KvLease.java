@@ -1,0 +1,49 @@
+package dev.kvserver.client.lease;
+
+import java.time.Duration;
+
+/**
+ * A lease that the client renews until it is closed or lost. Thread-safe.
+ * <p>
+ * It is lost when it does not exist any more, or could not be renewed in time. Its
+ * listener is then called once, on a thread of the client's listeners, and may block.
+ * After failed renewals, that happens a tenth of the time to live before the lease can
+ * expire on the server, so that the work it protects can be stopped.
+ */
+public interface KvLease extends AutoCloseable {
+
+	/**
+	 * The id of the lease.
+	 * @return the id, not 0
+	 */
+	long id();
+
+	/**
+	 * How long the lease remains valid without a renewal.
+	 * @return the time to live that the server granted
+	 */
+	Duration timeToLive();
+
+	/**
+	 * Whether the lease is certainly valid on the server. This is decided by the current
+	 * time, so it is correct even if the listener is notified late. It becomes
+	 * {@code false} a tenth of the time to live before the lease can expire on the
+	 * server.
+	 * @return {@code false} once the lease was closed or is lost
+	 */
+	boolean isAlive();
+
+	/**
+	 * How long the lease is certainly valid if it is not renewed again.
+	 * @return the remaining time, 0 if it is not alive
+	 */
+	Duration remaining();
+
+	/**
+	 * Revokes the lease without waiting for the server, which deletes its keys. Has no
+	 * effect if the lease is already closed or lost.
+	 */
+	@Override
+	void close();
+
+}

@@ -1,0 +1,166 @@
+package dev.kvserver.client.naming;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import io.grpc.NameResolver;
+
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.watch.KvWatch;
+
+/**
+ * Registration and discovery of services. The keys and values are those of the package
+ * {@code naming} of etcd's Go client, so programs in both languages find each other. The
+ * instances of the service {@code orders} are the keys below {@code orders/}, where no
+ * other keys are allowed.
+ * <p>
+ * gRPC channels resolve a service by its name:
+ *
+ * <pre class="code">
+ * ManagedChannel channel = Grpc.newChannelBuilder("etcd:///orders", credentials)
+ *     .setNameResolverArg(KvServices.NAME_RESOLVER_ARG, services)
+ *     .defaultLoadBalancingPolicy("round_robin")
+ *     .build();
+ * </pre>
+ *
+ * Thread-safe. While the server cannot be reached, the last known instances remain. All
+ * registrations and watches end when the client is closed.
+ */
+public final class KvServices {
+
+	/**
+	 * The argument with which a gRPC channel resolves targets like
+	 * {@code etcd:///orders}.
+	 */
+	public static final NameResolver.Args.Key<KvServices> NAME_RESOLVER_ARG = NameResolver.Args.Key
+		.create("dev.kvserver.client.naming.KvServices");
+
+	/** How long an unused watch stays open, so that idle channels resume quickly. */
+	private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+
+	private final ClientContext client;
+
+	private final Duration timeToLive;
+
+	private final RequestTimeout timeouts;
+
+	/** By the names of the services. Guarded by itself. */
+	private final Map<String, ServiceWatch> watches = new HashMap<>();
+
+	/**
+	 * Creates services with a time to live of 10 seconds.
+	 * @param client the client
+	 */
+	public KvServices(KvClient client) {
+		this(client, Duration.ofSeconds(10));
+	}
+
+	/**
+	 * Creates services.
+	 * @param client the client
+	 * @param timeToLive how long an instance remains registered after its process has
+	 * died; rounded up to seconds, above 0
+	 */
+	public KvServices(KvClient client, Duration timeToLive) {
+		this.client = ClientContext.of(client.store()).background();
+		this.timeToLive = timeToLive;
+		this.timeouts = new RequestTimeout(client.requestTimeout(), false);
+	}
+
+	/**
+	 * Registers an instance until the registration or the client is closed. Does not wait
+	 * for the server.
+	 * @param service the name of the service, not empty
+	 * @param instance the instance; it replaces one with the same id
+	 * @return the registration
+	 */
+	public KvRegistration register(String service, KvServiceInstance instance) {
+		String key = checked(service) + "/" + instance.id();
+		Registration registration = new Registration(this.client, this.timeToLive, key, InstanceJson.write(instance));
+		registration.register();
+		return registration;
+	}
+
+	/**
+	 * The instances of a service. The first call waits for the server. Afterwards, the
+	 * instances are watched as long as there is a call at least every five minutes.
+	 * @param service the name of the service, not empty
+	 * @return the instances in the order of their ids. If all have disappeared, the last
+	 * ones are returned for another time to live
+	 */
+	public List<KvServiceInstance> instances(String service) {
+		return Futures.await(instancesAsync(service));
+	}
+
+	/**
+	 * The instances of a service, as returned by {@link #instances}.
+	 * @param service the name of the service, not empty
+	 * @return the instances
+	 */
+	public CompletableFuture<List<KvServiceInstance>> instancesAsync(String service) {
+		return this.timeouts.withTimeout(use(service, ServiceWatch::instances));
+	}
+
+	/**
+	 * Calls a listener with the instances of a service now and after each change. Does
+	 * not block.
+	 * @param service the name of the service, not empty
+	 * @param listener receives the instances
+	 * @return the watch
+	 */
+	public KvWatch watch(String service, KvServiceListener listener) {
+		return use(service, (watch) -> watch.subscribe(listener, this.client.listeners()));
+	}
+
+	private <T> T use(String service, Function<ServiceWatch, T> action) {
+		checked(service);
+		synchronized (this.watches) {
+			ServiceWatch watch = this.watches.get(service);
+			if (watch == null) {
+				watch = new ServiceWatch(this.client, service, this.timeToLive, this::remove);
+				this.watches.put(service, watch);
+				closeLater(service, watch);
+			}
+			watch.use();
+			return action.apply(watch);
+		}
+	}
+
+	/**
+	 * Removes a watch that the server has rejected, so that the next call creates another
+	 * one.
+	 */
+	private void remove(ServiceWatch watch) {
+		synchronized (this.watches) {
+			this.watches.values().remove(watch);
+		}
+	}
+
+	private void closeLater(String service, ServiceWatch watch) {
+		this.client.timer().schedule(() -> {
+			synchronized (this.watches) {
+				if (watch.isRunning() && !watch.isIdleFor(IDLE_TIMEOUT)) {
+					closeLater(service, watch);
+					return;
+				}
+				this.watches.remove(service, watch);
+			}
+			watch.close();
+		}, IDLE_TIMEOUT);
+	}
+
+	private static String checked(String service) {
+		if (service.isEmpty() || service.endsWith("/")) {
+			throw new IllegalArgumentException("service: '" + service + "' (expected: a name)");
+		}
+		return service;
+	}
+
+}

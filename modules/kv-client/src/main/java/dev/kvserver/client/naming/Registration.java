@@ -1,0 +1,197 @@
+package dev.kvserver.client.naming;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.OwnKeyWatch;
+import dev.kvserver.client.lease.KvLease;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * Keeps a key with a lease, and sets it again with a new lease when that is lost, or the
+ * key is deleted or changed. A key with another lease belongs to an instance with the
+ * same id, and is left alone as long as it exists: otherwise, the two would replace each
+ * other all the time. If it is unknown whether the key was set, its lease is revoked, and
+ * the key is deleted with it.
+ */
+final class Registration implements KvRegistration {
+
+	private static final Logger logger = LoggerFactory.getLogger(Registration.class);
+
+	private final ClientContext client;
+
+	private final Duration timeToLive;
+
+	private final String key;
+
+	private final ByteString value;
+
+	private final CompletableFuture<Void> first = new CompletableFuture<>();
+
+	/** Guarded by this. */
+	private final Backoff backoff;
+
+	/** The lease of the key that was set. Guarded by this. */
+	private @Nullable KvLease lease;
+
+	/** The watch of the key that was set. Guarded by this. */
+	private @Nullable OwnKeyWatch watch;
+
+	/** Whether another instance has the key. Guarded by this. */
+	private boolean replaced;
+
+	private volatile boolean closed;
+
+	Registration(ClientContext client, Duration timeToLive, String key, ByteString value) {
+		this.client = client;
+		this.timeToLive = timeToLive;
+		this.key = key;
+		this.value = value;
+		this.backoff = client.newBackoff();
+	}
+
+	void register() {
+		if (this.closed) {
+			return;
+		}
+		CompletableFuture<KvLease> granted;
+		try {
+			granted = this.client.leaseAsync(this.timeToLive, this::onLost);
+		}
+		catch (IllegalStateException ex) {
+			logger.debug("{} is not registered again, since the client is closed", this.key, ex);
+			return;
+		}
+		Futures.onDone(granted, (next, failure) -> {
+			if (next != null) {
+				put(next);
+			}
+			else if (failure != null) {
+				scheduleRetry(failure);
+			}
+		});
+	}
+
+	private void put(KvLease next) {
+		Futures.onDone(this.client.putAsync(Requests.put(Keys.of(this.key), this.value, next.id())),
+				(revision, failure) -> {
+					if (failure != null) {
+						next.close();
+						scheduleRetry(failure);
+					}
+					else {
+						done(next);
+					}
+				});
+	}
+
+	private void done(KvLease next) {
+		OwnKeyWatch changes = new OwnKeyWatch(this.client, Keys.of(this.key), (entry) -> compare(next, entry));
+		synchronized (this) {
+			this.backoff.reset();
+			this.lease = next;
+			this.watch = changes;
+			this.replaced = false;
+		}
+		if (this.closed) {
+			end(next);
+		}
+		else if (!next.isAlive()) {
+			// The lease was lost before the field was set.
+			onLost(next);
+		}
+		else {
+			logger.debug("{} is registered", this.key);
+			changes.start();
+			this.first.complete(null);
+		}
+	}
+
+	private void compare(KvLease own, @Nullable KvEntry entry) {
+		if (entry != null && entry.lease() != 0 && entry.lease() != own.id()) {
+			replaced(own);
+		}
+		else if ((entry == null || entry.lease() == 0 || !entry.value().equals(this.value)) && end(own)) {
+			logger.warn("{} was deleted or overwritten, and is registered again", this.key);
+			register();
+		}
+	}
+
+	private synchronized void replaced(KvLease own) {
+		if (this.lease == own && !this.replaced) {
+			this.replaced = true;
+			logger.warn("{} was replaced by another instance with the same id", this.key);
+		}
+	}
+
+	/** Revokes a lease and ends its watch; returns whether it was the current one. */
+	private boolean end(KvLease ended) {
+		OwnKeyWatch changes;
+		synchronized (this) {
+			if (this.lease != ended) {
+				return false;
+			}
+			changes = requireNonNull(this.watch);
+			this.lease = null;
+			this.watch = null;
+		}
+		changes.close();
+		ended.close();
+		return true;
+	}
+
+	private void scheduleRetry(Throwable failure) {
+		Duration delay;
+		synchronized (this) {
+			if (this.backoff.isFirstAttempt() && !this.closed) {
+				logger.warn("{} cannot be registered now. This is retried until it succeeds: {}", this.key,
+						Futures.unwrap(failure).toString());
+			}
+			delay = this.backoff.next();
+		}
+		this.client.timer().schedule(this::register, delay);
+	}
+
+	private void onLost(KvLease ended) {
+		if (end(ended)) {
+			register();
+		}
+	}
+
+	@Override
+	public CompletableFuture<Void> registered() {
+		return this.first.copy();
+	}
+
+	@Override
+	public synchronized boolean isRegistered() {
+		return !this.closed && !this.replaced && this.lease != null && this.lease.isAlive();
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+		this.first.completeExceptionally(new CancellationException("The registration was closed"));
+		KvLease current;
+		synchronized (this) {
+			current = this.lease;
+		}
+		if (current != null) {
+			end(current);
+		}
+	}
+
+}

@@ -1,0 +1,258 @@
+package dev.kvserver.client.queue;
+
+import java.time.Duration;
+import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+import dev.kvserver.api.EtcdError;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.call.CallFailures;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.value.KvCodec;
+import dev.kvserver.client.value.KvDecodeException;
+import dev.kvserver.client.value.KvTypedEntry;
+import dev.kvserver.client.value.KvValues;
+import dev.kvserver.client.watch.KvWatch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * A queue of work for the workers of all instances. Get it from {@link KvQueues}. An item
+ * has one worker at a time, and stays in the queue until it is acknowledged. So it is
+ * processed at least once:
+ *
+ * <pre>{@code
+ * try (KvClaim<Mail> claim = mails.take()) {
+ *     send(claim.value());
+ *     claim.acknowledge();
+ * }
+ * }</pre>
+ *
+ * Items are claimed in the order in which they were added. One that cannot be decoded, or
+ * that was claimed too often, is logged and moved to the {@link #failed()} ones.
+ * <p>
+ * Thread-safe. Methods block, and fail with a {@link KvException}. Of the workers that
+ * wait with the same object, only the first one watches the queue.
+ *
+ * @param <T> the type of the items
+ */
+public final class KvQueue<T> {
+
+	private static final Logger logger = LoggerFactory.getLogger(KvQueue.class);
+
+	private final KvClient client;
+
+	private final ClientContext context;
+
+	private final QueueItems items;
+
+	/** The workers of all queues that wait for an item or hold a claim. */
+	private final Set<QueueConsumer> consumers;
+
+	private final KvCodec<T> codec;
+
+	private final int attemptsMax;
+
+	/** The consumers that have found no item, in order. */
+	private final Deque<QueueConsumer> idle = new ConcurrentLinkedDeque<>();
+
+	KvQueue(KvClient client, QueueItems items, Set<QueueConsumer> consumers, KvCodec<T> codec, int attemptsMax) {
+		this.client = client;
+		this.context = ClientContext.of(client.store());
+		this.items = items;
+		this.consumers = consumers;
+		this.codec = codec;
+		this.attemptsMax = attemptsMax;
+	}
+
+	/**
+	 * Adds an item at the end, and returns when that is durable.
+	 * @param item the item
+	 * @return its id, which is unique in this queue
+	 * @throws KvException if a request fails. If the outcome is unknown, the item is
+	 * added once or not at all
+	 */
+	public String add(T item) {
+		return this.items.add(this.codec.encode(requireNonNull(item, "item")));
+	}
+
+	/**
+	 * Claims the first free item. Waits until there is one, and until the server can be
+	 * reached.
+	 * @return the claim; acknowledge or close it
+	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
+	 * @throws KvException if the server returns an error. A full store refuses claims;
+	 * see {@link #queued()}
+	 */
+	public KvClaim<T> take() throws InterruptedException {
+		return requireNonNull(claim(new QueueConsumer(this.context)));
+	}
+
+	/**
+	 * Claims the first free item within some time. Requests can still succeed after it,
+	 * so the call takes up to one request timeout longer.
+	 * @param wait how long to wait for an item; 0 or less not to wait
+	 * @return the claim, or {@code null} if no item was free in time
+	 * @throws InterruptedException if the thread is interrupted; nothing is claimed then
+	 * @throws KvException if the server cannot be reached in time, or returns an error
+	 */
+	public @Nullable KvClaim<T> poll(Duration wait) throws InterruptedException {
+		QueueConsumer consumer = new QueueConsumer(this.context);
+		Runnable cancel = consumer.expireIn(wait);
+		try {
+			return claim(consumer);
+		}
+		finally {
+			cancel.run();
+		}
+	}
+
+	private @Nullable KvClaim<T> claim(QueueConsumer consumer) throws InterruptedException {
+		// An item that was returned by this.context is free for its next request.
+		consumer.awaitEnd(CompletableFuture.allOf(this.consumers.stream()
+			.filter(QueueConsumer::isReleasing)
+			.map(QueueConsumer::ended)
+			.toArray(CompletableFuture<?>[]::new)));
+		this.consumers.add(consumer);
+		try {
+			return search(consumer);
+		}
+		finally {
+			Futures.onDone(consumer.ended(), (nothing, never) -> this.consumers.remove(consumer));
+			QueueConsumer next = this.idle.remove(consumer) ? this.idle.peek() : null;
+			if (next != null) {
+				next.wake();
+			}
+		}
+	}
+
+	private @Nullable KvClaim<T> search(QueueConsumer consumer) throws InterruptedException {
+		Backoff backoff = this.context.newBackoff();
+		while (true) {
+			consumer.check();
+			try {
+				QueueItems.Search search = this.items.claim(consumer);
+				QueueItems.Claimed claimed = search.claimed();
+				KvClaim<T> claim = (claimed != null) ? accept(consumer, claimed) : null;
+				if (claim != null || (claimed == null && !awaitItem(consumer, search.revision()))) {
+					return claim;
+				}
+				backoff.reset();
+			}
+			catch (KvException ex) {
+				consumer.check();
+				if (Futures.failedWith(ex, EtcdError.NO_SPACE)) {
+					throw EtcdError.NO_SPACE.exception(ex.getMessage() + ". No item of the queue '" + this.items.name()
+							+ "' can be claimed until there is space. Delete items with KvQueue.queued() or failed(), "
+							+ "or raise the quota");
+				}
+				if (consumer.isExpired() || !CallFailures.isTransient(ex)) {
+					throw ex;
+				}
+				Runnable cancel = this.context.timer().schedule(consumer::wake, backoff.next());
+				consumer.awaitSignal();
+				cancel.run();
+			}
+		}
+	}
+
+	/** Returns {@code null} if the item has failed, or is not claimed any more. */
+	private @Nullable KvClaim<T> accept(QueueConsumer consumer, QueueItems.Claimed claimed)
+			throws InterruptedException {
+		KvEntry item = claimed.item();
+		String id = claimed.id().toStringUtf8();
+		consumer.claimed(claimed.ownership(), claimed.ended());
+		KvClaim<T> claim = null;
+		try {
+			consumer.check();
+			if (item.version() > this.attemptsMax) {
+				fail(consumer, claimed, "It was claimed " + (item.version() - 1) + " times without an acknowledgement");
+			}
+			else if (this.items.countAttempt(consumer, claimed)) {
+				// Decode after counting the attempt, since decoding can crash the worker.
+				T value = this.codec.decodeValueOf(item);
+				claim = new KvClaim<>(claimed.ownership(), id, value, item.version(), Requests.deleteOp(item.key()));
+			}
+		}
+		catch (KvDecodeException ex) {
+			fail(consumer, claimed, String.valueOf(ex.getMessage()));
+		}
+		finally {
+			if (claim == null) {
+				claimed.ownership().close();
+			}
+		}
+		return claim;
+	}
+
+	private void fail(QueueConsumer consumer, QueueItems.Claimed claimed, String reason) throws InterruptedException {
+		if (this.items.fail(consumer, claimed)) {
+			logger.error("An item of the queue '{}' has failed, and was moved to {}{}. {}", this.items.name(),
+					this.items.failedPrefix(), claimed.id().toStringUtf8(), reason);
+		}
+	}
+
+	/** Returns whether to search again, since there may be a free item. */
+	private boolean awaitItem(QueueConsumer consumer, long revision) throws InterruptedException {
+		if (consumer.isExpired()) {
+			return false;
+		}
+		if (!this.idle.contains(consumer)) {
+			this.idle.add(consumer);
+		}
+		KvWatch watch = (this.idle.peek() == consumer) ? this.items.watch(revision, consumer) : null;
+		try (watch) {
+			consumer.awaitSignal();
+		}
+		consumer.check();
+		return !consumer.isExpired();
+	}
+
+	/**
+	 * Counts the items.
+	 * @return the number of free and claimed items, without the failed ones
+	 */
+	public long size() {
+		return this.items.size();
+	}
+
+	/**
+	 * The free and the claimed items, in their order. Reading and deleting them needs no
+	 * claim, so it also works in a full store. It does not keep workers from the items.
+	 * @return the items by their ids
+	 */
+	public KvValues<T> queued() {
+		return KvValues.of(this.client, this.items.queuedPrefix(), this.codec);
+	}
+
+	/**
+	 * The items that were given up. They are kept until they are deleted or retried.
+	 * @return the items by their ids
+	 */
+	public KvValues<T> failed() {
+		return KvValues.of(this.client, this.items.failedPrefix(), this.codec);
+	}
+
+	/**
+	 * Returns all failed items to the queue, with their ids and without any attempts.
+	 * @return their number
+	 */
+	public long retryFailed() {
+		long count = 0;
+		for (KvTypedEntry<T> item : (Iterable<KvTypedEntry<T>>) failed().list()::iterator) {
+			count += this.items.retry(item.entry()) ? 1 : 0;
+		}
+		return count;
+	}
+
+}

@@ -1,0 +1,108 @@
+package dev.kvserver.client.queue;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.SessionPool;
+import dev.kvserver.client.value.KvCodec;
+
+/**
+ * The work queues below a prefix. Thread-safe. All claims are released by
+ * {@link #releaseAll()} and {@link #close()}, and when the client is closed.
+ */
+public final class KvQueues implements AutoCloseable {
+
+	private static final int ATTEMPTS_MAX = 10;
+
+	private static final int IDLE_LEASES_MAX = 32;
+
+	private final KvClient client;
+
+	private final ClientContext context;
+
+	private final String prefix;
+
+	private final SessionPool sessions;
+
+	private final Supplier<CompletableFuture<?>> closeAction = this::stop;
+
+	/** The workers that wait for an item or hold a claim. */
+	private final Set<QueueConsumer> consumers = ConcurrentHashMap.newKeySet();
+
+	/**
+	 * Creates queues without sending a request.
+	 * @param client the client
+	 * @param prefix the prefix of the keys of all queues, such as {@code queues/}; may be
+	 * empty
+	 * @param timeToLive how long a claim remains valid after its process has died or was
+	 * disconnected from the server; rounded up to seconds, above 0
+	 */
+	public KvQueues(KvClient client, String prefix, Duration timeToLive) {
+		this.client = client;
+		this.context = ClientContext.of(client.store());
+		this.prefix = prefix;
+		this.sessions = new SessionPool(this.context, timeToLive, IDLE_LEASES_MAX);
+		this.context.closeActions().add(this.closeAction);
+	}
+
+	/**
+	 * Creates a view of a queue whose items are claimed up to 10 times.
+	 * @param <T> the type of the items
+	 * @param name the name of the queue, not empty
+	 * @param codec converts the items
+	 * @return the queue; all workers of an instance should use the same object
+	 */
+	public <T> KvQueue<T> queue(String name, KvCodec<T> codec) {
+		return queue(name, codec, ATTEMPTS_MAX);
+	}
+
+	/**
+	 * Creates a view of a queue, without sending a request.
+	 * @param <T> the type of the items
+	 * @param name the name of the queue, not empty
+	 * @param codec converts the items
+	 * @param attemptsMax after how many claims without an acknowledgement an item has
+	 * {@link KvQueue#failed() failed}; above 0
+	 * @return the queue; all workers of an instance should use the same object
+	 */
+	public <T> KvQueue<T> queue(String name, KvCodec<T> codec, int attemptsMax) {
+		if (attemptsMax < 1) {
+			throw new IllegalArgumentException("attemptsMax: " + attemptsMax + " (expected: above 0)");
+		}
+		String escaped = Keys.escape(Keys.checkName(name));
+		QueueItems items = new QueueItems(this.context, this.sessions, name, this.prefix + escaped + "/");
+		return new KvQueue<>(this.client, items, this.consumers, codec, attemptsMax);
+	}
+
+	/**
+	 * Returns all claimed items. Their workers are notified of a loss, and waiting
+	 * workers fail with a {@link java.util.concurrent.CancellationException}. Waits for
+	 * the actions of the workers, at most for the request timeout. Items can be taken
+	 * again afterwards.
+	 */
+	public void releaseAll() {
+		stop().join();
+	}
+
+	/**
+	 * Returns all claimed items like {@link #releaseAll()}, and removes the references of
+	 * the client to this object. Not required if the client is closed soon. Do not take
+	 * items afterwards.
+	 */
+	@Override
+	public void close() {
+		releaseAll();
+		this.context.closeActions().remove(this.closeAction);
+	}
+
+	private CompletableFuture<?> stop() {
+		return this.sessions.endIdleAfter(this.consumers.stream().map(QueueConsumer::stop));
+	}
+
+}

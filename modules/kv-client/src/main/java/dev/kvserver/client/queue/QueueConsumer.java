@@ -1,0 +1,155 @@
+package dev.kvserver.client.queue;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import dev.kvserver.api.KvTimeoutException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.session.OwnedKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that takes an item from a {@link KvQueue}, from its call to the end of its
+ * claim. Other threads wake it up or stop it.
+ */
+final class QueueConsumer {
+
+	private final ClientContext client;
+
+	private final Semaphore signals = new Semaphore(0);
+
+	/** Whether the time to wait is above 0. Only used by the thread itself. */
+	private boolean waits = true;
+
+	private volatile boolean expired;
+
+	/** The deadline of requests by the system clock, set when the wait time elapses. */
+	private volatile long deadlineNanos;
+
+	private volatile boolean stopped;
+
+	private volatile @Nullable RuntimeException failure;
+
+	private volatile @Nullable OwnedKey ownership;
+
+	/** Done when the ownership has ended, and the server has responded to its release. */
+	private volatile CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
+
+	QueueConsumer(ClientContext client) {
+		this.client = client;
+	}
+
+	/** Blocks until the next signal, unless there was one since the last call. */
+	void awaitSignal() throws InterruptedException {
+		this.signals.acquire();
+		this.signals.drainPermits();
+	}
+
+	void wake() {
+		this.signals.release();
+	}
+
+	/** Limits the time to wait, which may be 0 or less. Returns how to cancel that. */
+	Runnable expireIn(Duration wait) {
+		this.waits = !wait.isNegative() && !wait.isZero();
+		if (!this.waits) {
+			expire();
+			return () -> {
+			};
+		}
+		return this.client.timer().schedule(this::expire, wait);
+	}
+
+	private void expire() {
+		this.deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(this.client.requestTimeout());
+		this.expired = true;
+		wake();
+	}
+
+	/**
+	 * How long the next step may take. All steps after the time to wait share one request
+	 * timeout.
+	 */
+	long remainingNanos() {
+		return this.expired ? this.deadlineNanos - System.nanoTime() : Long.MAX_VALUE;
+	}
+
+	/** Waits for a future that has a timeout of its own, but not past the deadline. */
+	<T> T await(CompletableFuture<T> response) throws InterruptedException {
+		try {
+			return response.get(remainingNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (TimeoutException ex) {
+			throw new KvTimeoutException("No response in time for a worker of a queue");
+		}
+		catch (ExecutionException ex) {
+			throw Futures.unwrap(ex);
+		}
+	}
+
+	/** Waits until other claims are released, at most for a positive wait time. */
+	void awaitEnd(CompletableFuture<?> others) throws InterruptedException {
+		if (others.isDone() || !this.waits) {
+			await(others);
+			return;
+		}
+		Futures.onDone(others, (nothing, never) -> wake());
+		while (!others.isDone() && !this.expired) {
+			awaitSignal();
+		}
+	}
+
+	boolean isExpired() {
+		return this.expired;
+	}
+
+	void fail(RuntimeException cause) {
+		this.failure = cause;
+		wake();
+	}
+
+	/** Throws if the thread has to give up. */
+	void check() {
+		RuntimeException cause = this.failure;
+		if (this.stopped) {
+			throw new CancellationException("All claims were released");
+		}
+		if (this.client.isClosed()) {
+			throw new IllegalStateException("The client is closed");
+		}
+		if (cause != null) {
+			throw cause;
+		}
+	}
+
+	/** Remembers a claim. Call {@link #check()} afterwards. */
+	void claimed(OwnedKey claim, CompletableFuture<Void> end) {
+		this.ended = end;
+		this.ownership = claim;
+	}
+
+	CompletableFuture<Void> ended() {
+		return this.ended;
+	}
+
+	/** Whether the claim was closed, or acknowledged. */
+	boolean isReleasing() {
+		OwnedKey claim = this.ownership;
+		return claim != null && claim.isClosed();
+	}
+
+	/** Ends the wait or the claim. Completes when the actions of the worker have run. */
+	CompletableFuture<?> stop() {
+		this.stopped = true;
+		wake();
+		OwnedKey claim = this.ownership;
+		return (claim != null) ? claim.revoke() : CompletableFuture.completedFuture(null);
+	}
+
+}

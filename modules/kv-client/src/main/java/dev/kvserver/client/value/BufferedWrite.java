@@ -1,0 +1,43 @@
+package dev.kvserver.client.value;
+
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.proto.etcdserverpb.PutRequest;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put or a deletion of one key that has not been sent yet.
+ *
+ * @param key the key
+ * @param value the new value, {@code null} for a deletion
+ * @param timeToLive the new time to live, {@code null} for none
+ * @param keepsLease whether the key exists, and keeps its lease instead
+ */
+record BufferedWrite(ByteString key, @Nullable ByteString value, @Nullable Duration timeToLive, boolean keepsLease) {
+
+	static BufferedWrite put(ByteString key, ByteString value, @Nullable Duration timeToLive) {
+		return new BufferedWrite(key, value, (timeToLive != null) ? ExpiringLeases.check(timeToLive) : null, false);
+	}
+
+	static BufferedWrite delete(ByteString key) {
+		return new BufferedWrite(key, null, null, false);
+	}
+
+	RequestOp toOp(ToLongFunction<Duration> leases) {
+		if (this.value == null) {
+			return Requests.deleteOp(this.key);
+		}
+		PutRequest.Builder put = PutRequest.newBuilder()
+			.setKey(this.key)
+			.setValue(this.value)
+			.setIgnoreLease(this.keepsLease)
+			.setLease((this.timeToLive != null) ? leases.applyAsLong(this.timeToLive) : 0);
+		return Requests.op(put.build());
+	}
+
+}

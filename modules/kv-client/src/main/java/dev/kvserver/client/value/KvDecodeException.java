@@ -1,0 +1,45 @@
+package dev.kvserver.client.value;
+
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import io.grpc.Status;
+
+/** A stored value cannot be decoded. The call has changed nothing. */
+public final class KvDecodeException extends KvException {
+
+	private static final long serialVersionUID = 1L;
+
+	private final String key;
+
+	private final long revision;
+
+	/**
+	 * Creates the exception.
+	 * @param entry the key with the value
+	 * @param cause the failure of the codec
+	 */
+	public KvDecodeException(KvEntry entry, RuntimeException cause) {
+		super(Status.Code.FAILED_PRECONDITION, "The value of '%s' at revision %d cannot be decoded: %s"
+			.formatted(entry.keyText(), entry.modRevision(), (cause.getMessage() != null) ? cause.getMessage() : cause),
+				cause);
+		this.key = entry.keyText();
+		this.revision = entry.modRevision();
+	}
+
+	/**
+	 * The key of the value.
+	 * @return the key with its prefix, without the client's namespace
+	 */
+	public String key() {
+		return this.key;
+	}
+
+	/**
+	 * The revision that has written the value.
+	 * @return the revision, above 0
+	 */
+	public long revision() {
+		return this.revision;
+	}
+
+}

@@ -1,0 +1,325 @@
+package dev.kvserver.client.value;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvConflictException;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.Backoff;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of {@link KvStm#atomically}, like the software transactional memory of
+ * etcd's Go package {@code concurrency}. All reads see the revision of the first one, and
+ * the attempt's own writes. Writes are kept until the function returns. They are then
+ * applied together, unless a key that was read has changed.
+ * <p>
+ * Servers accept 128 keys that are read and 128 that are written, unless their
+ * {@code max-txn-ops} says otherwise. Not thread-safe, and only valid while the function
+ * runs. Reads block, at most for the request timeout.
+ */
+public final class KvStm {
+
+	/** How long conflicts are retried by default. */
+	static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+	private static final Duration INITIAL_BACKOFF = Duration.ofMillis(1);
+
+	private static final Duration MAX_BACKOFF = Duration.ofMillis(50);
+
+	private final ClientContext client;
+
+	/** What the server has, {@code null} for a key that does not exist. */
+	private final Map<ByteString, @Nullable KvEntry> stored = new HashMap<>();
+
+	/** The keys that existed and had not expired when they were read. */
+	private final Map<ByteString, KvEntry> live = new HashMap<>();
+
+	private final Map<ByteString, BufferedWrite> writes = new LinkedHashMap<>();
+
+	private final List<KvOwnership> ownerships = new ArrayList<>();
+
+	/** The revision of the first read, or 0 before that read. */
+	private long revision;
+
+	/** Whether the server no longer has that revision. */
+	private boolean revisionLost;
+
+	private boolean ended;
+
+	private KvStm(ClientContext client) {
+		this.client = client;
+	}
+
+	/**
+	 * Runs a function over several keys as one serializable transaction. If another
+	 * client changes a key that it has read, the function is called again, for up to 30
+	 * seconds. So it should have no other effects. If it throws, nothing is written.
+	 * Nothing else is retried: after a timeout, the outcome is
+	 * {@link KvException#isOutcomeUnknown() unknown}.
+	 * @param <R> the type of the result
+	 * @param client the client
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public static <R extends @Nullable Object> R atomically(KvClient client, Function<KvStm, R> function) {
+		return atomically(client, DEFAULT_TIMEOUT, function);
+	}
+
+	/**
+	 * Runs a function like {@link #atomically(KvClient, Function)}, with another limit.
+	 * @param <R> the type of the result
+	 * @param client the client
+	 * @param timeout how long conflicts are retried; 0 for a single attempt
+	 * @param function reads and writes through its argument, on the calling thread
+	 * @return the result of its last call, when the writes are durable
+	 * @throws KvConflictException if there were only conflicts
+	 */
+	public static <R extends @Nullable Object> R atomically(KvClient client, Duration timeout,
+			Function<KvStm, R> function) {
+		return run(ClientContext.of(client.store()), timeout, function);
+	}
+
+	static <R extends @Nullable Object> R run(ClientContext client, Duration timeout, Function<KvStm, R> function) {
+		long begin = System.nanoTime();
+		Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, ThreadLocalRandom.current().nextLong());
+		for (int attempts = 1;; attempts++) {
+			KvStm attempt = new KvStm(client);
+			try {
+				R result = function.apply(attempt);
+				if (!attempt.revisionLost && attempt.commit()) {
+					return result;
+				}
+			}
+			catch (RuntimeException ex) {
+				if (!attempt.revisionLost) {
+					throw ex;
+				}
+			}
+			finally {
+				attempt.ended = true;
+			}
+			if (System.nanoTime() - begin >= TimeUnit.NANOSECONDS.convert(timeout)) {
+				throw new KvConflictException(
+						"Others have changed the keys of the transaction in each of %d attempts: %s".formatted(attempts,
+								attempt.stored.keySet().stream().map(ByteString::toStringUtf8).toList()));
+			}
+			pause(backoff.next());
+		}
+	}
+
+	private static void pause(Duration time) {
+		LockSupport.parkNanos(time.toNanos());
+		if (Thread.interrupted()) {
+			throw KvException.interrupted(new InterruptedException());
+		}
+	}
+
+	/**
+	 * Reads a value.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @return the value, or {@code null} if there is none
+	 * @throws KvDecodeException if it cannot be decoded
+	 */
+	public <T> @Nullable T get(KvValues<T> values, String key) {
+		ByteString name = name(values, key);
+		BufferedWrite own = this.writes.get(name);
+		if (own != null) {
+			return (own.value() != null) ? values.codec().decode(own.value()) : null;
+		}
+		KvEntry entry = read(name);
+		return (entry != null) ? values.typed(entry).value() : null;
+	}
+
+	/**
+	 * Finds out whether a key has a value, without decoding it.
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @return whether there is a value
+	 */
+	public boolean exists(KvValues<?> values, String key) {
+		ByteString name = name(values, key);
+		BufferedWrite own = this.writes.get(name);
+		return ((own != null) ? own.value() : read(name)) != null;
+	}
+
+	/**
+	 * Sets a value that does not expire.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param value the value, which is encoded at once
+	 */
+	public <T> void put(KvValues<T> values, String key, T value) {
+		add(BufferedWrite.put(name(values, key), values.encode(value), null));
+	}
+
+	/**
+	 * Sets a value that expires.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param value the value, which is encoded at once
+	 * @param timeToLive from the commit on, see {@link KvValues}
+	 */
+	public <T> void put(KvValues<T> values, String key, T value, Duration timeToLive) {
+		add(BufferedWrite.put(name(values, key), values.encode(value),
+				Objects.requireNonNull(timeToLive, "timeToLive")));
+	}
+
+	/**
+	 * Changes a value. It expires when it would have before. If its bytes stay the same,
+	 * nothing is written.
+	 * @param <T> the type of the value
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 * @param function gets the value or {@code null}, and returns the new one, or
+	 * {@code null} to delete it
+	 * @return the result of the function
+	 * @throws KvDecodeException if the value cannot be decoded
+	 */
+	public <T> @Nullable T update(KvValues<T> values, String key, UnaryOperator<@Nullable T> function) {
+		return update(values, key, null, function);
+	}
+
+	/** A value that the function creates gets the time to live, if there is one. */
+	<T> @Nullable T update(KvValues<T> values, String key, @Nullable Duration timeToLive,
+			UnaryOperator<@Nullable T> function) {
+		ByteString name = name(values, key);
+		T before = get(values, key);
+		T after = function.apply(before);
+		if (after == null) {
+			if (before != null) {
+				add(BufferedWrite.delete(name));
+			}
+			return null;
+		}
+		ByteString bytes = values.encode(after);
+		BufferedWrite own = this.writes.get(name);
+		if (before == null) {
+			add(BufferedWrite.put(name, bytes, timeToLive));
+		}
+		else if (own != null) {
+			add(new BufferedWrite(name, bytes, own.timeToLive(), own.keepsLease()));
+		}
+		else if (!bytes.equals(Objects.requireNonNull(read(name)).value())) {
+			add(new BufferedWrite(name, bytes, null, true));
+		}
+		return after;
+	}
+
+	/**
+	 * Deletes a value, if there is one.
+	 * @param values the values, of the same client
+	 * @param key the key without the prefix
+	 */
+	public void delete(KvValues<?> values, String key) {
+		add(BufferedWrite.delete(name(values, key)));
+	}
+
+	/**
+	 * Only commits while a lock or a leadership is held. Otherwise, the transaction fails
+	 * with a {@link KvConflictException}, and is not retried.
+	 * @param ownership a lock or a leadership of the same client
+	 */
+	public void require(KvOwnership ownership) {
+		checkRunning();
+		this.ownerships.add(ownership);
+	}
+
+	private ByteString name(KvValues<?> values, String key) {
+		checkRunning();
+		return values.name(this.client, key);
+	}
+
+	private void checkRunning() {
+		if (this.ended) {
+			throw new IllegalStateException("The function of this transaction has returned");
+		}
+	}
+
+	private void add(BufferedWrite write) {
+		this.writes.put(write.key(), write);
+	}
+
+	private @Nullable KvEntry read(ByteString key) {
+		if (!this.stored.containsKey(key)) {
+			RangeResponse response = range(key);
+			KvEntry entry = (response.getKvsCount() > 0) ? KvEntry.of(response.getKvs(0)) : null;
+			this.stored.put(key, entry);
+			if (entry != null && !this.client.expiring().isExpired(entry)) {
+				this.live.put(key, entry);
+			}
+			if (this.revision == 0) {
+				this.revision = response.getHeader().getRevision();
+			}
+		}
+		return this.live.get(key);
+	}
+
+	private RangeResponse range(ByteString key) {
+		try {
+			return this.client.range(RangeRequest.newBuilder().setKey(key).setRevision(this.revision).build());
+		}
+		catch (KvException ex) {
+			this.revisionLost |= PagedRead.isRevisionLost(ex);
+			throw ex;
+		}
+	}
+
+	/** Returns {@code false} after a conflict. */
+	private boolean commit() {
+		if (this.writes.isEmpty() && this.ownerships.isEmpty()) {
+			return true;
+		}
+		TxnResponse response = this.client.expiring().write((leases) -> this.client.txn(request(leases)));
+		if (!response.getSucceeded() && !this.ownerships.isEmpty()
+				&& !response.getResponses(0).getResponseTxn().getSucceeded()) {
+			throw new KvConflictException("The transaction requires a lock or a leadership that is lost: "
+					+ this.ownerships.stream().map(KvOwnership::name).toList());
+		}
+		return response.getSucceeded();
+	}
+
+	private TxnRequest request(ToLongFunction<Duration> leases) {
+		TxnRequest.Builder request = TxnRequest.newBuilder();
+		this.stored.forEach((key, entry) -> request
+			.addCompare(Requests.modifiedAt(key, (entry != null) ? entry.modRevision() : 0)));
+		this.writes.values().forEach((write) -> request.addSuccess(write.toOp(leases)));
+		if (!this.ownerships.isEmpty()) {
+			List<Compare> held = this.ownerships.stream().map(KvOwnership::condition).toList();
+			// The second comparison tells a lost ownership from a conflict.
+			request.addAllCompare(held)
+				.addFailure(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addAllCompare(held)));
+		}
+		return request.build();
+	}
+
+}

@@ -1,0 +1,323 @@
+package dev.kvserver.client.value;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.lease.KvOwnership;
+import dev.kvserver.proto.etcdserverpb.Compare;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import dev.kvserver.proto.etcdserverpb.RequestOp;
+import dev.kvserver.proto.etcdserverpb.ResponseOp;
+import dev.kvserver.proto.etcdserverpb.TxnRequest;
+import dev.kvserver.proto.etcdserverpb.TxnResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction with conditions and two branches, which the server runs as one step:
+ *
+ * <pre>{@code
+ * KvTxn.Result result = KvTxn.begin(client)
+ *     .ifAbsent(seats, "A1").ifHeld(lock)
+ *     .then().put(seats, "A1", booking)
+ *     .otherwise().get(seats, "A1")
+ *     .commit();
+ * }</pre>
+ *
+ * It is never retried. All {@link KvValues} must be those of the same client, and keys
+ * are without their prefix. A branch can write a key only once. Servers accept 128
+ * conditions and 128 operations in each branch, unless their {@code max-txn-ops} says
+ * otherwise. Not thread-safe. Only {@link Branch#commit()} blocks.
+ */
+public final class KvTxn {
+
+	private final ClientContext client;
+
+	private final List<Compare> conditions = new ArrayList<>();
+
+	/** The values that conditions are about. */
+	private final Set<ByteString> compared = new LinkedHashSet<>();
+
+	private final Branch success = new Branch();
+
+	private final Branch failure = new Branch();
+
+	private KvTxn(KvClient client) {
+		this.client = ClientContext.of(client.store());
+	}
+
+	/**
+	 * Begins a transaction with conditions and two branches.
+	 * @param client the client
+	 * @return the transaction
+	 */
+	public static KvTxn begin(KvClient client) {
+		return new KvTxn(client);
+	}
+
+	/**
+	 * Requires that a key has no value.
+	 * @param values the values
+	 * @param key the key
+	 * @return this transaction
+	 */
+	public KvTxn ifAbsent(KvValues<?> values, String key) {
+		return ifRevision(values, key, 0);
+	}
+
+	/**
+	 * Requires that a key has a value.
+	 * @param values the values
+	 * @param key the key
+	 * @return this transaction
+	 */
+	public KvTxn ifExists(KvValues<?> values, String key) {
+		return compare(Requests.modifiedAt(values.name(this.client, key), 0)
+			.toBuilder()
+			.setResult(Compare.CompareResult.GREATER)
+			.build());
+	}
+
+	/**
+	 * Requires that a key has not changed since it was read.
+	 * @param values the values
+	 * @param key the key
+	 * @param revision its {@link KvTypedEntry#revision()}; 0 if it must have no value
+	 * @return this transaction
+	 */
+	public KvTxn ifRevision(KvValues<?> values, String key, long revision) {
+		return compare(Requests.modifiedAt(values.name(this.client, key), revision));
+	}
+
+	/**
+	 * Requires that a key has a value. The encoded bytes are compared, so JSON in another
+	 * order is different.
+	 * @param <T> the type of the value
+	 * @param values the values
+	 * @param key the key
+	 * @param value the value
+	 * @return this transaction
+	 */
+	public <T> KvTxn ifValue(KvValues<T> values, String key, T value) {
+		return compare(Requests.hasValue(values.name(this.client, key), values.encode(value)));
+	}
+
+	private KvTxn compare(Compare condition) {
+		this.compared.add(condition.getKey());
+		return when(condition);
+	}
+
+	/**
+	 * Requires that a lock or a leadership is held.
+	 * @param ownership a lock or a leadership of the same client
+	 * @return this transaction
+	 */
+	public KvTxn ifHeld(KvOwnership ownership) {
+		return when(ownership.condition());
+	}
+
+	/**
+	 * Requires any of etcd's conditions, such as {@link KvOwnership#condition()}.
+	 * @param condition the condition, with a whole key
+	 * @return this transaction
+	 */
+	public KvTxn when(Compare condition) {
+		this.conditions.add(condition);
+		return this;
+	}
+
+	/**
+	 * Begins what is done if all conditions hold, or if there are none.
+	 * @return the branch
+	 */
+	public Branch then() {
+		return this.success;
+	}
+
+	private Result commit() {
+		deleteExpired();
+		ExpiringLeases expiring = this.client.expiring();
+		TxnResponse response = expiring.write((leases) -> {
+			TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(this.conditions);
+			this.success.operations.forEach((each) -> request.addSuccess(each.apply(leases)));
+			this.failure.operations.forEach((each) -> request.addFailure(each.apply(leases)));
+			return this.client.txn(request.build());
+		});
+		Branch taken = response.getSucceeded() ? this.success : this.failure;
+		Map<ByteString, @Nullable KvEntry> read = new HashMap<>();
+		taken.reads.forEach(
+				(key, index) -> read.put(key, this.client.liveEntry(response.getResponses(index).getResponseRange())));
+		return new Result(this.client, response.getSucceeded(), response.getHeader().getRevision(), read);
+	}
+
+	/** Deletes expired keys first, since the server's comparisons would see them. */
+	private void deleteExpired() {
+		if (this.compared.isEmpty()) {
+			return;
+		}
+		TxnRequest.Builder reads = TxnRequest.newBuilder();
+		this.compared.forEach((key) -> reads.addSuccess(Requests.getOp(key)));
+		for (ResponseOp each : this.client.txn(reads.build()).getResponsesList()) {
+			RangeResponse found = each.getResponseRange();
+			if (found.getKvsCount() > 0 && this.client.liveEntry(found) == null) {
+				ByteString key = found.getKvs(0).getKey();
+				this.client.txn(Requests.txnIf(Requests.modifiedAt(key, found.getKvs(0).getModRevision()),
+						Requests.deleteOp(key)));
+			}
+		}
+	}
+
+	/** The operations of one outcome, in their order. */
+	public final class Branch {
+
+		private final List<Function<ToLongFunction<Duration>, RequestOp>> operations = new ArrayList<>();
+
+		/** The index of the last read of each key. */
+		private final Map<ByteString, Integer> reads = new HashMap<>();
+
+		private Branch() {
+		}
+
+		/**
+		 * Sets a value that does not expire.
+		 * @param <T> the type of the value
+		 * @param values the values
+		 * @param key the key
+		 * @param value the value, which is encoded at once
+		 * @return this branch
+		 */
+		public <T> Branch put(KvValues<T> values, String key, T value) {
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value), null));
+		}
+
+		/**
+		 * Sets a value that expires.
+		 * @param <T> the type of the value
+		 * @param values the values
+		 * @param key the key
+		 * @param value the value, which is encoded at once
+		 * @param timeToLive from the commit on, see {@link KvValues}
+		 * @return this branch
+		 */
+		public <T> Branch put(KvValues<T> values, String key, T value, Duration timeToLive) {
+			return add(BufferedWrite.put(values.name(KvTxn.this.client, key), values.encode(value),
+					Objects.requireNonNull(timeToLive, "timeToLive")));
+		}
+
+		/**
+		 * Deletes a value, if there is one.
+		 * @param values the values
+		 * @param key the key
+		 * @return this branch
+		 */
+		public Branch delete(KvValues<?> values, String key) {
+			return add(BufferedWrite.delete(values.name(KvTxn.this.client, key)));
+		}
+
+		private Branch add(BufferedWrite write) {
+			this.operations.add(write::toOp);
+			return this;
+		}
+
+		/**
+		 * Reads a value for {@link Result#get}.
+		 * @param values the values
+		 * @param key the key
+		 * @return this branch
+		 */
+		public Branch get(KvValues<?> values, String key) {
+			ByteString name = values.name(KvTxn.this.client, key);
+			this.reads.put(name, this.operations.size());
+			this.operations.add((leases) -> Requests.getOp(name));
+			return this;
+		}
+
+		/**
+		 * Begins what is done if a condition does not hold.
+		 * @return that branch
+		 */
+		public Branch otherwise() {
+			return KvTxn.this.failure;
+		}
+
+		/**
+		 * Runs the transaction, and blocks until its writes are durable.
+		 * @return the outcome
+		 * @throws dev.kvserver.api.KvException if it fails
+		 */
+		public Result commit() {
+			return KvTxn.this.commit();
+		}
+
+	}
+
+	/** The outcome of a transaction. Immutable. */
+	public static final class Result {
+
+		private final ClientContext client;
+
+		private final boolean succeeded;
+
+		private final long revision;
+
+		private final Map<ByteString, @Nullable KvEntry> read;
+
+		private Result(ClientContext client, boolean succeeded, long revision,
+				Map<ByteString, @Nullable KvEntry> read) {
+			this.client = client;
+			this.succeeded = succeeded;
+			this.revision = revision;
+			this.read = read;
+		}
+
+		/**
+		 * Which branch was taken.
+		 * @return whether all conditions held
+		 */
+		public boolean succeeded() {
+			return this.succeeded;
+		}
+
+		/**
+		 * The revision of the store after the transaction.
+		 * @return the revision, which is that of its writes
+		 */
+		public long revision() {
+			return this.revision;
+		}
+
+		/**
+		 * Returns a value that the branch has read.
+		 * @param <T> the type of the value
+		 * @param values the values
+		 * @param key the key
+		 * @return the value, or {@code null} if there was none
+		 * @throws IllegalArgumentException if the branch that was taken does not read it
+		 * @throws KvDecodeException if it cannot be decoded
+		 */
+		public <T> @Nullable T get(KvValues<T> values, String key) {
+			ByteString name = values.name(this.client, key);
+			if (!this.read.containsKey(name)) {
+				throw new IllegalArgumentException("The branch '%s' does not read '%s'"
+					.formatted(this.succeeded ? "then" : "otherwise", name.toStringUtf8()));
+			}
+			KvEntry entry = this.read.get(name);
+			return (entry != null) ? values.typed(entry).value() : null;
+		}
+
+	}
+
+}

@@ -1,0 +1,369 @@
+package dev.kvserver.client.value;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import dev.kvserver.api.KvConflictException;
+import dev.kvserver.api.KvEntry;
+import dev.kvserver.api.KvException;
+import dev.kvserver.api.internal.Futures;
+import dev.kvserver.api.internal.Keys;
+import dev.kvserver.api.internal.Requests;
+import dev.kvserver.client.KvClient;
+import dev.kvserver.client.internal.call.RequestTimeout;
+import dev.kvserver.client.internal.context.ClientContext;
+import dev.kvserver.client.internal.context.ExpiringLeases;
+import dev.kvserver.client.internal.context.PagedRead;
+import dev.kvserver.client.watch.KvEvent;
+import dev.kvserver.client.watch.KvWatch;
+import dev.kvserver.client.watch.KvWatchListener;
+import dev.kvserver.client.watch.KvWatchRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeRequest;
+import dev.kvserver.proto.etcdserverpb.DeleteRangeResponse;
+import dev.kvserver.proto.etcdserverpb.RangeRequest;
+import dev.kvserver.proto.etcdserverpb.RangeResponse;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys with a prefix, as values of one type. The store has nothing but the encoded
+ * values, so other clients can read and write them. Keys are given and returned without
+ * the prefix.
+ * <p>
+ * A value with a time to live expires at a time that is fixed when it is written, rounded
+ * up to a whole second. From then on, this class treats it as absent, by the clock of the
+ * reading machine. The server deletes it a moment later, or later still after a restart
+ * or a change of the leader. Only then do watches and other clients see that.
+ * <p>
+ * Thread-safe, and cheap to create. Methods block, at most for the request timeout for
+ * each request, and fail with a {@link KvException}. Values are never {@code null}.
+ *
+ * @param <T> the type of the values
+ */
+public final class KvValues<T> {
+
+	private static final Logger logger = LoggerFactory.getLogger(KvValues.class);
+
+	private final ClientContext client;
+
+	private final ByteString prefix;
+
+	private final KvCodec<T> codec;
+
+	private KvValues(KvClient client, String prefix, KvCodec<T> codec) {
+		this.client = ClientContext.of(client.store());
+		this.prefix = Keys.of(prefix);
+		this.codec = Objects.requireNonNull(codec, "codec");
+	}
+
+	/**
+	 * The keys with a prefix, as values of one type. There is no request.
+	 * @param <T> the type of the values
+	 * @param client the client
+	 * @param prefix the prefix, such as {@code orders/}; empty for all keys
+	 * @param codec converts the values
+	 * @return the view
+	 */
+	public static <T> KvValues<T> of(KvClient client, String prefix, KvCodec<T> codec) {
+		return new KvValues<>(client, prefix, codec);
+	}
+
+	/**
+	 * Reads a value.
+	 * @param key the key
+	 * @return the value, or {@code null} if there is none
+	 * @throws KvDecodeException if it cannot be decoded
+	 */
+	public @Nullable T get(String key) {
+		KvTypedEntry<T> entry = entry(key);
+		return (entry != null) ? entry.value() : null;
+	}
+
+	/**
+	 * Reads a value with its revision and its expiry.
+	 * @param key the key
+	 * @return the entry, or {@code null} if there is no value
+	 */
+	public @Nullable KvTypedEntry<T> entry(String key) {
+		KvEntry entry = this.client.liveEntry(this.client.range(Requests.range(name(key))));
+		return (entry != null) ? typed(entry) : null;
+	}
+
+	/**
+	 * Sets a value that does not expire.
+	 * @param key the key
+	 * @param value the value
+	 * @return the revision of the write
+	 */
+	public long put(String key, T value) {
+		return put(BufferedWrite.put(name(key), encode(value), null));
+	}
+
+	/**
+	 * Sets a value that expires.
+	 * @param key the key
+	 * @param value the value
+	 * @param timeToLive above 0, up to 100 years
+	 * @return the revision of the write
+	 */
+	public long put(String key, T value, Duration timeToLive) {
+		return put(BufferedWrite.put(name(key), encode(value), Objects.requireNonNull(timeToLive, "timeToLive")));
+	}
+
+	private long put(BufferedWrite write) {
+		return this.client.expiring()
+			.write((leases) -> Futures.await(this.client.putAsync(write.toOp(leases).getRequestPut())));
+	}
+
+	/**
+	 * Sets a value that does not expire, unless there is one.
+	 * @param key the key
+	 * @param value the value
+	 * @return whether it was set
+	 */
+	public boolean putIfAbsent(String key, T value) {
+		return ifAbsent(key, (stm) -> stm.put(this, key, value));
+	}
+
+	/**
+	 * Sets a value that expires, unless there is one.
+	 * @param key the key
+	 * @param value the value
+	 * @param timeToLive above 0, up to 100 years
+	 * @return whether it was set
+	 */
+	public boolean putIfAbsent(String key, T value, Duration timeToLive) {
+		ExpiringLeases.check(timeToLive);
+		return ifAbsent(key, (stm) -> stm.put(this, key, value, timeToLive));
+	}
+
+	private boolean ifAbsent(String key, Consumer<KvStm> put) {
+		return KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT, (stm) -> {
+			boolean absent = !stm.exists(this, key);
+			if (absent) {
+				put.accept(stm);
+			}
+			return absent;
+		});
+	}
+
+	/**
+	 * Changes a value atomically, as {@link KvStm#atomically} does. It expires when it
+	 * would have before. If its bytes stay the same, nothing is written.
+	 * @param key the key
+	 * @param function gets the value or {@code null}, and returns the new one, or
+	 * {@code null} to delete it. It is called again if another client has changed the
+	 * value meanwhile. If it throws, nothing is written
+	 * @return the new value, or {@code null} if there is none
+	 * @throws KvDecodeException if the value cannot be decoded
+	 * @throws KvConflictException after 30 seconds of conflicts
+	 */
+	public @Nullable T update(String key, UnaryOperator<@Nullable T> function) {
+		return updateInOrder(key, null, function);
+	}
+
+	/**
+	 * Changes a value like {@link #update(String, UnaryOperator)}, and lets a new one
+	 * expire.
+	 * @param key the key
+	 * @param timeToLive of a value that is created; above 0, up to 100 years
+	 * @param function returns the new value
+	 * @return the new value, or {@code null} if there is none
+	 */
+	public @Nullable T update(String key, Duration timeToLive, UnaryOperator<@Nullable T> function) {
+		return updateInOrder(key, ExpiringLeases.check(timeToLive), function);
+	}
+
+	private @Nullable T updateInOrder(String key, @Nullable Duration timeToLive, UnaryOperator<@Nullable T> function) {
+		return this.client.updates()
+			.runInOrder(name(key), this.client.requestTimeout(), () -> KvStm.run(this.client, KvStm.DEFAULT_TIMEOUT,
+					(stm) -> stm.update(this, key, timeToLive, function)));
+	}
+
+	/**
+	 * Deletes a value, also one that cannot be decoded.
+	 * @param key the key
+	 * @return whether there was one; of several callers, only one gets {@code true}
+	 */
+	public boolean delete(String key) {
+		DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(name(key)).setPrevKv(true).build();
+		DeleteRangeResponse response = Futures.await(this.client.withTimeout(this.client.store().deleteRange(request)));
+		return response.getPrevKvsCount() > 0 && isLive(KvEntry.of(response.getPrevKvs(0)));
+	}
+
+	/**
+	 * Reads all values as of one revision. Further pages are read while the stream is
+	 * consumed, which fails if that revision is compacted first.
+	 * @return the entries in the order of their keys; the stream needs no closing
+	 */
+	public Stream<KvTypedEntry<T>> list() {
+		return from(Keys.prefixStart(this.prefix), PagedRead.FIRST_PAGE);
+	}
+
+	/**
+	 * Reads one page. Each page has the current values, so a token never expires.
+	 * @param limit the maximum number of entries, above 0
+	 * @param token {@link KvPage#next()} of the previous page; {@code null} for the first
+	 * @return the page
+	 * @throws IllegalArgumentException if the limit or the token is invalid
+	 */
+	public KvPage<T> list(int limit, @Nullable String token) {
+		if (limit <= 0) {
+			throw new IllegalArgumentException("limit: " + limit + " (expected: above 0)");
+		}
+		ByteString rest = (token != null) ? ByteString.copyFrom(Base64.getUrlDecoder().decode(token))
+				: ByteString.EMPTY;
+		Iterator<KvTypedEntry<T>> all = from(Keys.prefixStart(this.prefix.concat(rest)),
+				Math.min(limit + 1L, PagedRead.FIRST_PAGE))
+			.iterator();
+		List<KvTypedEntry<T>> entries = new ArrayList<>();
+		while (entries.size() < limit && all.hasNext()) {
+			entries.add(all.next());
+		}
+		if (!all.hasNext()) {
+			return new KvPage<>(entries, null);
+		}
+		ByteString next = Keys.after(entries.get(limit - 1).entry().key()).substring(this.prefix.size());
+		return new KvPage<>(entries, Base64.getUrlEncoder().withoutPadding().encodeToString(next.toByteArray()));
+	}
+
+	private Stream<KvTypedEntry<T>> from(ByteString start, long pageSize) {
+		RangeRequest first = Requests.prefix(this.prefix).setKey(start).setLimit(pageSize).build();
+		RangeResponse firstPage = this.client.range(first);
+		RangeRequest further = first.toBuilder().setRevision(firstPage.getHeader().getRevision()).build();
+		return Stream.iterate(firstPage, (page) -> page.getKvsCount() > 0, (page) -> after(page, further))
+			.flatMap((page) -> page.getKvsList().stream())
+			.map(KvEntry::of)
+			.filter(this::isLive)
+			.map(this::typed);
+	}
+
+	private RangeResponse after(RangeResponse page, RangeRequest request) {
+		ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
+		return page.getMore() ? this.client.range(request.toBuilder().setKey(Keys.after(last)).build())
+				: RangeResponse.getDefaultInstance();
+	}
+
+	/**
+	 * Delivers each change that is made after this method has returned. If changes are
+	 * compacted while the watch is disconnected, a warning is logged.
+	 * @param listener called for one change at a time, in their order, and may block. An
+	 * exception, such as that of {@link KvTypedEntry#value()}, is logged with key and
+	 * revision, and the watch continues
+	 * @return the watch, which ends when it or the client is closed
+	 */
+	public KvWatch watch(Consumer<KvTypedEntry<T>> listener) {
+		return watch(KvWatchRequest.prefix(this.prefix.toStringUtf8()), listener);
+	}
+
+	/**
+	 * Delivers the current values, and then each change. If changes are compacted while
+	 * the watch is disconnected, it delivers missing keys as deletions, and all values
+	 * again.
+	 * @param listener as for {@link #watch(Consumer)}
+	 * @return the watch, which ends when it or the client is closed
+	 */
+	public KvWatch watchWithInitialValues(Consumer<KvTypedEntry<T>> listener) {
+		return watch(KvWatchRequest.prefix(this.prefix.toStringUtf8()).initialValues(), listener);
+	}
+
+	private KvWatch watch(KvWatchRequest request, Consumer<KvTypedEntry<T>> listener) {
+		KvWatch watch = this.client.watch(request, new Changes(listener, request.withInitialValues()));
+		try {
+			Futures.await(new RequestTimeout(this.client.requestTimeout(), false).withTimeout(watch.started()));
+			return watch;
+		}
+		catch (RuntimeException ex) {
+			watch.close();
+			throw ex;
+		}
+	}
+
+	/** Returns the whole key for a transaction of a client. */
+	ByteString name(ClientContext user, String key) {
+		if (user != this.client) {
+			throw new IllegalArgumentException(this + " belongs to another client");
+		}
+		return name(key);
+	}
+
+	private ByteString name(String key) {
+		return this.prefix.concat(Keys.of(Objects.requireNonNull(key, "key")));
+	}
+
+	KvCodec<T> codec() {
+		return this.codec;
+	}
+
+	ByteString encode(T value) {
+		return this.codec.encode(Objects.requireNonNull(value, "value"));
+	}
+
+	KvTypedEntry<T> typed(KvEntry entry) {
+		return new KvTypedEntry<>(entry.key().substring(this.prefix.size()).toStringUtf8(), entry, this.codec);
+	}
+
+	private boolean isLive(KvEntry entry) {
+		return !this.client.expiring().isExpired(entry);
+	}
+
+	@Override
+	public String toString() {
+		return "KvValues[" + this.prefix.toStringUtf8() + "]";
+	}
+
+	private final class Changes implements KvWatchListener {
+
+		private final Consumer<KvTypedEntry<T>> listener;
+
+		private final boolean readsAgain;
+
+		Changes(Consumer<KvTypedEntry<T>> listener, boolean readsAgain) {
+			this.listener = listener;
+			this.readsAgain = readsAgain;
+		}
+
+		@Override
+		public void onEvents(List<KvEvent> events) {
+			for (KvEvent event : events) {
+				try {
+					this.listener.accept(typed(event.entry()));
+				}
+				catch (RuntimeException ex) {
+					logger.error("A listener has failed with '{}' at revision {}", event.keyText(), event.revision(),
+							ex);
+				}
+			}
+		}
+
+		@Override
+		public boolean acceptsPartialRevisions() {
+			return true;
+		}
+
+		@Override
+		public long onCompacted(long compactRevision) {
+			if (!this.readsAgain) {
+				logger.warn("A watch of {} has missed changes before revision {}, which the server no longer has",
+						KvValues.this, compactRevision);
+			}
+			return compactRevision;
+		}
+
+		@Override
+		public void onFailed(RuntimeException cause) {
+			logger.error("A watch of {} has ended, since the server has rejected it", KvValues.this, cause);
+		}
+
+	}
+
+}
